@@ -34,6 +34,10 @@ def has_spec_suffix(name: str | PathLike[str]) -> bool:
     return fspath(name).lower().endswith(SUFFIXES)
 
 
+INSTANCE_OF_MODULES = "model"
+"""The name of the instance that the configuration of a module of TLA+ is."""
+
+
 def is_module(name: str | PathLike[str]) -> bool:
     """Whether a file is named like a module of TLA+."""
     return fspath(name).lower().endswith(".tla")

@@ -44,6 +44,14 @@ class LoadedSpecs:
         return {path: Watcher(loaded.spec, texts) for path, loaded in self.loaded}
 
 
+def distinct(paths: Iterable[str]) -> list[str]:
+    """The first name of each file: `./a.spec` is `a.spec`."""
+    unique: dict[str, str] = {}
+    for path in paths:
+        unique.setdefault(str(Path(path).absolute()), path)
+    return [*unique.values()]
+
+
 def read(
     paths: Iterable[str], invariants: Sequence[str] = (), imported: Callable[[str], Loaded | None] = lambda _: None
 ) -> LoadedSpecs:
@@ -52,10 +60,7 @@ def read(
 
     loaded: list[tuple[str, Loaded]] = []
     refused: list[tuple[str, tuple[Diagnostic, ...]]] = []
-    unique: dict[str, str] = {}
-    for path in paths:
-        unique.setdefault(str(Path(path).absolute()), path)  # `./a.spec` is `a.spec`
-    for path in unique.values():
+    for path in distinct(paths):
         try:
             loaded.append((path, imported(path) or load(path, "declared", invariants)))
         except SpecError as error:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection
+from collections.abc import Callable, Collection, Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
@@ -29,12 +29,17 @@ def check_without_liveness(check: Callable[[Spec, InstanceDecl], Verdict], spec:
     from quorate.language.analyses.liveness import checked_liveness
     from quorate.language.ir import ExpectViolated
     from quorate.language.passes.claims import without_liveness
-    from quorate.verdict import Outcome
 
     skipped = [each.name for each in checked_liveness(spec, decl)]
     expected = tuple(each for each in decl.expected if not (isinstance(each, ExpectViolated) and each.name in skipped))
-    verdict = check(without_liveness(spec), replace(decl, expected=expected))
+    return without_liveness_of(check(without_liveness(spec), replace(decl, expected=expected)), skipped)
+
+
+def without_liveness_of(verdict: Verdict, skipped: Sequence[str]) -> Verdict:
+    """Return a verdict with a note on the properties that are skipped, if there are any."""
+    from quorate.verdict import Outcome
+
     if skipped and verdict.outcome is Outcome.NOTHING:
-        raise usage("Q0713", f"`--no-liveness` skips all properties of `{decl.name}`", "remove the option")
+        raise usage("Q0713", f"`--no-liveness` skips all properties of `{verdict.instance}`", "remove the option")
     note = f"not checked, because of `--no-liveness`: {', '.join(skipped)}"
     return replace(verdict, notes=(*verdict.notes, note)) if skipped else verdict

@@ -7,7 +7,7 @@ ignored.
 from __future__ import annotations
 
 import weakref
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 from functools import cache, partial
 from typing import Protocol
@@ -226,7 +226,10 @@ def _search(
 
 
 def settings(problem: Problem, options: Options) -> Settings:
-    stop_on = [Stop.of(problem, subject) for subject in problem.subjects]
+    return limits_of(options, [Stop.of(problem, subject) for subject in problem.subjects])
+
+
+def limits_of(options: Options, stop_on: Sequence[Stop]) -> Settings:
     most, left = options.budget.memory, options.budget.seconds_left
     memory = None if most is None else max(1, most - memory_used())
     seconds = None if left is None else max(1e-3, left)

@@ -117,7 +117,7 @@ class NativeRuns:
             yield choice, wanted
 
     def _check_answer(self) -> None:
-        _check(self.search, self.graph)
+        check_graph(self.search, self.graph)
         try:
             self.confirm()
         except Unavailable:  # renaming needs nothing but memory
@@ -133,7 +133,7 @@ class NativeRuns:
         initial = clause is not None and clause.premise is None
         regions = (NativeQuestion(each.premise, each.goal, 0, initial, False, ()) for each in self._choices(clause))
         found = any(map(self.graph.meets_bound, regions))
-        _check(self.search, self.graph)
+        check_graph(self.search, self.graph)
         return found
 
     def close(self) -> None:
@@ -209,7 +209,7 @@ def explored(
             confirm()
             if graph.status is FairStatus.STOPPED and graph.outcome is SearchEnd.CAPACITY:
                 return None  # a list in a formula
-        _check(search, graph)
+        check_graph(search, graph)
         spec = goals.interpreter.spec
         if node_orders(spec) & stepped_orders(spec) and graph.limited():
             raise Unavailable("a fair step may pass the last node of an order")
@@ -218,7 +218,7 @@ def explored(
     return NativeRuns(goals, model, search, graph, compare, search.counts().states, confirm)
 
 
-def _check(search: Search, graph: NativeFairGraph) -> None:
+def check_graph(search: Search, graph: NativeFairGraph) -> None:
     """Raise Stopped or Unavailable if the work on the graph did not end."""
     if search.stopped:
         raise stop_for(search.stopped)

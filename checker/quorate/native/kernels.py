@@ -3,14 +3,16 @@
 from __future__ import annotations
 
 import ctypes
+import itertools
 import os
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import closing, contextmanager
 from pathlib import Path
 
 from quorate.native.build import SOURCES, BuildError, Compilation, Work, build, kept
 from quorate.native.compiler.shapes import Unsupported
 from quorate.search.engine import Unavailable
+from quorate.support.budget import Budget
 from quorate.support.digests import source_digest
 from quorate.support.nesting import stack_limit
 
@@ -46,6 +48,20 @@ def compiling() -> Iterator[None]:
 def including(file: Path) -> str:
     """The line that includes a C file of this program. It has a digest of that folder, for the cache."""
     return f'#include "{os.path.relpath(file, SOURCES)}" /* {source_digest(file.parent)} */\n'
+
+
+_IN_USE: dict[Work, object] = {}
+
+
+@contextmanager
+def own_copy(source: str, defines: Sequence[str], level: str, kernel: str, budget: Budget) -> Iterator[ctypes.CDLL]:
+    """The library of a model with static variables. Users at the same time get different copies. Raises as `build`."""
+    copies = (Work(source, (*defines, f"COPY={n}"), level, kernel) for n in itertools.count())
+    work = next(each for each in copies if _IN_USE.setdefault(each, copies) is copies)
+    try:
+        yield build(work, budget)
+    finally:
+        del _IN_USE[work]
 
 
 def runtime(file: Path) -> Work:

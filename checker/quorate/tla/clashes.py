@@ -7,9 +7,10 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 from functools import lru_cache
+from itertools import chain, pairwise, starmap
 from typing import Any, TypeAlias
 
-from quorate.tla.values import Function, Value, entries, is_same
+from quorate.tla.values import Function, Order, Value, entries, is_same
 
 KINDS: dict[type, str] = {
     bool: "a Boolean", int: "a number", str: "a string", frozenset: "a set",
@@ -41,6 +42,18 @@ def clash_in(items: frozenset[Value], value: Value) -> Clash | None:
     if all(kinds.get(path, {kind}) == {kind} for path, kind in _kinds_of(value, ())):
         return None  # the usual case, in which a large set is not searched
     return min(filter(None, (clash_of(value, each) for each in items)), default=None)
+
+
+def clash_within(value: Value, order: Order) -> Clash | None:
+    """A clash of neighbours in a set or a domain within a value. TLC sorts these in each state."""
+    if not isinstance(value, frozenset | tuple | Function):
+        return None
+    keys = [] if isinstance(value, tuple) else order.sorted(value)
+    inner = (
+        clash_within(each, order)
+        for each in (*keys, *(() if isinstance(value, frozenset) else entries(value).values()))
+    )
+    return next(filter(None, chain(starmap(clash_of, pairwise(keys)), inner)), None)
 
 
 def have_same_kinds(first: frozenset[Value], second: frozenset[Value]) -> bool:

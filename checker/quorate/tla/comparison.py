@@ -19,7 +19,7 @@ from quorate.search.liveness.fair_steps import FairSteps
 from quorate.source import Span, SpecError
 from quorate.support.waiting import on_wait
 from quorate.tla.decoding import Decoder
-from quorate.tla.errors import Undefined
+from quorate.tla.errors import Difference, Undefined
 from quorate.tla.lassos import Lasso
 from quorate.tla.samples import Row, Samples
 from quorate.tla.translate.translation import Translation
@@ -31,10 +31,6 @@ _STEPS_PER_STATE, _SOME_INITIAL = 3, 200
 _POSITIONS = 80
 """The total length of the behaviours on which temporal properties are compared."""
 _TOO_SMALL = ("Q0608", "Q0609")
-
-
-class Difference(AssertionError):
-    """The spec and the module differ. This is a fault of the importer."""
 
 
 class Misfit(Exception):

@@ -8,9 +8,9 @@ from dataclasses import dataclass, field
 
 from quorate.source import Source, Span, did_you_mean
 from quorate.support.frozen import frozen
-from quorate.tla.errors import BadConfiguration
+from quorate.tla.errors import BadConfiguration, Unsupported
 from quorate.tla.lexical import Places, separated
-from quorate.tla.values import ModelValue, Value, mixes_kinds
+from quorate.tla.values import ModelValue, Order, Value, mixes_kinds
 
 
 @frozen
@@ -51,6 +51,13 @@ class Configuration:
     action_constraints: list[Word] = field(default_factory=list)
     check_deadlock: bool = True
 
+    def model_values(self, order: Order) -> list[ModelValue]:
+        """All that the settings introduce, in their order."""
+        values = [each.value for each in self.settings]
+        for each in values:  # the list grows
+            values += each if isinstance(each, frozenset) else ()
+        return order.sorted({each for each in values if isinstance(each, ModelValue)})
+
 
 _SINGLE = {each.upper(): each for each in ("specification", "init", "next", "view", "symmetry", "alias")}
 _LISTS = {
@@ -59,7 +66,7 @@ _LISTS = {
     "ACTION_CONSTRAINT": "action_constraints", "ACTION_CONSTRAINTS": "action_constraints",
     "POSTCONDITION": "postcondition", "POSTCONDITIONS": "postcondition",
 }  # fmt: skip
-_SECTIONS = frozenset({*_SINGLE, *_LISTS, "CONSTANT", "CONSTANTS", "CHECK_DEADLOCK"})
+_SECTIONS = frozenset({*_SINGLE, *_LISTS, "CONSTANT", "CONSTANTS", "CHECK_DEADLOCK", "_POSSIBLE"})
 _TOKEN = re.compile(r'"(?:[^"\\\n]|\\.)*"|<-|ACTION-CONSTRAINTS?|-?\w+(?:!\w+)*|\S')
 _DEEPEST = 20
 
@@ -113,12 +120,18 @@ class _Reader:
                 found.settings.append(self.setting())
         elif keyword == "CHECK_DEADLOCK":
             found.check_deadlock = self._take("TRUE|FALSE", "`TRUE` or `FALSE`").text == "TRUE"
+        elif keyword == "_POSSIBLE":
+            hint = "delete it; to see a state with `P`, check the invariant `~P`"
+            raise Unsupported("the section `_POSSIBLE` is not supported", head.span, hint)
         else:
             hint = did_you_mean(keyword.upper(), _SECTIONS) or "begin a section, such as `CONSTANT` or `INVARIANT`"
             raise BadConfiguration(f"`{head.text}` is not a keyword of a configuration", head.span, hint)
 
     def setting(self) -> Setting:
         name, module = self._name(), None
+        if self.words and self.words[-1].text == "(":
+            hint = f"define the operator in the module with `CASE`, and write `{name.text} <- Name`"
+            raise Unsupported(f"a table of values for `{name.text}` is not supported", self.words[-1].span, hint)
         sign = self._take("=|<-", f"`=` or `<-` after `{name.text}`")
         if self._skip("["):
             module = self._name().text

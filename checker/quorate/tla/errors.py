@@ -14,6 +14,10 @@ HINTS = {
 """The hint for each of these unsupported operators."""
 
 
+class Difference(AssertionError):
+    """A translation or a search differs from the reference evaluator. This is a fault of Quorate."""
+
+
 class Refusal(SpecError):
     """An error at one place of a module or a configuration."""
 
@@ -44,6 +48,10 @@ class Unsupported(Refusal):
     """Valid TLA+ that has no translation."""
 
     code = "Q1103"
+
+
+class UntranslatedLevel(Unsupported):
+    """`TLCGet("level")`, which has a value only in a direct search."""
 
 
 class UnsupportedProperty(Refusal):

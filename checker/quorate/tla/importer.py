@@ -2,61 +2,39 @@
 
 from __future__ import annotations
 
-import sys
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
-from dataclasses import field, replace
+from dataclasses import replace
 from itertools import combinations
-from pathlib import Path
 
 from quorate.formatting.formatter import arranged
 from quorate.language.ir import InstanceDecl, Spec
 from quorate.language.load import Loaded, load_source
 from quorate.language.syntax.added_invariants import with_invariants
-from quorate.source import Diagnostic, Severity, Source, Span, SpecError, is_option
-from quorate.support.frozen import frozen
-from quorate.tla.comparison import Comparison, Difference, Misfit
-from quorate.tla.configuration import Configuration, configuration
-from quorate.tla.errors import BadConfiguration, Refusal, TooLarge, Undefined, Unsupported
-from quorate.tla.lexical import read
-from quorate.tla.modules import Modules
-from quorate.tla.reference import Evaluator
-from quorate.tla.resolve.model import Model
+from quorate.source import Diagnostic, Source, Span, SpecError, is_option
+from quorate.tla.comparison import Comparison, Misfit
+from quorate.tla.errors import (
+    BadConfiguration,
+    Difference,
+    Refusal,
+    TooLarge,
+    Undefined,
+    Unsupported,
+    UnsupportedProperty,
+)
+from quorate.tla.loading import Doubt, LoadedModule, Request, deep_calls
 from quorate.tla.runs import Runs
 from quorate.tla.samples import Row, Samples
 from quorate.tla.translate.translation import Choices, settled, translate
-from quorate.tla.values import Function, Order, Value
+from quorate.tla.values import Function, Value
 from quorate.tla.write.expressions import Style
 from quorate.tla.write.ranges import Ranges
 from quorate.tla.write.spec import write
 from quorate.verdict import Verdict
 
-_MOST_CALLS = 8000
 _MOST_SLACK, _MOST_OUTLIERS = 4, 16
 _LIMITS = frozenset({"Q0105", "Q0108", "Q0417", "Q0508", "Q0612"})
 """The codes of the limits of the language that a translation can exceed."""
-_AMBIGUOUS = "Q1108", "this result depends on the order of values, so TLC may get another", "make the choice unique"
-_HIDING = "Q1110", "this replaces an operator of a library, so TLC may get another result", "use a name of your own"
-_WEAKER = "Q1111", "the spec may have weaker fairness than this", "confirm a violation of liveness with the module"
-_CLASH = "Q1113", "this may compare values of different kinds, on which TLC stops", "make sure that the kinds agree"
-_UNCHECKED = "Q1109", "this assumption cannot be evaluated, so it is not checked", "make sure that it is true"
-
-
-@frozen
-class Request:
-    """A module, its configuration (by default beside it), and the directories with further modules.
-
-    A spec that `is_kept` is for the user to edit and prove. Otherwise it has TLC's states, also under symmetry.
-    """
-
-    path: str
-    config: str | None = None
-    libraries: Sequence[str] = ()
-    without: Sequence[str] = ()
-    overrides: Mapping[str, str] = field(default_factory=dict)
-    invariants: Sequence[str] = ()
-    is_kept: bool = False
-    unbounded: bool = False
 
 
 class Import:
@@ -68,11 +46,9 @@ class Import:
         self._request, self._slack, self._outliers = request, 0, list[Row]()
         self._possible_ties: list[Span] = []
         with self._working():
-            modules, config = Modules(request.path, request.libraries), _configuration(request)
-            order = Order([config.code, *(each.text.code for each in modules.by_name.values())])
-            self._model = Model(modules, config, order)
-            self._samples = Samples(Evaluator(modules, config, order), config, order)
-            self._unchecked = self._samples.reference.check_assumptions()
+            self._module = LoadedModule(request)
+            self._model = self._module.model
+            self._samples = Samples(self._module.reference, self._model.config, self._model.order)
             self._model.behaviour()
             self._samples.explore(request.without)
             self._choices = Choices(request.without, request.is_kept, request.unbounded, symmetric=self._symmetric())
@@ -88,24 +64,12 @@ class Import:
     @property
     def warnings(self) -> tuple[Diagnostic, ...]:
         """A search can add some."""
-        found = [(each, *_UNCHECKED) for each in self._unchecked]
-        found += ((each, *_HIDING) for each in self._model.hiding)
         reference, constants = self._samples.reference, self._translation.parameters.values
         with self._working():
             ties = reference.ambiguous or self._possible_ties or constants.ties(reference.choices)
-        found += ((each, *_AMBIGUOUS) for each in ties)
-        if (subscript := self._model.behaviour().subscript) and (span := subscript.expr.span):
-            for name in self._model.outside_subscript():
-                message = (
-                    f"this subscript seems to lack `{name}`, which is assumed to change only in steps of the action"
-                )
-                found.append((span, "Q1112", message, f"write a tuple of all variables, with `{name}`"))
-        weaker = dict.fromkeys(each.span for each in self._translation.fairness if not each.is_exact)
-        found += ((each, *_WEAKER) for each in weaker if each and self._request.is_kept)
-        found += (
-            (each, *_CLASH) for each in self._translation.ty.clashes if each and not self._choices.is_strict(each)
-        )
-        return tuple(Diagnostic(code, text, span, hint, severity=Severity.WARNING) for span, code, text, hint in found)
+        weaker = (each.span for each in self._translation.fairness if not each.is_exact and self._request.is_kept)
+        clashes = (each for each in self._translation.ty.clashes if each and not self._choices.is_strict(each))
+        return *self._module.warnings(), *Doubt.TIE.at(ties), *Doubt.WEAKER.at(weaker), *Doubt.CLASH.at(clashes)
 
     def checked(self, search: Callable[[Spec, InstanceDecl], Verdict]) -> Verdict:
         """The verdict of a search, about the module. The search is repeated if a guess was wrong."""
@@ -243,15 +207,9 @@ class Import:
 
     @contextmanager
     def _working(self) -> Iterator[None]:
-        limit = sys.getrecursionlimit()
-        sys.setrecursionlimit(max(limit, _MOST_CALLS))
         try:
-            yield
-        except RecursionError:
-            message = f"the definitions of `{self._request.path}` are nested too deeply, or are defined by themselves"
-            raise TooLarge(
-                message, None, f"simplify them; the limit is {_MOST_CALLS:,} nested calls of Python"
-            ) from None
+            with deep_calls(self._request.path):
+                yield
         except Difference as error:
             if error.__cause__ is None and (places := self._samples.reference.ambiguous):
                 message = "this result depends on the order of values, and the translation may get another than TLC"
@@ -261,16 +219,18 @@ class Import:
                     message = f"`{name}` can have a number or a Boolean in one place, and the import confuses them"
                     raise Unsupported(message, span, "use a string or a model value instead of the Boolean") from error
             raise
-        finally:
-            sys.setrecursionlimit(limit)
 
 
-def _configuration(request: Request) -> Configuration:
-    path = Path(request.config) if request.config else Path(request.path).with_suffix(".cfg")
-    if not request.config and not path.is_file():
-        others = ", ".join(sorted(each.name for each in path.parent.glob("*.cfg"))[:6])
-        hint = (
-            f"name one with `--config`: {others}" if others else "write it, with `SPECIFICATION Spec` and the constants"
-        )
-        raise BadConfiguration(f"there is no configuration `{path}`", None, hint)
-    return configuration(read(str(path)), request.overrides)
+def import_instead(request: Request, reason: Exception | None) -> Import:
+    """The import of a module that is not checked directly for this reason.
+
+    If both refuse it, the translation may name something that only it lacks. So the first reason is raised.
+    """
+    if isinstance(reason, SpecError) and not isinstance(reason, Unsupported | TooLarge):
+        raise reason
+    try:
+        return Import(request)
+    except (Unsupported, UnsupportedProperty, TooLarge) as error:
+        if isinstance(reason, Refusal) and reason.span not in (None, error.span):
+            raise reason from None
+        raise

@@ -11,9 +11,9 @@ from typing import Any
 
 from quorate.interpret.replay import place
 from quorate.source import Source, Span
-from quorate.tla.comparison import Difference, Misfit
+from quorate.tla.comparison import Misfit
 from quorate.tla.decoding import Decoder
-from quorate.tla.errors import PerhapsUndefined, Undefined
+from quorate.tla.errors import Difference, PerhapsUndefined, Undefined
 from quorate.tla.samples import Row, Samples
 from quorate.tla.shown import shown
 from quorate.tla.translate.properties import Kind

@@ -46,6 +46,14 @@ State: TypeAlias = "Mapping[str, Value]"
 """The value of each variable."""
 
 
+LEVEL = 'TLCGet("level")'
+"""The name under which a state can have its level in a search. An initial state has level 1."""
+
+
+PRINTING = ("Print", "PrintT")
+"""The operators of the library whose first argument TLC evaluates only to show it."""
+
+
 def function(table: Mapping[Any, Value]) -> Value:
     """The function with these entries."""
     size = len(table)
@@ -92,6 +100,11 @@ class Order:
     def __init__(self, texts: Iterable[str]) -> None:
         found = (each.strip('"') for text in texts for each in re.findall(r'"(?:[^"\\\n]|\\.)*"|\w+', text))
         self._positions = {each: position for position, each in enumerate(dict.fromkeys(found))}
+
+    @property
+    def words(self) -> list[str]:
+        """The strings that come before all others, in their order."""
+        return [*self._positions]
 
     def key(self, value: Value) -> tuple[Any, ...]:
         match value:

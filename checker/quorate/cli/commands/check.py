@@ -14,7 +14,7 @@ from quorate.cli.exit_codes import Exit
 from quorate.cli.options import memory_option, module_options, run_options, threads_option, time_limit_option
 from quorate.cli.output.graphs import Graphs
 from quorate.cli.output.report_files import output_file, target
-from quorate.cli.skipping import check_without_liveness
+from quorate.cli.skipping import check_without_liveness, without_liveness_of
 from quorate.cli.steering import steering_options
 from quorate.support.budget import Budget
 
@@ -23,6 +23,7 @@ if TYPE_CHECKING:
     from quorate.language.ir import EngineChoice, InstanceDecl, Spec
     from quorate.native.disk.storage import Storage
     from quorate.search.visited import Visited
+    from quorate.tla.direct.check import DirectCheck
     from quorate.verdict import Verdict
 
 
@@ -99,6 +100,14 @@ def command(
         check = partial(with_options, budget, progress)
         return check(spec, decl) if liveness else check_without_liveness(check, spec, decl)
 
+    def directly(module: DirectCheck, budget: Budget, progress: Any) -> Verdict:
+        chosen = Options(
+            budget=budget, stop_at_first=not go_on, deadlock=run.deadlock, arguments=run.arguments, **options
+        )
+        progress.wanted = wanted = module.open_results(chosen, liveness=liveness)
+        verdict = module.verdict(chosen, progress, liveness=liveness)
+        return without_liveness_of(verdict, [each.name for each in module.open_results(chosen) if each not in wanted])
+
     def with_options(budget: Budget, progress: Any, spec: Spec, decl: InstanceDecl) -> Verdict:
         chosen = Options(budget=budget, stop_at_first=not go_on, deadlock=run.deadlock, **options)
         if chosen.symmetry is None and (module := run.modules.get(spec.source.name)):
@@ -124,7 +133,8 @@ def command(
     explored: list[tuple[Spec, InstanceDecl, Verdict]] = []
     kept: list[Visited] = []
     single = wanted.option or ("--disk" if storage else "--dump" if dump else "")
-    code = run.each(explore, single=single, timeout=timeout, memory=memory)
+    is_plain = engine in ("auto", "plain", "native") and not (options["coverage"] or options["hash_compact"])
+    code = run.each(explore, directly=directly if is_plain else None, single=single, timeout=timeout, memory=memory)
     for spec, decl, verdict in explored:
         if storage is not None:
             advise(run.console, verdict, storage)

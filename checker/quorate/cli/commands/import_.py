@@ -39,7 +39,8 @@ def command(
     To check a module without keeping a spec, give it to `quorate check`.
     """
     from quorate.cli.output.progress import SearchProgress
-    from quorate.tla.importer import Import, Request
+    from quorate.tla.importer import Import
+    from quorate.tla.loading import Request
 
     path = Path(out or _file_name(Path(config or module).stem))
     taken = usage("Q0724", f"`{path}` exists, so nothing was written", "delete it, or name another file with `--out`")

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import ctypes
-import itertools
 from array import array
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager
@@ -11,11 +10,10 @@ from ctypes import c_int32, c_uint64, c_void_p
 from enum import IntEnum
 from pathlib import Path
 
-from quorate.native.build import Work, build
 from quorate.native.compiler.interchangeable_sorts import Permuted
 from quorate.native.engine import QUICK
 from quorate.native.evaluator.code import Op
-from quorate.native.kernels import including
+from quorate.native.kernels import including, own_copy
 from quorate.native.library import Library, Search
 from quorate.search.engine import Unavailable
 from quorate.support.budget import Budget
@@ -79,26 +77,14 @@ def integers(values: Iterable[int]) -> ctypes.Array[c_int32]:
     return (c_int32 * len(listed)).from_buffer(listed)
 
 
-_IN_USE: dict[Work, object] = {}
-
-
 @contextmanager
 def opened(kernel: str, defines: Sequence[str], budget: Budget, *, brief: bool) -> Iterator[Runtime]:
-    """The evaluator with a kernel, for one problem. Raises BuildError, GaveUp and Stopped.
-
-    A library has static variables, so problems that are open at the same time get copies of their own.
-    """
-    level = QUICK if brief else LEVEL
-    copies = (Work(including(SOURCE), (*defines, f"COPY={n}"), level, kernel) for n in itertools.count())
-    work = next(each for each in copies if _IN_USE.setdefault(each, copies) is copies)
-    try:
-        library = build(work, budget)
+    """The evaluator with a kernel, for one problem. Raises BuildError, GaveUp and Stopped."""
+    with own_copy(including(SOURCE), defines, QUICK if brief else LEVEL, kernel, budget) as library:
         try:
             yield Runtime(library, budget.memory_left)
         finally:
             library.evaluator_close()
-    finally:
-        del _IN_USE[work]
 
 
 class Runtime:

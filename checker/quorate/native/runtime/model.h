@@ -147,6 +147,9 @@ static inline void undefined(Worker *w, uint32_t finding, uint32_t action);
 /* In `expand`, before the steps of an action for one choice of its parameters, and before any `cut`: the number of this
  * choice, from 1, or 0 if the action is not fair. UNDEFINED_GROUP is set if it is undefined whether it is fair. */
 static inline void fair(Worker *w, uint32_t action, uint64_t group);
+#ifndef WALKS
+static inline bool wants_fairness(const Worker *w); /* false while the kernel ignores `fair` */
+#endif
 #endif
 
 #ifdef WALKS

@@ -209,6 +209,8 @@ def some_names(names: Sequence[str]) -> str:
 
 def _whole(verdict: Verdict) -> str:
     """The scope of a complete search. The reduced engine may leave deadlocks open, even if a plain search decided."""
+    if not verdict.census.states and any(p.kind == "assumption" for p in verdict.properties):
+        return "the assumptions are true; the configuration has no behaviour"
     reduced = verdict.census.reduced
     covered = f"every reachable state, covered by {_states(verdict)}"
     states = covered if reduced else f"all {_states(verdict)}, depth {verdict.census.depth:,}"
@@ -498,6 +500,8 @@ def _extent(result: PropertyResult, verdict: Verdict) -> str:
             return f": no deadlock below depth {verdict.depth_bound}"
         case Assurance.BOUNDED, _:
             return f" up to depth {verdict.depth_bound}"
+        case _, "assumption":
+            return " for these constants"
         case _, "liveness":
             return " on all fair runs"
         case _, "step":

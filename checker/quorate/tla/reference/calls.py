@@ -3,15 +3,16 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
+from contextlib import suppress
 from operator import itemgetter
 from typing import Any, TypeAlias
 
-from quorate.tla.errors import Refusal, TooLarge, Undefined
+from quorate.tla.errors import Refusal, TooLarge, Undefined, Unsupported
 from quorate.tla.reference.machine import AFTER, NOW, Cell, Machine, Rule, placed, taking, unsupported
 from quorate.tla.reference.scopes import Mapped, is_from_library
 from quorate.tla.reference.terms import Code, Frame, Term
 from quorate.tla.reference.unlisted import mismatch
-from quorate.tla.values import State
+from quorate.tla.values import PRINTING, State
 
 Entry: TypeAlias = Callable[[Frame], tuple[Term, Frame]]
 
@@ -125,9 +126,14 @@ def _definition(m: Machine, t: Term, loose: bool) -> Code:
     if isinstance(target, Mapped):
         return mapped
 
+    prints = m.is_exact and t.path is not None and t.path[-1][0] in PRINTING and bool(t.parts)
+
     def in_library(frame: Frame) -> Any:
         outer, m.caller = m.caller, t
         try:
+            if prints:
+                with suppress(Unsupported, TooLarge):
+                    m.code(t.parts[0])(frame)
             return code(frame)
         finally:
             m.caller = outer

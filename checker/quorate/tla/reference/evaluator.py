@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+import sys
+from collections.abc import Container, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
 from functools import cached_property
@@ -14,7 +15,9 @@ from quorate.tla.errors import BadConfiguration, Refusal, TooLarge, Undefined, U
 from quorate.tla.modules import Modules
 from quorate.tla.reference import calls, expressions, operators, sets, steps, temporal
 from quorate.tla.reference.machine import Machine, placed
+from quorate.tla.reference.reasons import Reason, reason_for
 from quorate.tla.reference.scopes import Definition, Names, Variable
+from quorate.tla.reference.temporal import Form
 from quorate.tla.reference.terms import Frame, Term, term, use
 from quorate.tla.values import Order, State, Value
 
@@ -33,13 +36,15 @@ class _Specification:
 class Evaluator:
     """Its methods raise only a Refusal. Deep recursions need a high recursion limit in Python."""
 
-    def __init__(self, modules: Modules, config: Configuration, order: Order) -> None:
+    def __init__(self, modules: Modules, config: Configuration, order: Order, *, is_exact: bool = False) -> None:
+        """One that `is_exact` also follows TLC where a translation does not: numbers have 32 bits, `Print` evaluates
+        what it shows, and the entry of a function can be an action."""
         self._root = Names(modules, config.settings).root
         self._frame: Frame = ({},)
         self._terms: dict[str, Term] = {}
-        self._conjuncts: dict[tuple[Value, ...], list[tuple[bool, Term, Frame]]] = {}
+        self._conjuncts: dict[tuple[Value, ...], list[temporal.Conjunct]] = {}
         self.variables = tuple(k for k, entry in self._root.context.declared.items() if isinstance(entry, Variable))
-        self._config, self._machine = config, Machine(order, _RULES, len(self.variables))
+        self._config, self._machine = config, Machine(order, _RULES, len(self.variables), is_exact)
 
     @property
     def choices(self) -> set[tuple[Span, Value]]:
@@ -73,16 +78,30 @@ class Evaluator:
     def most_work(self, work: int) -> None:
         self._machine.most_work = work
 
-    def check_assumptions(self) -> list[Span]:
-        """Returns those that it cannot evaluate. Like TLC, it leaves out axioms, and the assumptions of instances."""
+    @contextmanager
+    def limited(self, work: int) -> Iterator[None]:
+        """A block in which more than this work raises TooLarge."""
+        most, self.most_work = self.most_work, min(self.most_work, self.work + work)
+        try:
+            yield
+        finally:
+            self.most_work = most
+
+    def check_assumptions(self, work: int = sys.maxsize, known: Container[Span] = ()) -> list[Span]:
+        """Returns those that it cannot evaluate, each with this work, unless they are `known` to be true.
+
+        Like TLC, it leaves out axioms, and the assumptions of instances.
+        """
         unknown = []
         for scope, node in self._root.context.assumptions:
+            if term(node, scope).span in known:
+                continue
             try:
-                with self._at(Term("assumption", node, scope), {}) as m:
+                with self.limited(work), self._at(Term("assumption", node, scope), {}) as m:
                     if not m.test(term(node, scope))(self._frame):
                         raise Undefined("this assumption is false", None, "change the constants of the configuration")
             except (Unsupported, TooLarge):
-                unknown.append(scope.module.span(node))
+                unknown.append(term(node, scope).span)
         return unknown
 
     def initial_states(self) -> Iterator[State]:
@@ -91,12 +110,12 @@ class Evaluator:
     def last_initial_states(self, count: int, work: int) -> list[State]:
         """Up to so many from the other end of each choice, as far as they are found with this work."""
         m, found = self._machine, list[State]()
-        most, m.most_work, m.is_backwards = m.most_work, m.work + work, True
+        m.is_backwards = True
         try:
-            with suppress(Refusal):
+            with self.limited(work), suppress(Refusal):
                 found.extend(islice(self.initial_states(), count))
         finally:
-            m.most_work, m.is_backwards = most, False
+            m.is_backwards = False
         return found
 
     def is_initial(self, state: State) -> bool:
@@ -116,17 +135,36 @@ class Evaluator:
             found: Value = m.code(t)(self._frame)
             return found
 
+    def holds(self, name: str, state: State, after: State | None = None) -> bool:
+        """The value of a formula, which must be a Boolean."""
+        with self._at(t := self._named(name), dict(state)) as m:
+            m.after = dict(after or {})
+            return bool(m.test(t)(self._frame))
+
     def satisfies(self, name: str, run: Sequence[State], loop_from: int) -> bool:
         """Whether a property holds for the behaviour that goes from the last state to `run[loop_from]` forever."""
         return all(self.conjuncts(name, run, loop_from))
 
     def conjuncts(self, name: str, run: Sequence[State], loop_from: int, *, liveness: bool = True) -> Iterator[bool]:
         """The value of each conjunct of a property. As in a search, those of safety come first."""
-        if (key := (name, *run[0].values())) not in self._conjuncts:
-            with self._at(whole := self._named(name), dict(run[0])) as m:
+        parts = self._conjuncts_of(name, run[0])
+        return (self._holds(t, frame, run, loop_from) for is_late, t, frame, _ in parts if liveness or not is_late)
+
+    def why_false(self, name: str, run: Sequence[State], loop_from: int, forms: Container[Form]) -> Reason | None:
+        """The reason for the first false conjunct of a property that has one of these forms."""
+        for _, t, frame, witnesses in self._conjuncts_of(name, run[0]):
+            with self._at(t, dict(run[0])) as m:
+                form = temporal.form_of(m, t, frame)
+            if form in forms and not self._holds(t, frame, run, loop_from):
+                with self._on(t, run, loop_from) as m:
+                    return reason_for(m, t, frame, witnesses)
+        return None
+
+    def _conjuncts_of(self, name: str, first: State) -> list[temporal.Conjunct]:
+        if (key := (name, *first.values())) not in self._conjuncts:
+            with self._at(whole := self._named(name), dict(first)) as m:
                 self._conjuncts[key] = sorted(temporal.conjuncts(m, whole, self._frame), key=lambda part: part[0])
-        parts = self._conjuncts[key]
-        return (self._holds(t, frame, run, loop_from) for is_late, t, frame in parts if liveness or not is_late)
+        return self._conjuncts[key]
 
     def unfair(self, run: Sequence[State], loop_from: int) -> Span | None:
         """A conjunct of the specification, other than `Init` and `[][Next]_v`, that such a behaviour violates."""
@@ -134,11 +172,16 @@ class Evaluator:
         return next((t.span for t, frame in conjuncts if not self._holds(t, frame, run, loop_from)), None)
 
     def _holds(self, t: Term, frame: Frame, run: Sequence[State], loop_from: int | None) -> bool:
+        with self._on(t, run, loop_from) as m:
+            return bool(m.test(t)(frame))
+
+    @contextmanager
+    def _on(self, t: Term, run: Sequence[State], loop_from: int | None) -> Iterator[Machine]:
         with self._at(t, dict(run[0])) as m:
             if loop_from is not None:
                 m.run, m.loop_from = [dict(each) for each in run], loop_from
                 temporal.move(m, 0)
-            return bool(m.test(t)(frame))
+            yield m
 
     def _states(self, conjuncts: list[tuple[Term, Frame]], before: State | None) -> Iterator[State]:
         if not conjuncts:

@@ -33,8 +33,8 @@ class Machine:
     `enabling` is the instance whose `ENABLED` is being evaluated. If it `is_backwards`, `x \\in S` begins at the end.
     """
 
-    def __init__(self, order: Order, rules: Mapping[str, Rule], variable_count: int) -> None:
-        self.order, self._rules, self.variable_count = order, rules, variable_count
+    def __init__(self, order: Order, rules: Mapping[str, Rule], variable_count: int, is_exact: bool) -> None:
+        self.order, self._rules, self.variable_count, self.is_exact = order, rules, variable_count, is_exact
         self.now: State = {}
         self.after: State = {}
         self.is_initial, self.is_backwards, self.reads = False, False, 0

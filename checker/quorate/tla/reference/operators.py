@@ -8,10 +8,10 @@ from typing import Any
 
 from quorate.tla.clashes import clash_of
 from quorate.tla.errors import Refusal, TooLarge, Undefined
-from quorate.tla.reference.machine import Machine, Rule, placed, taking
+from quorate.tla.reference.machine import NOW, Machine, Rule, placed, taking, unsupported
 from quorate.tla.reference.terms import Code, Frame, Term
 from quorate.tla.reference.unlisted import check_size, incomparable, mismatch
-from quorate.tla.values import Function, entries, function
+from quorate.tla.values import LEVEL, Function, entries, function
 
 _MOST_BITS = 63
 _SEQUENCES, _FUNCTIONS = (tuple, str), (tuple, Function)
@@ -50,6 +50,22 @@ def _strict(compute: Callable[..., Any], wanted: str, *kinds: tuple[type, ...] |
 
 def _numeric(compute: Callable[[int, int], Any]) -> Rule:
     return _strict(compute, "two numbers", (int,), (int,))
+
+
+def _arithmetic(rule: Rule) -> Rule:
+    """The library may use larger numbers, because TLC has Java code in its place."""
+
+    def checked(m: Machine, t: Term, loose: bool) -> Code:
+        code = rule(m, t, loose)
+
+        def run(frame: Frame) -> Any:
+            if -(1 << 31) <= (number := code(frame)) < 1 << 31:
+                return number
+            raise placed(Undefined(f"the result {number} needs more than 32 bits", None, "use smaller numbers"), t)
+
+        return run if m.is_exact and not t.scope.module.in_library else code
+
+    return checked
 
 
 def _require(condition: object, message: str) -> None:
@@ -120,22 +136,30 @@ def _to_string(m: Machine, t: Term, loose: bool) -> Code:
     return _strict(m.order.text, "a value", None)(m, t, loose)
 
 
+def _level(m: Machine, t: Term, loose: bool) -> Code:
+    def run(frame: Frame) -> Any:
+        m.reads |= NOW
+        return 0 if m.is_initial else m.now[LEVEL] if LEVEL in m.now else unsupported(m, t, loose)(frame)
+
+    return run if (t.parts[0].kind, t.parts[0].detail) == ("literal", "level") else unsupported(m, t, loose)
+
+
 RULES: dict[str, Rule] = {
     "\\eq": _equality(True),
     "\\neq": _equality(False),
     "\\iff": _strict(operator.eq, "two Booleans", (bool,), (bool,)),
     "\\equiv": _strict(operator.eq, "two Booleans", (bool,), (bool,)),
-    "\\plus": _numeric(operator.add),
-    "\\minus": _numeric(operator.sub),
-    "\\mul": _numeric(lambda a, b: _small(a * b)),
-    "\\div": _numeric(_quotient),
+    "\\plus": _arithmetic(_numeric(operator.add)),
+    "\\minus": _arithmetic(_numeric(operator.sub)),
+    "\\mul": _arithmetic(_numeric(lambda a, b: _small(a * b))),
+    "\\div": _arithmetic(_numeric(_quotient)),
     "\\mod": _numeric(_remainder),
-    "\\pow": _numeric(_power),
+    "\\pow": _arithmetic(_numeric(_power)),
     "\\lt": _numeric(operator.lt),
     "\\leq": _numeric(operator.le),
     "\\gt": _numeric(operator.gt),
     "\\geq": _numeric(operator.ge),
-    "\\negative": _strict(operator.neg, "a number", (int,)),
+    "\\negative": _arithmetic(_strict(operator.neg, "a number", (int,))),
     "\\circ": _strict(_joined, "two sequences", _SEQUENCES, _SEQUENCES),
     "\\map_to": _strict(lambda key, value: function({key: value}), "two values", None, None),
     "\\compose": _strict(lambda a, b: function({**entries(b), **entries(a)}), "two functions", _FUNCTIONS, _FUNCTIONS),
@@ -146,5 +170,6 @@ RULES: dict[str, Rule] = {
     "SubSeq": _strict(_part, "a sequence and two numbers", _SEQUENCES, (int,), (int,)),
     "Cardinality": _strict(len, "a set", (frozenset,)),
     "ToString": _to_string,
+    "TLCGet": taking(1, _level),
     "TLCSet": taking(2, lambda m, t, loose: lambda frame: True),
 }

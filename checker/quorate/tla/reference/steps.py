@@ -11,7 +11,7 @@ from quorate.tla.reference.calls import TRANSPARENT, entry, primed, unfolded, va
 from quorate.tla.reference.expressions import branch
 from quorate.tla.reference.machine import AFTER, NOW, Machine, Rule, in_order, placed, taking
 from quorate.tla.reference.scopes import Context, Mapped
-from quorate.tla.reference.sets import bindings
+from quorate.tla.reference.sets import bindings, contains
 from quorate.tla.reference.terms import Code, Frame, Term
 from quorate.tla.values import State
 
@@ -100,6 +100,24 @@ def _call(m: Machine, t: Term) -> Step:
         return step(m, body)(inner, known)
 
     return run
+
+
+def _entry(m: Machine, t: Term) -> Step:
+    """TLC takes the steps of `f[k]`, if `f` is a function whose entries it has not computed."""
+    guard, keys = _guard(m, t), t.parts[1:]
+    argument = m.code(keys[0] if len(keys) == 1 else Term("tuple_literal", t.node, t.scope, keys))
+
+    def run(frame: Frame, known: State) -> Iterable[State]:
+        whole, inner = unfolded(m, t.parts[0], frame)
+        if whole.kind != "function_literal" or whole.scope.module.in_library:
+            return guard(frame, known)
+        _enter(m, known)
+        m.spend(1)
+        if not contains(m.code(whole, True)(inner).domain, key := argument(frame)):
+            return guard(frame, known)
+        return step(m, whole.parts[-1])((*inner, key) if len(whole.parts) == 2 else inner + key, known)
+
+    return run if m.is_exact else guard
 
 
 def _junction(m: Machine, t: Term) -> Step:
@@ -323,6 +341,7 @@ _STEPS: dict[str, Callable[[Machine, Term], Step]] = {
     **dict.fromkeys(("forall", "exists"), _quantifier),
     **dict.fromkeys(("if_then_else", "case", "\\implies"), _conditional),
     **dict.fromkeys(("\\eq", "\\in", "\\subseteq"), _assignment),
+    "function_evaluation": _entry,
     "\\unchanged": _unchanged,
     "\\cdot": _composition,
     "step_expr_or_stutter": _or_stutter,

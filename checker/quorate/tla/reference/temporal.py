@@ -3,12 +3,35 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from enum import Enum, auto
+from typing import NamedTuple, TypeAlias
 
 from quorate.tla.errors import Unsupported
 from quorate.tla.reference.calls import unfolded
 from quorate.tla.reference.machine import AFTER, NOW, Machine, Rule, placed, taking
+from quorate.tla.reference.scopes import Slot
 from quorate.tla.reference.sets import bindings
 from quorate.tla.reference.terms import Code, Frame, Term
+from quorate.tla.values import Value
+
+Witnesses: TypeAlias = "tuple[tuple[str, Value], ...]"
+
+
+class Form(Enum):
+    """A formula P without time, `[]P`, or any other."""
+
+    NOW = auto()
+    ALWAYS = auto()
+    LATE = auto()
+
+
+class Conjunct(NamedTuple):
+    """A conjunct of a property, with the values of the quantifiers around it."""
+
+    is_late: bool
+    term: Term
+    frame: Frame
+    witnesses: Witnesses
 
 
 def move(m: Machine, position: int) -> None:
@@ -26,16 +49,27 @@ def is_temporal(m: Machine, t: Term, seen: set[Term]) -> bool:
     return any(is_temporal(m, each, seen) for each in (*t.parts, *bodies))
 
 
-def conjuncts(m: Machine, t: Term, frame: Frame) -> list[tuple[bool, Term, Frame]]:
-    """The conjuncts of a property, each after whether it is more than a formula P without time, or `[]P`."""
-    whole, inner = unfolded(m, t, frame)
+def form_of(m: Machine, t: Term, frame: Frame) -> Form:
+    whole, _ = unfolded(m, t, frame)
     if not is_temporal(m, whole, set()):
-        return [(False, t, frame)]
-    if whole.kind == "\\land":
-        return [part for each in whole.parts for part in conjuncts(m, each, inner)]
-    if whole.kind == "forall":
-        return [part for each in bindings(m, whole)(inner) for part in conjuncts(m, whole.parts[-1], each)]
-    return [(whole.kind != "\\always" or is_temporal(m, whole.parts[0], set()), t, frame)]
+        return Form.NOW
+    return Form.LATE if whole.kind != "\\always" or is_temporal(m, whole.parts[0], set()) else Form.ALWAYS
+
+
+def bound_values(body: Term, frame: Frame) -> Witnesses:
+    """The names of a binder with their values, from its body."""
+    slots = [(name, each) for name, each in body.scope.entries.items() if isinstance(each, Slot)]
+    return tuple((name, frame[x.index][x.component[0]] if x.component else frame[x.index]) for name, x in slots)
+
+
+def conjuncts(m: Machine, t: Term, frame: Frame, witnesses: Witnesses = ()) -> list[Conjunct]:
+    whole, inner = unfolded(m, t, frame)
+    if (form := form_of(m, t, frame)) is Form.LATE and whole.kind == "\\land":
+        return [part for each in whole.parts for part in conjuncts(m, each, inner, witnesses)]
+    if form is Form.LATE and whole.kind == "forall":
+        body, frames = whole.parts[-1], bindings(m, whole)(inner)
+        return [part for each in frames for part in conjuncts(m, body, each, witnesses + bound_values(body, each))]
+    return [Conjunct(form is Form.LATE, t, frame, witnesses)]
 
 
 def _values(m: Machine, t: Term, test: Code, frame: Frame, start: int) -> Iterator[bool]:

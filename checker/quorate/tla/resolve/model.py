@@ -71,6 +71,13 @@ class Model(Reader):
                 hint = f"add `CONSTANT {name} = …` to `{config.source.name}`"
                 raise BadConfiguration(f"the constant `{name}` has no value", constant.span, hint)
 
+    def check_constants(self) -> None:
+        """As in TLC, only an operator with parameters can be replaced by one that reads variables."""
+        for name, constant in self._constants.items():
+            if not constant.parameters and constant.span and self._replaced[constant.span].facts.level:
+                hint = "replace it by a definition without variables"
+                raise BadConfiguration(f"the setting of the constant `{name}` reads a variable", constant.span, hint)
+
     def named(self, word: Word) -> Closure:
         """A formula that the configuration names."""
         name = word.text

@@ -11,7 +11,7 @@ from tree_sitter import Node
 
 from quorate.source import Span, did_you_mean
 from quorate.support import plurals
-from quorate.tla.errors import HINTS, BadModule, Refusal, Unsupported
+from quorate.tla.errors import HINTS, BadModule, Refusal, Unsupported, UntranslatedLevel
 from quorate.tla.modules import text_of
 from quorate.tla.resolve.expressions import Binder, Definition, Expr, Op
 from quorate.tla.resolve.scopes import Instance, Meaning, Scope, child, children, name_of, symbol
@@ -156,6 +156,8 @@ class Reader(ABC):
                     binders = tuple(Binder(each) for each in "abc"[:count])
                     body = self.use(name, [Expr(Op.BOUND, (), span, each) for each in binders], scope, span)
                     return Expr(Op.LAMBDA, (), span, Definition("LAMBDA", binders, lambda: body, span, True))
+            case "TLCGet" if [(each.op, each.data) for each in arguments] == [(Op.LITERAL, "level")]:
+                return refused(UntranslatedLevel("`TLCGet` is not supported", span, HINTS["TLCGet"]))
             case str(word):
                 return _unknown(word, scope, span)
         message = f"`{name}` does not take {plurals.count(len(arguments), 'argument')}"
@@ -173,7 +175,7 @@ class Reader(ABC):
         """`I!Op(a)` for an instance, or `Name!2` for an item of a list."""
         prefix, last = children(node)
         span, inside = scope.span(node), scope
-        path = [children(each)[0] for each in children(prefix)]
+        path = [(children(each) or [each])[0] for each in children(prefix)]
         for part in [*path, last]:
             head, *given = children(part) if part.type in ("bound_op", "bound_nonfix_op") else [part]
             name, arguments = name_of(head), [self.expr(each, scope) for each in given]

@@ -283,6 +283,7 @@ static inline void found(Worker *w, uint32_t finding, const State *s UNUSED)
     part->graph->goals[part->source] |= UINT64_C(1) << finding;
 }
 
+static inline bool wants_fairness(const Worker *w) { return ((const Part *)w->batch)->graph; }
 HOT void emit_still(Worker *w, uint32_t action UNUSED) { w->steps++; }
 static inline void undefined(Worker *w, uint32_t finding UNUSED, uint32_t action UNUSED) { w->failed = true; }
 static inline void overflow(Worker *w) { halt(w->search, STOPPED_CAPACITY); }

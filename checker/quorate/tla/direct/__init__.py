@@ -1,0 +1,9 @@
+"""Checks a module of TLA+ without a translation to a spec: no types, no ranges, and no compiler for each model.
+
+`lowering` expands the resolved expressions into one `graph` of operations, and `statements` finds the assignments in
+actions. `system` has the parts of a configuration as nodes of that graph. `program` writes them for the evaluator in
+`runtime/`, a model for the kernels of `native/`, and `runtime` loads it. `safety` and `liveness` run these kernels.
+
+Nothing of this is trusted. The reference evaluator repeats each counterexample in `replay`, and tests each "holds" in
+`sampling`. The entry point is `check`.
+"""

@@ -1,0 +1,261 @@
+"""Looks for a behaviour of the specification that violates a property, with the kernel for fair runs of `native/`.
+
+The specification and the negated property become *cases*: conjunctions, of which a run must satisfy one. The kernel
+answers the usual ones as questions about one graph. For `P ~> Q` with `WF_v(A)`, it looks for a run that begins in a
+state with P, avoids Q, and serves a weak group. Any other case gets an `Automaton`, and a graph of its own.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import closing, contextmanager
+from dataclasses import dataclass, field, replace
+from typing import NamedTuple
+
+from quorate.native.fair_goals import MOST_GOALS
+from quorate.native.fair_runs import check_graph
+from quorate.native.library import FairStatus, NativeFairGraph, NativeQuestion, Search, Stop
+from quorate.search.answer import End
+from quorate.search.problem import Options
+from quorate.search.progress import OnProgress
+from quorate.support.budget import stop_for
+from quorate.support.frozen import frozen
+from quorate.tla.direct.automaton import Automaton
+from quorate.tla.direct.graph import Code, Graph, Node
+from quorate.tla.direct.runtime import Runtime
+from quorate.tla.direct.safety import FIRST_GOAL, Goal, searched, with_goals
+from quorate.tla.direct.system import Claim, Occasion, Roots, System
+from quorate.tla.direct.temporal import (
+    AllOf,
+    Always,
+    Atom,
+    Eventually,
+    Fairness,
+    Formula,
+    NormalForm,
+    cases_of,
+    conjuncts,
+)
+from quorate.tla.values import Value
+
+_MOST_STEP_TESTS = 11
+_ACTIONS = 4095  # as in model.h. The graph has the class of a step as its action: a bit for each test that it fails
+
+
+@frozen
+class _Case:
+    """A run that starts to avoid the states with `avoid` in one with `begin`, which may have to be initial.
+
+    From some point on, all its states are `lasting`, and all its steps `allowed`. It returns to `recurring` forever.
+    """
+
+    fairness: tuple[Fairness, ...] = ()
+    others: tuple[Formula, ...] = ()
+    is_initial: bool = True
+    begin: tuple[Node, ...] = ()
+    avoid: Node | None = None
+    lasting: tuple[Node, ...] = ()
+    allowed: tuple[Node, ...] = ()
+    missed: Node | None = None
+
+    @property
+    def goals(self) -> list[Node]:
+        return [*self.begin, *self.lasting, *filter(None, (self.avoid, self.missed))]
+
+
+@dataclass
+class _Batch:
+    """Cases that share a graph, each with its claim. A case without a claim is one of the specification alone."""
+
+    fairness: tuple[Fairness, ...]
+    others: tuple[Formula, ...]
+    cases: list[tuple[Claim | None, _Case]] = field(default_factory=list)
+    goals: dict[Node, None] = field(default_factory=dict)
+    allowed: dict[Node, None] = field(default_factory=dict)
+
+    def admits(self, case: _Case) -> bool:
+        has_room = (
+            len({*self.goals, *case.goals}) <= MOST_GOALS and len({*self.allowed, *case.allowed}) <= _MOST_STEP_TESTS
+        )
+        return has_room and (self.fairness, self.others) == (case.fairness, case.others)
+
+    def add(self, claim: Claim | None, case: _Case) -> None:
+        self.cases.append((claim, case))
+        self.goals |= dict.fromkeys(case.goals)
+        self.allowed |= dict.fromkeys(case.allowed)
+
+    def bits(self, *goals: Node | None) -> int:
+        return sum(1 << number for number, each in enumerate(self.goals, FIRST_GOAL) if each in goals)
+
+    def question(self, case: _Case) -> NativeQuestion:
+        failed = sum(1 << number for number, each in enumerate(self.allowed) if each in case.allowed)
+        excluded = [bool(step_class & failed) for step_class in range(_ACTIONS)]
+        begin, lasting = self.bits(*case.begin), self.bits(*case.lasting)
+        return NativeQuestion(
+            begin, self.bits(case.avoid), lasting, case.is_initial, False, excluded, self.bits(case.missed)
+        )
+
+
+class Lasso(NamedTuple):
+    """The values of the variables in each state. The last state is the one at `loop_from` again, or the run stops."""
+
+    states: list[tuple[Value, ...]]
+    loop_from: int
+
+
+class UndefinedInGraph(Exception):
+    """A part of a temporal formula has no value in some state or step. A search with these `goals` finds it."""
+
+    def __init__(self, goals: Sequence[Goal]) -> None:
+        super().__init__()
+        self.goals = goals
+
+
+class FairRuns:
+    """The results so far: `violations`, the claims that `hold`, and a behaviour of the specification, if there is one.
+
+    The claims that are `unbegun` have a premise that is never true.
+    """
+
+    def __init__(self, system: System, runtime: Runtime, claims: Sequence[Claim]) -> None:
+        self._system, self._runtime, self._graph = system, runtime, system.graph
+        self.violations: dict[Claim, Lasso] = {}
+        self.behaviour: Lasso | None = None
+        self.unbegun = {*claims}
+        forms = NormalForm(system.graph, system.model.order, runtime.constant)
+        assumed = [forms.of(each, is_positive=True) for each in system.assumed]
+        self._batches: list[_Batch] = []
+        for claim in (None, *claims):
+            negated = [forms.of(claim.formula, is_positive=False)] if claim else []
+            for each in cases_of(AllOf((*assumed, *negated))):
+                self._add(claim, _case_of(self._graph, each))
+
+    def _add(self, claim: Claim | None, case: _Case) -> None:
+        if (batch := next((each for each in self._batches if each.admits(case)), None)) is None:
+            self._batches.append(batch := _Batch(case.fairness, case.others))
+        batch.add(claim, case)
+
+    def is_decided(self, claim: Claim | None) -> bool:
+        """Without a claim: whether it is known if the specification has a behaviour."""
+        is_found = claim in self.violations if claim else self.behaviour is not None
+        return is_found or all(claim != own for batch in self._batches for own, _ in batch.cases)
+
+    def search(self, options: Options, progress: OnProgress, after_graph: Callable[[], None]) -> None:
+        """Calls `after_graph` before the runtime gets another program. Raises UndefinedInGraph, and `STOPS`."""
+        while self._batches:
+            batch = self._batches[0]
+            if not all(self.is_decided(claim) for claim, _ in batch.cases):
+                with self._graph_of(batch, options, progress) as (search, graph):
+                    for claim, case in batch.cases:
+                        self._answer(claim, batch.question(case), search, graph)
+                after_graph()
+            del self._batches[0]
+
+    def _answer(self, claim: Claim | None, question: NativeQuestion, search: Search, graph: NativeFairGraph) -> None:
+        if claim and graph.occurs(question.begin):
+            self.unbegun.discard(claim)
+        found = None if self.is_decided(claim) else graph.find(question)
+        check_graph(search, graph)
+        if found is not None:
+            states = [self._runtime.variables(each)[: len(self._system.variables)] for each in found[0]]
+            self.behaviour = self.behaviour or _without_stuttering(states, found[1])
+            self.violations |= {claim: _without_stuttering(states, found[1])} if claim else {}
+
+    @contextmanager
+    def _graph_of(
+        self, batch: _Batch, options: Options, progress: OnProgress
+    ) -> Iterator[tuple[Search, NativeFairGraph]]:
+        system, runtime, findings = self._system, self._runtime, FIRST_GOAL + len(batch.goals)
+        roots, variables = self._model_of(batch)
+        runtime.load_model(system.root_node(roots), variables, findings)
+        with searched(runtime, [Stop.NEVER] * findings, replace(options, depth=None), progress) as (search, end):
+            if end is not End.COMPLETE:
+                raise stop_for("interrupted" if end is End.INTERRUPTED else "time" if end is End.TIME else "memory")
+            with runtime.following(search):
+                graph = search.fair_graph(b"\xff" * runtime.library.shape.state_bytes, (False, True))
+            with closing(graph):
+                if graph.status is FairStatus.UNSUPPORTED and not search.stopped:
+                    raise UndefinedInGraph([*self._evaluations(batch)])
+                check_graph(search, graph)
+                yield search, graph
+
+    def _model_of(self, batch: _Batch) -> tuple[Roots, list[Node]]:
+        g, system, fairness = self._graph, self._system, [*batch.fairness]
+        roots, variables = (
+            with_goals(system, system.roots(), [Goal(Occasion.IN_STATES, each) for each in batch.goals]),
+            [*system.variables],
+        )
+        if batch.others:
+            automaton, stutters = Automaton(g, batch.others), g.unchanged(g.node(Code.TUPLE, *variables))
+            keeps = system.lowering.statements.all_of(g.node(Code.KEEP, each) for each in variables)
+            roots = roots._replace(
+                initial=g.node(Code.ALL, g.node(Code.ASSIGN, automaton.variable, g.literal(0)), roots.initial),
+                next=automaton.product(g.node(Code.ANY, roots.next, keeps)),
+                step_constraints=[g.disjunction([stutters, each]) for each in roots.step_constraints],
+            )
+            variables.append(automaton.variable)
+            fairness += automaton.fairness()
+        for number, test in enumerate(batch.allowed):
+            bit = g.node(Code.CASE, test, g.literal(0), g.literal(1 << number))
+            roots = roots._replace(step_class=g.node(Code.PLUS, roots.step_class, bit))
+        conditions = [
+            g.node(Code.LIST, each.is_enabled, each.is_taken, detail=int(each.is_strong)) for each in fairness
+        ]
+        return roots._replace(fairness=conditions), variables
+
+    def _evaluations(self, batch: _Batch) -> Iterator[Goal]:
+        """Goals that are never found, but evaluate each part of the formulas."""
+        g, atoms = self._graph, [*_atoms_in(AllOf((*batch.fairness, *batch.others)))]
+        for each in (*map(Atom, batch.goals), *(Atom(test, True) for test in batch.allowed), *atoms):
+            occasion = Occasion.IN_STATES if each.on_stuttering is None else Occasion.IN_STEPS
+            yield Goal(occasion, g.conjunction([each.test, g.false]))
+
+
+def _atoms_in(formula: Formula) -> Iterator[Atom]:
+    match formula:
+        case Atom():
+            yield formula
+        case Fairness(is_enabled, is_taken):
+            yield from (Atom(is_enabled), Atom(is_taken, False))
+        case Always(part) | Eventually(part):
+            yield from _atoms_in(part)
+        case _:
+            yield from (atom for each in formula.parts for atom in _atoms_in(each))
+
+
+def _case_of(g: Graph, formulas: Sequence[Formula]) -> _Case:
+    case, others = _Case(), list[Formula]()
+    for formula in formulas:
+        match formula:
+            case Fairness():
+                case = replace(case, fairness=(*case.fairness, formula))
+            case Eventually(Always(Atom(test, None))):
+                case = replace(case, lasting=(g.conjunction([*case.lasting, test]),))
+            case Eventually(Always(Atom(test, True))):
+                case = replace(case, allowed=(g.conjunction([*case.allowed, test]),))
+            case Always(Eventually(Atom(test, None))) if case.missed is None:
+                case = replace(case, missed=g.negation(test))
+            case Always(Eventually(Atom(test, None))):
+                case = replace(case, fairness=(*case.fairness, Fairness(g.negation(test), g.false)))
+            case Always(Eventually(Atom(test, False))):
+                case = replace(case, fairness=(*case.fairness, Fairness(g.true, test)))
+            case _:
+                others.append(formula)
+    is_later = len(others) == 1 and isinstance(others[0], Eventually)
+    now, stays = list[Node](), list[Node]()
+    for formula in conjuncts(others[0].part) if is_later and isinstance(others[0], Eventually) else others:
+        match formula:
+            case Atom(test, None):
+                now.append(test)
+            case Always(Atom(test, None)):
+                stays.append(test)
+            case _:
+                return replace(case, others=tuple(others))
+    begin, avoid = (g.conjunction(now),) * bool(now), g.negation(g.conjunction(stays)) if stays else None
+    return replace(case, is_initial=not is_later, begin=begin, avoid=avoid)
+
+
+def _without_stuttering(states: Sequence[tuple[Value, ...]], loop_from: int) -> Lasso:
+    """An automaton can move while the variables stay."""
+    kept = [i for i, each in enumerate(states) if i == 0 or each != states[i - 1]]
+    return Lasso([states[i] for i in kept], sum(i <= loop_from for i in kept) - 1)

@@ -1,0 +1,354 @@
+"""From resolved expressions to nodes. Operators are expanded with their arguments, and recursive ones are called."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from typing import NamedTuple, TypeAlias
+
+from quorate.source import Span
+from quorate.support.plurals import count
+from quorate.tla.direct.graph import INFINITE, NAMES, PRIMES, VARIABLES, Code, Graph, Node, Recursion
+from quorate.tla.direct.statements import Statements
+from quorate.tla.direct.unlisted import Unlisted
+from quorate.tla.errors import BadModule, TooLarge, Unsupported, UntranslatedLevel
+from quorate.tla.resolve.closures import Closure
+from quorate.tla.resolve.expressions import Binder, Definition, Expr, Instantiation, Level, Op
+from quorate.tla.values import LEVEL, PRINTING, ModelValue
+
+_MOST_INSTANCES = 64
+"""The most nested instances of a recursive operator, for different arguments that are not passed by value."""
+
+_PLAIN = {
+    Op.UNDEFINED: Code.UNDEFINED, Op.NOT: Code.NOT, Op.IFF: Code.IFF, Op.EQUAL: Code.EQUAL, Op.SET: Code.SET,
+    Op.RANGE: Code.RANGE, Op.FLATTEN: Code.FLATTEN, Op.CARDINALITY: Code.CARDINALITY, Op.IN: Code.IN,
+    Op.SUBSET_EQ: Code.SUBSET_EQ, Op.NAT: Code.NAT, Op.INT: Code.INT, Op.STRINGS: Code.STRINGS,
+    Op.SEQUENCES: Code.SEQUENCES, Op.SUBSETS: Code.SUBSETS, Op.FUNCTIONS: Code.FUNCTIONS, Op.TUPLE: Code.TUPLE,
+    Op.SINGLETON: Code.SINGLETON, Op.MERGE: Code.MERGE, Op.LENGTH: Code.LENGTH, Op.APPEND: Code.APPEND,
+    Op.HEAD: Code.HEAD, Op.TAIL: Code.TAIL, Op.CONCAT: Code.CONCAT, Op.SUBSEQUENCE: Code.SUBSEQUENCE,
+    Op.BOX: Code.BOX, Op.ANGLE: Code.ANGLE, Op.ALWAYS: Code.ALWAYS, Op.EVENTUALLY: Code.EVENTUALLY,
+}  # fmt: skip
+_SIGNS = {
+    "+": Code.PLUS, "-": Code.MINUS, "*": Code.TIMES, "/": Code.QUOTIENT, "%": Code.REMAINDER, "^": Code.POWER,
+    "<": Code.LESS, "<=": Code.AT_MOST, ">": Code.GREATER, ">=": Code.AT_LEAST,
+}  # fmt: skip
+_BINDERS = {
+    Op.FORALL: Code.FORALL, Op.EXISTS: Code.EXISTS, Op.CHOOSE: Code.CHOOSE, Op.FILTER: Code.FILTER,
+    Op.FUNCTION: Code.FUNCTION,
+}  # fmt: skip
+_LOGIC = frozenset({Code.AND, Code.OR, Code.FORALL, Code.EXISTS, Code.EQUAL, Code.IN, Code.SUBSET_EQ, Code.BOX})
+"""The nodes that an action treats in another way than a value."""
+
+
+class Operator(NamedTuple):
+    """A definition, with the meanings of the names around it that it uses. Those are in the order of its facts."""
+
+    definition: Definition
+    captured: tuple[Meaning, ...]
+
+
+Meaning: TypeAlias = "Node | Operator"
+Env: TypeAlias = "Mapping[Binder, Meaning]"
+
+
+class Lowering:
+    """`implications` has the place of each. The flags say that there is a `TLCGet("level")` or a `\\cdot`."""
+
+    def __init__(self, model_values: Sequence[ModelValue]) -> None:
+        self.graph, self.model_values = Graph(), model_values
+        self.unlisted = Unlisted(self.graph)
+        self.statements = Statements(self.graph)
+        self.implications: dict[Node, Span | None] = {}
+        self.uses_level = self.composes = False
+        self._enabling: Instantiation | None = None  # within its `ENABLED`, its variables have their own registers
+        self._expanded: dict[object, Node] = {}
+        self._recursions: dict[Definition, dict[object, Recursion]] = {}
+
+    def env_of(self, closure: Closure) -> Env:
+        found = ((name, closure.env[name]) for name in closure.expr.facts.free)
+        return {name: self.meaning(each.expr, self.env_of(each)) for name, each in found}
+
+    def of_closure(self, closure: Closure) -> Node:
+        return self.node(closure.expr, self.env_of(closure))
+
+    def meaning(self, e: Expr, env: Env) -> Meaning:
+        """The meaning of an argument, which may be an operator."""
+        if e.op is Op.BOUND:
+            return env[e.data]
+        return self.operator(e, env) if e.op is Op.LAMBDA else self.node(e, env)
+
+    def operator(self, e: Expr, env: Env) -> Operator:
+        """The operator that a call or an argument names."""
+        if isinstance(e.data, Definition):
+            return Operator(e.data, tuple(env[name] for name in e.data.facts.free))
+        if isinstance(e.data, Binder) and isinstance(found := env[e.data], Operator):
+            return found
+        raise BadModule("an operator is expected here", e.span, "pass the name of an operator, or a `LAMBDA`")
+
+    def node(self, e: Expr, env: Env) -> Node:
+        g, outer = self.graph, self.graph.span
+        g.span = e.span or outer
+        found = self._of_expression(e, env)
+        g.span = outer
+        return found
+
+    def _of_expression(self, e: Expr, env: Env) -> Node:
+        g = self.graph
+        if code := _PLAIN.get(e.op):
+            return g.node(code, *[self.node(each, env) for each in e.args])
+        match e.op:
+            case Op.BOUND if isinstance(found := env[e.data], Node):
+                return found
+            case Op.LITERAL:
+                return g.literal(e.data)
+            case Op.VARIABLE:
+                return g.variable(e.data)
+            case Op.CALL if isinstance(e.data, Definition) and e.data.span is None and e.data.name in PRINTING:
+                return self._printed(e, env)
+            case Op.CALL:
+                return self.call(self.operator(e, env), [self.meaning(each, env) for each in e.args])
+            case Op.UNSUPPORTED if isinstance(e.data, UntranslatedLevel):
+                return self.level()
+            case Op.UNSUPPORTED:
+                raise e.data
+            case Op.BOUND | Op.LAMBDA:
+                raise BadModule("an operator is used as a value here", g.span, "give it its arguments")
+            case Op.ASSERT:
+                return g.node(Code.CASE, self.node(e.args[0], env), g.true, g.node(Code.UNDEFINED))
+            case Op.IF:
+                return self._cases(e, env)
+            case Op.ENABLED:
+                return self._enabled(e, env)
+            case Op.WEAK_FAIRNESS | Op.STRONG_FAIRNESS:
+                parts = self._enabled(e, env), self.node(e.args[0], env)
+                return g.node(Code.FAIR, *parts, detail=int(e.op is Op.STRONG_FAIRNESS))
+            case Op.FOLD | Op.SELECT:
+                return self._with_operator(e, env)
+        return self._binder(e, env) if e.binds else self._operation(e, [self.node(each, env) for each in e.args])
+
+    def level(self) -> Node:
+        self.uses_level = True
+        return self.graph.variable(LEVEL, self.graph.literal(0))
+
+    def _operation(self, e: Expr, parts: list[Node]) -> Node:
+        g = self.graph
+        match e.op:
+            case Op.AND:
+                return g.conjunction(parts)
+            case Op.OR:
+                return g.disjunction(parts)
+            case Op.IMPLIES:
+                implication = g.node(Code.CASE, parts[0], g.conjunction(parts[1:]), g.true)
+                self.implications.setdefault(implication, e.span)
+                return implication
+            case Op.ARITHMETIC | Op.COMPARE:
+                return g.node(_SIGNS[e.data], *parts, detail=int(e.span is None))
+            case Op.NEGATIVE:
+                return g.node(Code.MINUS, g.literal(0), *parts, detail=int(e.span is None))
+            case Op.UNION:
+                return self.unlisted.union(*parts)
+            case Op.INTERSECTION:
+                return self.unlisted.intersection(*parts)
+            case Op.DIFFERENCE:
+                return self.unlisted.difference(*parts)
+            case Op.PRODUCT | Op.RECORD | Op.RECORDS:
+                keys = g.node(Code.SET, *map(g.literal, e.data or range(1, len(parts) + 1)))
+                return g.node(Code.RECORD if e.op is Op.RECORD else Code.PRODUCT, keys, *parts)
+            case Op.APPLY if parts[0].code is Code.FUNCTION:  # as in TLC, only this entry is computed
+                name, domain, body = parts[0].parts
+                entry = g.node(Code.CASE, g.node(Code.IN, name, domain), body, g.node(Code.UNDEFINED))
+                return g.node(Code.LET, name, parts[1], entry)
+            case Op.APPLY:
+                return g.node(Code.APPLY, *parts)
+            case Op.DOMAIN:
+                return parts[0].parts[1] if parts[0].code is Code.FUNCTION else g.node(Code.DOMAIN, *parts)
+            case Op.TO_STRING:
+                return g.node(Code.TO_STRING, *parts, g.literal(tuple(each.name for each in self.model_values)))
+            case Op.COMPOSITION if not self._enabling:
+                self.composes = True
+                return g.node(Code.COMPOSITION, *parts)
+            case Op.PRIME:
+                return g.primed(parts[0])
+            case Op.UNCHANGED:
+                return g.unchanged(parts[0])
+            case Op.LEADS_TO:
+                follows = g.node(Code.CASE, parts[0], g.node(Code.EVENTUALLY, parts[1]), g.true)
+                return g.node(Code.ALWAYS, follows)
+        raise Unsupported("this expression is not supported", g.span, "write it in another way")
+
+    def _printed(self, e: Expr, env: Env) -> Node:
+        """What is shown can use operators that are not supported, such as the statistics of TLC."""
+        shown, *others = e.args
+        result = self.node(others[0], env) if others else self.graph.true
+        operators = (each.definition for each in _operators(env[name] for name in shown.facts.free))
+        if any(isinstance(each, Expr) and each.op is Op.UNSUPPORTED for each in _reachable([shown, *operators])):
+            return self.graph.node(Code.OPAQUE, result)
+        return self.graph.node(Code.PRINT, self.node(shown, env), result)
+
+    def _cases(self, e: Expr, env: Env) -> Node:
+        parts = list[Node]()
+        while e.op is Op.IF:
+            parts += (self.node(each, env) for each in e.args[:2])
+            e = e.args[2]
+        return self.graph.node(Code.CASE, *parts, self.node(e, env))
+
+    # --- bound names --------------------------------------------------------------------------------
+
+    def reads(self, meanings: Iterable[Meaning]) -> int:
+        found = 0
+        for each in meanings:
+            found |= each.reads if isinstance(each, Node) else self.reads(each.captured)
+        return found
+
+    def names_for(self, e: Expr, env: Env, number: int, taken: int = 0) -> tuple[Node, ...]:
+        """Names that hide none that the expression uses."""
+        return self.graph.names(number, taken | self.reads(env[name] for name in e.facts.free))
+
+    def domain(self, binder: Binder, e: Expr, env: Env) -> Node:
+        among = self.node(e, env)
+        is_known = among.code is Code.PRODUCT and among.parts[0].parts == self._positions(binder.items)
+        return self.graph.node(Code.TUPLES, among, detail=binder.items) if binder.items and not is_known else among
+
+    def _positions(self, length: int) -> tuple[Node, ...]:
+        return tuple(map(self.graph.literal, range(1, length + 1)))
+
+    def _binder(self, e: Expr, env: Env) -> Node:
+        g = self.graph
+        if e.op is Op.EXCEPT:
+            (old,) = self.names_for(e, env, 1)
+            whole, key = (self.node(each, env) for each in e.args[:2])
+            return g.node(Code.EXCEPT, old, whole, key, self.node(e.args[2], {**env, e.binds[0]: old}))
+        bounds, body = [*zip(e.binds, e.args, strict=False)], e.args[-1]
+        while e.op in (Op.FORALL, Op.EXISTS) and body.op is e.op and e.span and body.span is e.span:
+            bounds, body = [*bounds, (body.binds[0], body.args[0])], body.args[-1]
+        names = self.names_for(e, env, len(bounds))
+        found = self.node(body, {**env, **{binder: name for (binder, _), name in zip(bounds, names, strict=True)}})
+        for name, (binder, among) in zip(names, bounds, strict=True):  # as in TLC, the first name changes fastest
+            found = g.node(_BINDERS.get(e.op, Code.IMAGE), name, self.domain(binder, among, env), found)
+            found = g.node(Code.FLATTEN, found) if e.op is Op.IMAGE and name is not names[0] else found
+        return found
+
+    def _with_operator(self, e: Expr, env: Env) -> Node:
+        is_fold = e.op is Op.FOLD
+        operator, *others = e.args if is_fold else e.args[::-1]
+        names = self.names_for(e, env, 1 + is_fold)
+        parts = [self.node(each, env) for each in others]
+        body = self.call(self.operator(operator, env), names)
+        return self.graph.node(Code.FOLD if is_fold else Code.SELECT, *names, *parts, body)
+
+    # --- calls --------------------------------------------------------------------------------------
+
+    def body_env(self, operator: Operator, arguments: Sequence[Meaning]) -> Env:
+        definition = operator.definition
+        if len(arguments) != len(definition.parameters):
+            message = f"`{definition.name}` takes {count(len(definition.parameters), 'argument')}, not {len(arguments)}"
+            raise BadModule(message, self.graph.span, "correct the call")
+        return dict(
+            zip((*definition.facts.free, *definition.parameters), (*operator.captured, *arguments), strict=True)
+        )
+
+    def call(self, operator: Operator, arguments: Sequence[Meaning]) -> Node:
+        place = None if operator.definition.span else self.graph.span  # a remark in the library is about its caller
+        if (key := (operator, self._enabling, place, *arguments)) not in self._expanded:
+            self._expanded[key] = self._expansion(operator, arguments)
+        return self._expanded[key]
+
+    def _expansion(self, operator: Operator, arguments: Sequence[Meaning]) -> Node:
+        g, definition, env = self.graph, operator.definition, self.body_env(operator, arguments)
+        if definition.at and definition.facts.recursions:
+            (key,) = g.names(1, self.reads(operator.captured))
+            entry = Operator(definition.at, tuple(env[name] for name in definition.at.facts.free))
+            return g.node(Code.FUNCTION, key, self.node(definition.body.args[0], env), self.call(entry, [key]))
+        if definition.is_recursive or (definition.is_entry and definition.facts.recursions):
+            return self._recursive_call(operator, arguments)
+        if definition.is_entry and isinstance(argument := arguments[0], Node):
+            (key,) = g.names(1, self.reads(operator.captured))
+            return g.node(Code.LET, key, argument, self.node(definition.body, self.body_env(operator, [key])))
+        body = self.node(definition.body, env)
+        if self._enabling and definition in self._enabling.variables:
+            return g.variable(definition, body)
+        is_in_java = definition.span is None and not definition.local and body.code in _LOGIC
+        return g.node(Code.OPAQUE, body) if is_in_java else body
+
+    def _recursive_call(self, operator: Operator, arguments: Sequence[Meaning]) -> Node:
+        g, definition = self.graph, operator.definition
+        if definition.facts.level is Level.TEMPORAL or any(isinstance(x, Node) and x.is_temporal for x in arguments):
+            raise Unsupported("a recursive temporal formula is not supported", g.span, "write it with `\\A` or `\\E`")
+        operators = [*_operators([operator, *arguments])]
+        may_prime = any(each.definition.facts.primes_names for each in operators)
+        fixed = [None if definition.is_entry or self._is_passed_by_value(x, may_prime) else x for x in arguments]
+        instances = self._recursions.setdefault(definition, {})
+        if (key := (operator, self._enabling, *fixed)) not in instances:
+            self._check_nesting(definition)
+            outside = self.reads([operator, *filter(None, fixed)])
+            reads = outside | self._mentioned(operators)
+            reads |= (reads & VARIABLES) << 1 if any(each.definition.facts.primes for each in operators) else 0
+            recursion = instances[key] = Recursion(g.names(fixed.count(None), outside), reads)
+            parameters = iter(recursion.parameters)
+            env = self.body_env(operator, [each or next(parameters) for each in fixed])
+            recursion.body = self.node(definition.body, env)
+        values = (each for each, own in zip(arguments, fixed, strict=True) if own is None and isinstance(each, Node))
+        return g.node(Code.CALL, *values, detail=instances[key])
+
+    def _check_nesting(self, definition: Definition) -> None:
+        if sum(each.body is None for each in self._recursions[definition].values()) >= _MOST_INSTANCES:
+            message = f"each call of `{definition.name}` gets another operator, action or unlisted set"
+            raise TooLarge(message, self.graph.span, "pass this argument on unchanged")
+
+    def _is_passed_by_value(self, argument: Meaning, may_prime: bool) -> bool:
+        if not isinstance(argument, Node) or (may_prime and argument.reads & VARIABLES):
+            return False
+        if argument.code in (Code.VARIABLE, Code.PRIMED):  # the operator may give it its value
+            return False
+        is_action = argument.reads & PRIMES and argument.code in _LOGIC | {
+            Code.SAME,
+            Code.CASE,
+            Code.ANGLE,
+            Code.COMPOSITION,
+        }
+        return not is_action and not self.unlisted.forms(argument) & INFINITE
+
+    def _mentioned(self, operators: Iterable[Operator]) -> int:
+        """The variables that these operators, or any that they call, can read."""
+        g, reads, own = self.graph, 0, self._enabling.variables if self._enabling else []
+        for each in _reachable([each.definition for each in operators]):
+            if isinstance(each, Definition):
+                reads |= g.variable(each).reads if each in own else 0
+            elif each.op is Op.VARIABLE:
+                reads |= g.variable(each.data).reads
+            elif isinstance(each.data, UntranslatedLevel):
+                reads |= self.level().reads
+        return reads
+
+    # --- ENABLED ------------------------------------------------------------------------------------
+
+    def _enabled(self, e: Expr, env: Env) -> Node:
+        outer, instance = self._enabling, e.data if e.data and e.data.substitutes else None
+        passed = [env[name] for name in e.facts.free]
+        takes_state = self.reads(passed) & ~NAMES or self._mentioned(_operators(passed))
+        if (outer and outer is not instance) or (instance and (takes_state or not instance.variables)):
+            message = "this `ENABLED`, `WF` or `SF` is not supported within an instance that has variables"
+            hint = "write it in the module that declares them, and pass it no action or variable as an argument"
+            raise Unsupported(message, self.graph.span, hint)
+        self._enabling = instance
+        action = self.node(e.args[0], env)
+        self._enabling = outer
+        return self.statements.enabled(action)
+
+
+def _operators(meanings: Iterable[Meaning]) -> Iterable[Operator]:
+    """The operators among these, and those that they have captured."""
+    for each in meanings:
+        if isinstance(each, Operator):
+            yield each
+            yield from _operators(each.captured)
+
+
+def _reachable(todo: list[Expr | Definition]) -> Iterator[Expr | Definition]:
+    """These, their parts, and the definitions that they call."""
+    seen = set[Expr | Definition]()
+    while todo:
+        if (found := todo.pop()) not in seen:
+            seen.add(found)
+            yield found
+            called = [found.data] if isinstance(found, Expr) and isinstance(found.data, Definition) else []
+            todo += (*found.args, *called) if isinstance(found, Expr) else [found.body]

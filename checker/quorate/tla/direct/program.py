@@ -1,0 +1,126 @@
+"""Writes the nodes that some roots need as numbers for evaluator.h, and chooses those that remember their results."""
+
+from __future__ import annotations
+
+from array import array
+from collections.abc import Callable, Sequence
+
+from quorate.tla.direct.graph import INFINITE, REGISTERS, STATEMENTS, Code, Node, registers_in
+from quorate.tla.direct.lowering import Lowering
+from quorate.tla.direct.statements import Mode
+from quorate.tla.values import Value
+
+_MOST_KEYS = 24
+_LEAST_COST, _COSTLY = 8, 10
+_CHEAP = frozenset({
+    Code.APPLY, Code.DOMAIN, Code.EQUAL, Code.SAME, Code.KEPT, Code.LESS, Code.AT_MOST, Code.GREATER, Code.AT_LEAST,
+    Code.PLUS, Code.MINUS, Code.TIMES, Code.NOT, Code.AND, Code.OR, Code.OR_OF_ALL, Code.CASE, Code.LENGTH, Code.HEAD,
+    Code.CARDINALITY, Code.IN, Code.BETWEEN, Code.OF_KIND, Code.PERHAPS_OF_KIND, Code.LET, Code.IS_SEQUENCE,
+})  # fmt: skip
+"""The operations that need no loop, and make no value."""
+
+_FUNCTION_NAMES = {
+    **{code: f"{'statement' if code in STATEMENTS else 'operation'}_{code.name.lower()}" for code in Code},
+    **dict.fromkeys((*REGISTERS, Code.LITERAL, Code.LIST), "operation_register"),
+    **dict.fromkeys(INFINITE, "operation_unlisted"),
+}
+
+
+class Program:
+    """`nodes` are in the order of `code`, the root first. `functions` names the functions of C that they use.
+
+    `variables` are the parts of a state. `word_of` stores a value in the evaluator's heap.
+    """
+
+    def __init__(
+        self, lowering: Lowering, root: Node, variables: Sequence[Node], word_of: Callable[[Value], int]
+    ) -> None:
+        self._lowering = lowering
+        lowering.statements.finish()
+        self._executables: dict[Node, Node] = {}
+        self._costs: dict[Node, int] = {}
+        self.nodes = [self._executable(root)]
+        self._parts: dict[Node, list[Node]] = {}
+        self._numbers, self._remembering = {self.nodes[0]: 0}, set[Node]()
+        for n in self.nodes:
+            self._add_parts(n)
+        self._allot_registers(variables)
+        self.functions: dict[str, int] = {}
+        self.code, self._memos = array("i"), 0
+        for n in self.nodes:
+            self._write(n, word_of)
+        self.sizes = len(self.nodes), self._memos, self._next_register, self._width, len(variables), self._changing
+
+    def _executable(self, n: Node) -> Node:
+        """The node with the same value that the evaluator has an operation for."""
+        if (found := self._executables.get(n)) is None:
+            g, found = self._lowering.graph, n
+            match n.code:
+                case Code.OPAQUE:
+                    found = n.parts[0]
+                case Code.IN | Code.SUBSET_EQ:
+                    found = self._lowering.unlisted.relation(n)
+                case Code.COMPOSITION:
+                    found = g.node(Code.ALLOWS, self._lowering.statements.statement(n, Mode.ENABLED))
+                    self._lowering.statements.finish()
+                case Code.BOX:
+                    found = g.node(Code.OR, *n.parts[::-1])
+                case Code.ANGLE:
+                    found = g.node(Code.AND, g.negation(n.parts[1]), n.parts[0])
+            found = self._executables[n] = n if found is n else self._executable(found)
+        return found
+
+    def _add_parts(self, n: Node) -> None:
+        """A result is worth remembering if the node reads less than its parent, or has several parents."""
+        parts = (*n.detail.parameters, *n.parts, n.detail.body) if n.code in (Code.CALL, Code.RECUR) else n.parts
+        self._parts[n] = [] if n.code is Code.KEEP else [*map(self._executable, parts)]
+        is_inner = n.code not in STATEMENTS and n.code not in (Code.LIST, Code.CALL)
+        for part in self._parts[n]:
+            if part in self._numbers or not is_inner or part.reads != n.reads:
+                self._remembering.add(part)
+            if part not in self._numbers:
+                self._numbers[part] = len(self.nodes)
+                self.nodes.append(part)
+
+    def _cost(self, n: Node) -> int:
+        """An estimate of the work of a node, without the rounds of its loops."""
+        if n not in self._costs:
+            inner = (self._cost(self._executable(each)) for each in n.parts)
+            is_free = not n.reads or (n.code in REGISTERS and not n.parts)
+            self._costs[n] = 0 if is_free else min(1000, (1 if n.code in _CHEAP else _COSTLY) + sum(inner))
+        return self._costs[n]
+
+    def _allot_registers(self, variables: Sequence[Node]) -> None:
+        reads = 0
+        for n in self.nodes:
+            reads |= n.reads
+        used = [*registers_in(reads)]
+        numbers = dict.fromkeys(
+            [*(each.detail for each in variables), *(i for code, i in used if code is not Code.NAME)]
+        )
+        self._width = len(numbers)
+        self._registers = {(Code.VARIABLE, number): 1 + i for i, number in enumerate(numbers)}
+        self._registers |= {(Code.PRIMED, number): 1 + self._width + i for i, number in enumerate(numbers)}
+        for key in used:
+            self._registers.setdefault(key, 1 + len(self._registers))
+        self._changing = self._next_register = 1 + len(self._registers)
+
+    def _write(self, n: Node, word_of: Callable[[Value], int]) -> None:
+        is_statement, register, keys, cost = n.code in STATEMENTS, 0, list[int](), 0
+        if n.code in REGISTERS:
+            register = self._registers[n.code, n.detail]
+        elif n.code is Code.KEEP:
+            keys = [self._registers[Code.VARIABLE, each.detail] for each in n.parts]
+        elif is_statement or n.code is Code.LIST:
+            pass
+        elif not n.reads:
+            register, self._next_register = self._next_register, self._next_register + 1
+        elif n in self._remembering and (cost := self._cost(n)) >= _LEAST_COST and n.reads.bit_count() <= _MOST_KEYS:
+            keys = [*map(self._registers.__getitem__, registers_in(n.reads))]
+            self._memos += 1
+        function = self.functions.setdefault(_FUNCTION_NAMES[n.code], len(self.functions))
+        is_literal, parts = n.code is Code.LITERAL, self._parts[n]
+        detail = n.detail if isinstance(n.detail, int) and not is_literal else 0
+        constant = word_of(n.detail) if is_literal else 0
+        self.code.extend((function, is_statement, register, detail, constant, cost, len(parts), len(keys)))
+        self.code.extend((*map(self._numbers.__getitem__, parts), *keys))

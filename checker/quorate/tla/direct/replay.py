@@ -1,0 +1,166 @@
+"""The results for the runs that a search has found. The reference evaluator repeats each of them."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from itertools import pairwise
+
+from quorate.interpret.replay import place
+from quorate.source import Span
+from quorate.tla.clashes import clash_within
+from quorate.tla.direct.liveness import Lasso
+from quorate.tla.direct.runtime import NoValue
+from quorate.tla.direct.system import Claim, Occasion, System
+from quorate.tla.direct.traces import Row, Traces
+from quorate.tla.errors import Difference, PerhapsUndefined, Undefined
+from quorate.tla.reference import Evaluator
+from quorate.tla.reference.temporal import Form
+from quorate.tla.reference.unlisted import incomparable
+from quorate.tla.values import LEVEL, State
+from quorate.verdict import PropertyResult, Status
+from quorate.verdict.check import ERROR_NAMES
+
+DEADLOCK_RESULT = PropertyResult("Deadlock", "deadlock", Status.UNKNOWN)
+
+
+def open_result(claim: Claim) -> PropertyResult:
+    return PropertyResult(claim.name, claim.occasion.kind, Status.UNKNOWN, place(claim.span) if claim.span else None)
+
+
+class Replay:
+    """Its methods raise Difference if the module does not confirm a run, and a Refusal if it cannot be evaluated."""
+
+    def __init__(self, system: System, reference: Evaluator, traces: Traces) -> None:
+        self._system, self._reference, self._traces = system, reference, traces
+        self._config = system.model.config
+
+    def state(self, row: Row) -> State:
+        return dict(zip(self._system.names, row, strict=True))
+
+    def successors(self, row: Row) -> Iterator[Row]:
+        before = self.state(row)
+        level = [] if (own := before.get(LEVEL)) is None else [int(own) + 1]  # type: ignore[arg-type]
+        return ((*each.values(), *level) for each in self._reference.successors(before))
+
+    def is_within_constraints(self, row: Row, before: Row | None) -> bool:
+        value, state = self._reference.holds, self.state(row)
+        steps = self._config.action_constraints
+        return all(value(each.text, state) for each in self._config.constraints) and (
+            before is None or all(value(each.text, self.state(before), state) for each in steps)
+        )
+
+    def violated_part(self, claim: Claim, run: Sequence[Row]) -> PropertyResult | None:
+        """The result without a trace, if the end of a run violates a claim of safety."""
+        is_invariant = any(word.text == claim.origin for word in self._config.invariants)
+        form = Form.NOW if is_invariant or claim.occasion is Occasion.INITIALLY else Form.ALWAYS
+        states = [*map(self.state, run[-2 if claim.occasion is Occasion.IN_STEPS else -1 :])]
+        if (reason := self._reference.why_false(claim.origin, states, len(states) - 1, {form})) is None:
+            return None
+        clause = self._traces.clause(reason, is_of_step=claim.occasion is Occasion.IN_STEPS)
+        return replace(open_result(claim), status=Status.VIOLATED, clauses=(clause,))
+
+    # --- findings -----------------------------------------------------------------------------------
+
+    def violation(self, claim: Claim, run: Sequence[Row]) -> PropertyResult:
+        try:
+            self.follow(run)
+            result = self.violated_part(claim, run)
+        except Undefined:
+            return self.error(run)
+        if result is None:
+            raise Difference(f"a counterexample of the search does not violate `{claim.name}` in the module")
+        return replace(result, trace=self._traces.trace(run))
+
+    def deadlock(self, run: Sequence[Row]) -> PropertyResult:
+        try:
+            self.follow(run)
+            if any(True for _ in self.successors(run[-1])):
+                raise Difference("a deadlock of the search has a step in the module")
+        except Undefined:
+            return self.error(run)
+        return replace(DEADLOCK_RESULT, status=Status.VIOLATED, trace=self._traces.trace(run))
+
+    def endless_violation(self, claim: Claim, lasso: Lasso) -> PropertyResult:
+        try:
+            states = self.behaviour(lasso)
+            reason = self._reference.why_false(claim.origin, states, lasso.loop_from, {Form.LATE})
+        except Undefined as error:
+            return self._of_error(error, lasso.states)
+        if reason is None:
+            raise Difference(f"a counterexample of the search does not violate `{claim.name}` in the module")
+        trace, note = self._traces.trace(lasso.states, lasso.loop_from), self._traces.neglected_steps(lasso)
+        clause = self._traces.clause(reason, is_of_step=False)
+        return replace(open_result(claim), status=Status.VIOLATED, trace=trace, clauses=(clause,), message=note)
+
+    def behaviour(self, lasso: Lasso) -> list[State]:
+        """The different states of a lasso, which must satisfy the whole specification."""
+        self.follow(lasso.states)
+        states = [*map(self.state, lasso.states[: max(lasso.loop_from + 1, len(lasso.states) - 1)])]
+        if lasso.states[-1] != lasso.states[lasso.loop_from]:
+            raise Difference("a loop of the search does not return to its first state")
+        if span := self._reference.unfair(states, lasso.loop_from):
+            raise Difference(f"a fair run of the search violates the specification at {span.place}")
+        return states
+
+    def follow(self, run: Sequence[Row]) -> None:
+        first = {name: value for name, value in self.state(run[0]).items() if name != LEVEL}
+        if not self._reference.is_initial(first) or any(b not in self.successors(a) for a, b in pairwise(run)):
+            raise Difference("a run of the search is not a run of the module")
+
+    # --- errors -------------------------------------------------------------------------------------
+
+    def error(self, run: Sequence[Row]) -> PropertyResult:
+        """The result for the first undefined operation on a run. Raises NoValue if the module has none there."""
+        for end in (len(run),) if self._is_run(run) else range(1, len(run) + 1):
+            try:
+                self._evaluate_end(run[:end])
+            except Undefined as error:
+                return self._of_error(error, run[:end])
+        raise NoValue
+
+    def initial_error(self) -> Exception:
+        """What to raise if the search has failed to list the initial states."""
+        try:
+            for state in self._reference.initial_states():
+                self._check_kinds(state, self._system.model.behaviour().inits[0].expr.span)
+                self.is_within_constraints((*state.values(), *[1] * (LEVEL in self._system.names)), None)
+        except Undefined as error:
+            return error
+        return NoValue()
+
+    def _is_run(self, run: Sequence[Row]) -> bool:
+        try:
+            self.follow(run)
+        except Undefined:
+            return False
+        return True
+
+    def _evaluate_end(self, run: Sequence[Row]) -> None:
+        """Evaluates all that a search does in the last state. In one that a constraint cuts, that is only safety."""
+        system, last, before = self._system, run[-1], run[-2] if len(run) > 1 else None
+        for claim in system.safety:
+            if claim.occasion is not Occasion.INITIALLY or before is None:
+                self.violated_part(claim, run)
+        if not self.is_within_constraints(last, before):
+            return
+        for word in filter(None, [self._config.view]):
+            self._reference.value(word.text, self.state(last))
+        for after in self.successors(last):
+            self._check_kinds(self.state(after), system.model.behaviour().next.expr.span)
+            self.is_within_constraints(after, last)
+        for states in ([self.state(each) for each in run[-count:]] for count in (1, 2)):
+            for claim in system.liveness:
+                list(self._reference.conjuncts(claim.origin, states, 0))
+                self._reference.unfair(states, 0)
+
+    def _check_kinds(self, state: State, span: Span | None) -> None:
+        for name, value in state.items():
+            if clash := clash_within(value, self._system.model.order):
+                message = "`{}` gets a set that has both {} and {}".format(name, *clash)
+                raise Undefined(message, span, incomparable(clash).hint)
+
+    def _of_error(self, error: Undefined, run: Sequence[Row]) -> PropertyResult:
+        status = Status.UNKNOWN if isinstance(error, PerhapsUndefined) else Status.VIOLATED
+        at, trace, kind = place(error.span) if error.span else None, self._traces.trace(run), "undefined"
+        return PropertyResult(ERROR_NAMES[kind], kind, status, at, trace, (), error.message, error.code)

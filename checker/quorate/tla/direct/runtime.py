@@ -1,0 +1,266 @@
+"""Python interface of evaluator.h, with ctypes."""
+
+from __future__ import annotations
+
+import ctypes
+import struct
+from array import array
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from contextlib import contextmanager
+from ctypes import c_bool, c_size_t, c_uint32, c_uint64, c_void_p
+from enum import Enum, IntEnum, IntFlag
+from pathlib import Path
+from typing import NamedTuple
+
+from quorate.native.build import BREADTH_FIRST, FAIR_RUNS
+from quorate.native.kernels import compiling, including, own_copy
+from quorate.native.library import Library, Search, in_thread
+from quorate.source import Span
+from quorate.support.budget import Budget, Cause, Stopped, stop_for
+from quorate.support.waiting import EVERY, on_wait
+from quorate.tla.direct.graph import Node
+from quorate.tla.direct.lowering import Lowering
+from quorate.tla.direct.program import Program
+from quorate.tla.values import Function, ModelValue, Order, Value, entries
+
+SOURCE = Path(__file__).parent / "runtime" / "evaluator.h"
+_FIRST_ATOM, _FALSE, _FIRST_NUMBER, _ZERO, _FIRST_STORED = 1, (1 << 22) - 2, 1 << 22, 1 << 23, 1 << 24  # as in heap.h
+
+
+class Kernel(Enum):
+    """The kernels with which the evaluator is compiled: a file, and its macros."""
+
+    PLAIN = BREADTH_FIRST, ()
+    VIEW = BREADTH_FIRST, ("VIEW_AT=2",)
+    FAIR = FAIR_RUNS, ("FAIRNESS",)
+
+
+class _Form(IntEnum):
+    SET = 1
+    SEQUENCE = 2
+    FUNCTION = 3
+    TEXT = 4
+    LARGE_NUMBER = 5
+
+
+_NO_MEMORY = 4  # as in machine.h
+
+
+class Remark(IntFlag):
+    TIE = 1
+    CLASH = 2
+
+
+class Remarks:
+    """The places with each kind of remark, in all programs so far."""
+
+    def __init__(self) -> None:
+        self.places: dict[Remark, dict[Span | None, None]] = {each: {} for each in Remark}
+
+    def add(self, runtime: Runtime) -> None:
+        for n, found in runtime.remarks():
+            for each in found:
+                self.places[each][n.span] = None
+
+
+class NoValue(Exception):
+    """An evaluation has failed. The reference evaluator can say why."""
+
+
+class Successor(NamedTuple):
+    """A step: the number of its label, its arguments, and the values of the variables after it."""
+
+    label: int
+    arguments: tuple[Value, ...]
+    values: tuple[Value, ...]
+
+
+@contextmanager
+def opened(kernel: Kernel, lowering: Lowering, order: Order, budget: Budget) -> Iterator[Runtime]:
+    """The evaluator with a kernel, for one module. Raises Unavailable and Stopped."""
+    file, defines = kernel.value
+    with compiling(), own_copy(including(SOURCE), defines, "-O2", file, budget) as library:
+        try:
+            yield Runtime(library, kernel, lowering, order, budget)
+        finally:
+            library.module_close()
+
+
+class Runtime:
+    """The values of one module, and the program that was loaded last. Its methods raise NoValue and Stopped."""
+
+    def __init__(self, library: ctypes.CDLL, kernel: Kernel, lowering: Lowering, order: Order, budget: Budget) -> None:
+        self._c, self._lowering, self._order, self._budget = library, lowering, order, budget
+        self.has_view = kernel is Kernel.VIEW
+        self._atoms: list[Value] = [*lowering.model_values, *order.words]
+        self._words = {atom: word for word, atom in enumerate(self._atoms, _FIRST_ATOM)}
+        self._values: dict[int, Value] = {}
+        self._program: Program | None = None
+        self._group: object = None  # the library reads it
+        library.module_open.restype = library.module_load.restype = library.module_is_too_large.restype = c_bool
+        library.module_header.restype, library.module_bytes.restype = ctypes.POINTER(c_uint32), c_uint64
+        strings = array("I", [number for each in order.words for number in (len(each), *map(ord, each))])
+        self._types = bytes([0, *map(_type_of, lowering.model_values)])  # the library reads them
+        memory, types = c_uint64(budget.memory_left), self._types if any(self._types) else None
+        if not library.module_open(memory, len(lowering.model_values), types, strings.tobytes(), len(strings)):
+            raise Stopped("memory")
+        self.library = Library(library, "sized_kernel")
+
+    # --- programs -----------------------------------------------------------------------------------
+
+    def load(self, root: Node, variables: Sequence[Node] = ()) -> None:
+        program = Program(self._lowering, root, variables, self._word_of)
+        functions = [ctypes.cast(getattr(self._c, name), c_void_p) for name in program.functions]
+        code, words = program.code.buffer_info()
+        sizes, table = array("I", program.sizes).tobytes(), (c_void_p * len(functions))(*functions)
+        is_loaded = self._c.module_load(c_void_p(code), c_size_t(words), sizes, table)
+        self._program = program
+        if not is_loaded:
+            raise Stopped("memory")
+
+    def load_model(self, roots: Node, variables: Sequence[Node], findings: int) -> None:
+        """Loads a list with the members of `roots` in states.h."""
+        self.load(roots, variables)
+        self._c.module_set_roots(findings)
+
+    def permute(self, group: Sequence[Sequence[ModelValue]]) -> None:
+        """Makes the views of the loaded model canonical. Each row has the images of all model values."""
+        rows = array("I", [word for row in group for word in (0, *map(self._words.__getitem__, row))])
+        lists = [self._stored(_Form.SEQUENCE, range(count)) for count in (len(group), 1)]
+        self._group = rows
+        self._c.module_set_group(c_void_p(rows.buffer_info()[0]), *lists)
+
+    def remarks(self) -> Iterator[tuple[Node, Remark]]:
+        for number, n in enumerate(self._program.nodes if self._program else ()):
+            if found := self._c.module_remarks(number):
+                yield n, Remark(found)
+
+    @property
+    def is_too_large(self) -> bool:
+        """Whether the search has needed a set that it cannot list."""
+        return bool(self._c.module_is_too_large())
+
+    @property
+    def bytes_used(self) -> int:
+        return int(self._c.module_bytes())
+
+    @contextmanager
+    def following(self, search: Search) -> Iterator[None]:
+        """The block in which the limits of a search also end an evaluation."""
+        self._c.module_follow(search.handle)
+        try:
+            yield
+        finally:
+            self._c.module_follow(None)
+
+    # --- evaluation ---------------------------------------------------------------------------------
+
+    def constant(self, n: Node) -> Value:
+        """The value of a node that needs no state. It replaces the program."""
+        self.load(n)
+        return self._value_of(self._interruptible(self._c.module_evaluate))
+
+    def variables(self, packed: bytes) -> tuple[Value, ...]:
+        return (*map(self._value_of, self._items(self._checked(self._c.module_variables(_aligned(packed))))),)
+
+    def successors(self, values: Iterable[Value]) -> list[Successor]:
+        """The steps from a state in their order, also those that a constraint cuts, up to one that is undefined."""
+        words = array("I", map(self._word_of, values)).tobytes()
+        link, found = self._interruptible(lambda: self._c.module_steps(words)), []
+        while items := self._items(link):
+            label, arguments, link, *values = items
+            shown = map(self._value_of, self._items(arguments))
+            found.append(Successor(label - _ZERO, (*shown,), (*map(self._value_of, values),)))
+        return found[::-1]
+
+    def packed(self, values: Iterable[Value]) -> bytes:
+        """The state with these values of the variables, and with its view."""
+        state = (c_uint64 * 4)()
+        self._checked(self._c.module_pack(array("I", map(self._word_of, values)).tobytes(), state))
+        return bytes(state)
+
+    def _interruptible(self, query: Callable[[], int]) -> int:
+        stops, wait = list[Cause](), on_wait.get()
+
+        def watch() -> None:
+            self._budget.check_time()
+            wait("evaluating the module")
+
+        def stop(why: Cause) -> None:
+            stops.append(why)
+            self._c.module_stop(c_bool(True))
+
+        word = in_thread(query, watch, EVERY, stop)
+        self._c.module_stop(c_bool(False))
+        if stops:
+            raise stop_for(stops[0])
+        return self._checked(word)
+
+    def _checked(self, word: int) -> int:
+        if not word:
+            raise Stopped("memory") if self._c.module_failure() == _NO_MEMORY else NoValue
+        return word
+
+    # --- values -------------------------------------------------------------------------------------
+
+    def _stored(self, form: _Form, words: Iterable[int]) -> int:
+        listed = array("I", words)
+        return self._checked(self._c.module_store(form, listed.tobytes(), len(listed)))
+
+    def _word_of(self, value: Value) -> int:
+        match value:
+            case bool():
+                return _FALSE + value
+            case int() if _FIRST_NUMBER <= value + _ZERO < _FIRST_STORED:
+                return value + _ZERO
+            case int():
+                return self._stored(_Form.LARGE_NUMBER, struct.unpack("II", struct.pack("q", value)))
+            case ModelValue():
+                return self._words[value]
+            case str():
+                return self._words.get(value) or self._stored(_Form.TEXT, map(ord, value))
+            case frozenset():
+                return self._stored(_Form.SET, map(self._word_of, self._order.sorted(value)))
+            case tuple():
+                return self._stored(_Form.SEQUENCE, map(self._word_of, value))
+        values = [self._word_of(entries(value)[key]) for key in self._order.sorted(value)]
+        return self._stored(_Form.FUNCTION, [*values, self._word_of(frozenset(value))])
+
+    def _items(self, word: int) -> list[int]:
+        """The words after a header. A function has one more than its length."""
+        header = self._c.module_header(word)
+        items: list[int] = header[1 : 1 + (header[0] >> 3) + (header[0] & 7 == _Form.FUNCTION)]
+        return items
+
+    def _value_of(self, word: int) -> Value:
+        if word < _FALSE:
+            return self._atoms[word - _FIRST_ATOM]
+        if word < _FIRST_STORED:
+            return word - _ZERO if word >= _FIRST_NUMBER else word > _FALSE
+        if word not in self._values:
+            self._values[word] = self._compound(_Form(self._c.module_header(word)[0] & 7), self._items(word))
+        return self._values[word]
+
+    def _compound(self, form: _Form, items: list[int]) -> Value:
+        match form:
+            case _Form.SET:
+                return frozenset(map(self._value_of, items))
+            case _Form.SEQUENCE:
+                return tuple(map(self._value_of, items))
+            case _Form.FUNCTION:
+                return Function(
+                    zip(map(self._value_of, self._items(items[-1])), map(self._value_of, items), strict=False)
+                )
+            case _Form.TEXT:
+                return "".join(map(chr, items))
+            case _Form.LARGE_NUMBER:
+                return int(struct.unpack("q", struct.pack("II", *items))[0])
+
+
+def _type_of(value: ModelValue) -> int:
+    """In TLC, a name such as `n_1` has the type `n`. It can be compared only with model values of no other type."""
+    return value.name.encode()[0] if len(value.name) > 2 and value.name[1] == "_" else 0
+
+
+def _aligned(packed: bytes) -> ctypes.Array[c_uint64]:
+    return (c_uint64 * 4).from_buffer_copy(packed)

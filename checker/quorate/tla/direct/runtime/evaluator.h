@@ -1,0 +1,212 @@
+/* A model (model.h) that evaluates the program of any module of TLA+, and its functions for runtime.py.
+ *
+ * It has static variables, so a library serves one module at a time. It is compiled with VIEW_AT or FAIRNESS if needed.
+ */
+#ifndef TLA_EVALUATOR_H
+#define TLA_EVALUATOR_H
+
+#include "functions.h"
+#include "memos.h"
+#include "states.h"
+
+extern const Kernel kernel;
+
+Kernel sized_kernel; /* with the findings of the program */
+
+/* The numbers that describe a node, before those of its parts and keys. As in program.py. */
+typedef struct {
+    int32_t function, is_statement, reg, detail, constant, cost, count, key_count;
+} NodeCode;
+
+/* The words of a value, or of several, for a job. */
+typedef struct {
+    Rest rest;
+    const Value *words;
+    uint32_t count;
+    Form form;
+    const Node *node;
+    const State *state;
+    State *packed;
+    Value result;
+} Query;
+
+static Failure last_failure;
+
+static Value answer_query(void (*job)(Machine *, void *), Query query)
+{
+    last_failure = run_job(true, job, &query);
+    return last_failure ? NO_VALUE : query.result;
+}
+
+static void unload_program(void)
+{
+    clear_machines();
+    free(program.nodes);
+    free(program.parts);
+    memset(&program, 0, sizeof program);
+    memset(&group, 0, sizeof group);
+}
+
+void module_close(void)
+{
+    unload_program();
+    close_heap();
+}
+
+/* The words are strings, each after its length. */
+static void store_texts(Machine *m, void *task)
+{
+    Query *q = task;
+    Value *texts = m->top;
+    for (const Value *word = q->words; word < q->words + q->count; word += 1 + *word) {
+        Value *first = m->top;
+        push_words(m, word + 1, *word);
+        push_word(m, pop_value(m, TEXT, first));
+    }
+    heap.end_of_strings = heap.first_string + (Value)(m->top - texts);
+    q->result = heap.texts = pop_value(m, SEQUENCE, texts);
+    heap.empty_set = pop_value(m, SET, texts);
+    heap.empty_sequence = pop_value(m, SEQUENCE, texts);
+}
+
+/* Begins a module with so many model values, and these different strings. Call `module_close` even if it fails. */
+bool module_open(uint64_t bytes, uint32_t model_values, const uint8_t *types, const Value *strings, uint32_t words)
+{
+    limits.bytes = bytes;
+    limits.is_stopped = false;
+    if (!open_pool() || !open_heap()) return false;
+    heap.types = types;
+    heap.first_string = FIRST_ATOM + model_values;
+    return answer_query(store_texts, (Query){.words = strings, .count = words});
+}
+
+/* `code` must stay until the next program. `sizes` has the members of `program` from `node_count` to `changing`. */
+bool module_load(const int32_t *code, size_t words, const uint32_t *sizes, void *const *functions)
+{
+    unload_program();
+    memcpy(&program.node_count, sizes, 6 * sizeof *sizes);
+    program.nodes = calloc(program.node_count + 1, sizeof(Node));
+    const Node **parts = program.parts = calloc(words + 2, sizeof *parts);
+    if (!program.nodes || !parts) return false;
+    uint32_t memos = 0;
+    for (Node *n = program.nodes; n < program.nodes + program.node_count; n++) {
+        const NodeCode *c = (const NodeCode *)code;
+        code += sizeof *c / sizeof *code;
+        for (int32_t i = 0; i < c->count; i++) parts[i] = &program.nodes[*code++];
+        *n = (Node){.reg = (uint32_t)c->reg, .count = (uint32_t)c->count, .a = parts[0], .b = parts[1], .parts = parts,
+                    .detail = c->detail, .cost = (uint32_t)c->cost, .key_count = (uint32_t)c->key_count,
+                    .keys = (const uint32_t *)code, .constant = (Value)c->constant};
+        parts += c->count;
+        code += c->key_count;
+        if (c->is_statement) n->execute = (Statement *)functions[c->function];
+        else n->evaluate = n->compute = (Operation *)functions[c->function];
+        if (n->reg >= program.changing) n->evaluate = evaluate_constant;
+        if (n->compute && n->key_count) n->evaluate = recalling_operation(n->key_count), n->memo = memos++;
+    }
+    return true;
+}
+
+/* Makes the parts of the first node the roots. */
+void module_set_roots(uint32_t findings)
+{
+    memcpy(&roots, program.nodes->parts, sizeof roots);
+    sized_kernel = kernel;
+    sized_kernel.shape.findings = findings;
+}
+
+/* `rows` must stay until the next program. The others are the lists 0, 1, 2 … and 0. */
+void module_set_group(const Value *rows, Value all, Value identity)
+{
+    group.rows = rows;
+    group.all = all;
+    group.identity = identity;
+}
+
+/* Call this before a search runs, and with NULL after it. */
+void module_follow(Search *search) { limits.search = search; }
+void module_stop(bool is_stopped) { __atomic_store_n(&limits.is_stopped, is_stopped, __ATOMIC_RELAXED); }
+uint64_t module_bytes(void) { return __atomic_load_n(&heap.bytes, __ATOMIC_RELAXED); }
+bool module_is_too_large(void) { return program.is_too_large; }
+uint32_t module_remarks(uint32_t node) { return program.nodes[node].remarks; }
+const Value *module_header(Value v) { return header_of(v); }
+
+/* --- queries. Each returns NO_VALUE if it fails ---------------------------------------------------------------------- */
+
+Failure module_failure(void) { return last_failure; }
+
+static void store_words(Machine *m, void *task)
+{
+    Query *q = task;
+    push_words(m, q->words, q->count);
+    q->result = pop_sequence(m, q->form, m->stack);
+}
+
+Value module_store(Form form, const Value *words, uint32_t count)
+{
+    return answer_query(store_words, (Query){.form = form, .words = words, .count = count});
+}
+
+static void evaluate_root(Machine *m, void *task)
+{
+    Query *q = task;
+    load_state_registers(m, NULL, NULL);
+    q->result = evaluate(m, q->node);
+}
+
+/* The value of the first node, which must not need a state. */
+Value module_evaluate(void) { return answer_query(evaluate_root, (Query){.node = program.nodes}); }
+
+static void list_variables(Machine *m, void *task)
+{
+    Query *q = task;
+    unpack(q->state, m->top);
+    m->top += program.variables;
+    q->result = pop_value(m, SEQUENCE, m->stack);
+}
+
+/* The tuple of the variables of a state. */
+Value module_variables(const State *s) { return answer_query(list_variables, (Query){.state = s}); }
+
+static void pack_variables(Machine *m, void *task)
+{
+    Query *q = task;
+    pack(m, q->words, NULL, program.variables, (Bundle *)q->packed->w);
+#ifdef VIEW_AT
+    compute_view(m, &(Task){.state = q->packed, .view = q->packed});
+#endif
+    q->result = TRUE_VALUE;
+}
+
+/* Writes the state with these values of the variables, and its view. */
+Value module_pack(const Value *values, State *s) { return answer_query(pack_variables, (Query){.words = values, .packed = s}); }
+
+static void describe_step(Machine *m, const Rest *rest)
+{
+    Query *q = (Query *)rest;
+    Value *first = m->top, arguments = m->arguments ? m->arguments : heap.empty_sequence;
+    Value description[] = {ZERO + (Value)m->label->detail, arguments, q->result};
+    require(m, !m->unassigned);
+    push_words(m, description, 3);
+    push_words(m, primed_registers(m), program.variables);
+    q->result = pop_value(m, SEQUENCE, first);
+}
+
+static void describe_steps(Machine *m, void *task)
+{
+    Query *q = task;
+    load_state_registers(m, NULL, NULL);
+    memcpy(state_registers(m), q->words, program.variables * sizeof(Value));
+    m->is_describing = true;
+    execute(m, q->node, &q->rest);
+}
+
+/* The steps of the `next` root, without constraints, as a linked list from the last one. Each is a tuple of the action,
+ * its arguments, the earlier steps, and the new values of the variables. An error only ends the list. */
+Value module_steps(const Value *values)
+{
+    Query query = {{describe_step}, .words = values, .node = roots.next, .result = heap.empty_sequence};
+    last_failure = run_job(true, describe_steps, &query);
+    return last_failure < NO_MEMORY ? query.result : NO_VALUE;
+}
+
+#endif

@@ -1,0 +1,232 @@
+/* The values of TLA+, and the heap that stores each compound value once. So two values are equal if their words are.
+ *
+ * Model values, the strings of the module's text, Booleans and small numbers are words in this order. Any other value is
+ * the place of a header with its form and length, which its items follow. The elements of a set are sorted (order.h). A
+ * function has its values in the order of its domain, and then that domain. A function on 1..n is always a sequence.
+ *
+ * All threads share the heap. A lookup takes no lock, and an insertion locks one of several tables.
+ */
+#ifndef TLA_HEAP_H
+#define TLA_HEAP_H
+
+#include "sizes.h"
+
+#include <sched.h>
+#include <stdlib.h>
+#include <sys/mman.h>
+
+typedef uint32_t Value;
+
+enum { /* as in runtime.py */
+    NO_VALUE,
+    FIRST_ATOM,
+    FALSE_VALUE = (1 << 22) - 2,
+    TRUE_VALUE,
+    FIRST_NUMBER,
+    ZERO = 1 << 23,
+    FIRST_STORED = 1 << 24,
+};
+
+typedef enum { IMMEDIATE, SET, SEQUENCE, FUNCTION, TEXT, LARGE_NUMBER } Form;
+
+#define FORM_BITS 3
+#define UNIT 2               /* words of the heap for each number of a value */
+#define MOST_UNITS (UINT64_C(1) << 31) /* the kernel needs the highest bit of a view */
+#define CHUNK_UNITS 8192     /* that a thread takes at once */
+#define TABLE_BITS 4
+#define FIRST_SLOT_BITS 11
+#define MOST_GROWTHS 32
+#define SIZE_BITS 63         /* the address of a table has the logarithm of its size in these bits */
+#define LARGE_PAGE ((size_t)2 << 20)
+
+/* Open addressing. A slot is 0, or has a hash and a value. */
+typedef struct {
+    uintptr_t slots __attribute__((aligned(128)));
+    uint64_t used __attribute__((aligned(128)));
+    uintptr_t outgrown[MOST_GROWTHS];
+    uint32_t growths;
+    bool is_locked;
+} Table;
+
+static struct {
+    Value *words; /* the first FIRST_STORED units are not mapped */
+    uint64_t end;
+    Value first_string, end_of_strings, texts; /* `texts`: a sequence with the characters of each such string */
+    const uint8_t *types;                      /* of each model value, or 0. NULL if none has a type */
+    Value empty_set, empty_sequence;
+    uint64_t used __attribute__((aligned(128)));
+    uint64_t bytes; /* of values, tables and memos */
+    Table tables[2 << TABLE_BITS]; /* short values have their own, which are small enough for the processor's cache */
+} heap;
+
+/* The units that a thread has taken, and not used yet. */
+typedef struct {
+    uint64_t next, end;
+} Chunk;
+
+HOT const Value *header_of(Value v) { return heap.words + (size_t)v * UNIT; }
+HOT const Value *items_of(Value v) { return header_of(v) + 1; }
+HOT uint32_t length_of(Value v) { return *header_of(v) >> FORM_BITS; }
+HOT Form form_of(Value v) { return v < FIRST_STORED ? IMMEDIATE : (Form)(*header_of(v) & ((1 << FORM_BITS) - 1)); }
+HOT Value truth(bool b) { return FALSE_VALUE + b; }
+HOT bool is_small_number(Value v) { return v - FIRST_NUMBER < FIRST_STORED - FIRST_NUMBER; }
+HOT bool is_model_value(Value v) { return v < heap.first_string; }
+HOT uint8_t type_of(Value v) { return heap.types && is_model_value(v) ? heap.types[v] : 0; }
+
+#define FOR_EACH_ITEM(item, list) \
+    for (const Value *item = items_of(list), *item##_end = item + length_of(list); item < item##_end; item++)
+
+static void count_bytes(int64_t bytes) { __atomic_add_fetch(&heap.bytes, (uint64_t)bytes, __ATOMIC_RELAXED); }
+
+/* Zeroed addresses that take memory when they are first used, or NULL. */
+static void *reserve_addresses(size_t bytes)
+{
+    char *base = mmap(NULL, bytes, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
+    return base == MAP_FAILED ? NULL : base;
+}
+
+static void use_large_pages(void *base UNUSED, size_t bytes UNUSED)
+{
+#ifdef MADV_HUGEPAGE
+    if (bytes >= LARGE_PAGE) madvise(base, bytes, MADV_HUGEPAGE);
+#endif
+}
+
+/* --- tables ---------------------------------------------------------------------------------------------------------- */
+
+HOT uint64_t *slots_of(uintptr_t table) { return (uint64_t *)(table & ~(uintptr_t)SIZE_BITS); }
+HOT uint64_t mask_of(uintptr_t table) { return (UINT64_C(1) << (table & SIZE_BITS)) - 1; }
+static size_t bytes_of(uintptr_t table) { return (mask_of(table) + 1) * sizeof(uint64_t); }
+
+static uintptr_t new_slots(uint32_t bits)
+{
+    void *slots = reserve_addresses(bytes_of(bits));
+    if (!slots) return 0;
+    use_large_pages(slots, bytes_of(bits));
+    count_bytes((int64_t)bytes_of(bits));
+    return (uintptr_t)slots | bits;
+}
+
+/* Other threads may still read the old slots. So these keep their addresses, and only become empty. */
+static bool grow_table(Table *table)
+{
+    uintptr_t old = table->slots, grown = new_slots((uint32_t)(old & SIZE_BITS) + 1);
+    if (!grown) return false;
+    uint64_t *slots = slots_of(grown), mask = mask_of(grown);
+    for (const uint64_t *slot = slots_of(old), *end = slot + mask_of(old) + 1; slot < end; slot++) {
+        uint64_t at = *slot >> 32 & mask;
+        while (*slot && slots[at]) at = (at + 1) & mask;
+        if (*slot) slots[at] = *slot;
+    }
+    __atomic_store_n(&table->slots, grown, __ATOMIC_RELEASE);
+    table->outgrown[table->growths++] = old;
+    madvise(slots_of(old), bytes_of(old), MADV_DONTNEED);
+    count_bytes(-(int64_t)bytes_of(old));
+    return true;
+}
+
+HOT uint64_t hash_of_words(Value header, const Value *words, uint32_t count)
+{
+    uint64_t hash = header, pair;
+    for (; count > 1; count -= 2, words += 2) {
+        memcpy(&pair, words, sizeof pair);
+        hash = folded(pair ^ hash ^ UINT64_C(0x8bb84b93962eacc9), UINT64_C(0x4b33a62ed433d4a3));
+    }
+    return folded(hash ^ (count ? *words : 0) ^ UINT64_C(0x4d5a2da51de1aa47), UINT64_C(0x9e3779b97f4a7c15));
+}
+
+HOT bool same_words(const Value *a, const Value *b, uint32_t count)
+{
+    if (count > 8) return !memcmp(a, b, count * sizeof *a);
+    Value difference = 0;
+    for (uint32_t i = 0; i < count; i++) difference |= a[i] ^ b[i];
+    return !difference;
+}
+
+/* The stored value, or else NO_VALUE and the slot at which it belongs. */
+HOT Value look_up(uintptr_t table, uint32_t hash, Value header, const Value *words, uint32_t count, uint64_t **empty)
+{
+    uint64_t *slots = slots_of(table), mask = mask_of(table);
+    for (uint64_t at = hash & mask;; at = (at + 1) & mask) {
+        uint64_t slot = __atomic_load_n(&slots[at], __ATOMIC_ACQUIRE);
+        *empty = &slots[at];
+        if (!slot) return NO_VALUE;
+        Value v = (Value)slot;
+        if (slot >> 32 == hash && *header_of(v) == header && same_words(items_of(v), words, count)) return v;
+    }
+}
+
+static bool has_room(Chunk *chunk, uint64_t units)
+{
+    if (chunk->next + units <= chunk->end) return true;
+    uint64_t taken = units > CHUNK_UNITS ? units : CHUNK_UNITS;
+    uint64_t first = __atomic_fetch_add(&heap.used, taken, __ATOMIC_RELAXED);
+    if (first + taken > heap.end) return false;
+    count_bytes((int64_t)(taken * UNIT * sizeof(Value)));
+    *chunk = (Chunk){first, first + taken};
+    return true;
+}
+
+static __attribute__((noinline)) Value
+insert_value(Table *table, Chunk *chunk, uint32_t hash, Value header, const Value *words, uint32_t count)
+{
+    uint64_t units = (count + (uint64_t)UNIT) / UNIT, *empty;
+    if (!has_room(chunk, units)) return NO_VALUE;
+    Value *place = heap.words + chunk->next * UNIT, v = NO_VALUE;
+    place[0] = header;
+    memcpy(place + 1, words, count * sizeof *words);
+    while (__atomic_test_and_set(&table->is_locked, __ATOMIC_ACQUIRE)) sched_yield();
+    if (table->used * 4 < mask_of(table->slots) * 3 || grow_table(table)) {
+        if (!(v = look_up(table->slots, hash, header, words, count, &empty))) {
+            v = (Value)chunk->next;
+            chunk->next += units;
+            table->used++;
+            __atomic_store_n(empty, (uint64_t)hash << 32 | v, __ATOMIC_RELEASE);
+        }
+    }
+    __atomic_clear(&table->is_locked, __ATOMIC_RELEASE);
+    return v;
+}
+
+/* The value of this form with these words, or NO_VALUE if there is no memory. */
+HOT Value intern(Chunk *chunk, Form form, const Value *words, uint32_t count)
+{
+    Value header = (count - (form == FUNCTION)) << FORM_BITS | form;
+    uint64_t hash = hash_of_words(header, words, count), *empty;
+    Table *table = &heap.tables[(hash >> (64 - TABLE_BITS)) * 2 + (count > 4)];
+    Value v = look_up(__atomic_load_n(&table->slots, __ATOMIC_ACQUIRE), (uint32_t)hash, header, words, count, &empty);
+    return v ? v : insert_value(table, chunk, (uint32_t)hash, header, words, count);
+}
+
+/* --- the whole heap -------------------------------------------------------------------------------------------------- */
+
+static size_t heap_size(void) { return (heap.end - FIRST_STORED) * UNIT * sizeof(Value); }
+
+/* If the system limits addresses, half of them stay free for the search. */
+static bool open_heap(void)
+{
+    for (uint64_t units = MOST_UNITS - FIRST_STORED; units >= CHUNK_UNITS && !heap.words; units /= 2) {
+        heap.end = FIRST_STORED + (units & ~(uint64_t)(CHUNK_UNITS - 1));
+        char *base = reserve_addresses(2 * heap_size());
+        if (!base) continue;
+        munmap(base + heap_size(), heap_size());
+        if (heap_size() > LARGE_PAGE) use_large_pages(base + LARGE_PAGE, heap_size() - LARGE_PAGE);
+        heap.words = (Value *)((uintptr_t)base - (uintptr_t)FIRST_STORED * UNIT * sizeof(Value));
+    }
+    heap.used = FIRST_STORED;
+    for (uint32_t i = 0; i < 2 << TABLE_BITS; i++)
+        if (!(heap.tables[i].slots = new_slots(FIRST_SLOT_BITS))) return false;
+    return heap.words;
+}
+
+static void close_heap(void)
+{
+    if (heap.words) munmap((void *)header_of(FIRST_STORED), heap_size());
+    for (Table *table = heap.tables; table < heap.tables + (2 << TABLE_BITS); table++) {
+        if (table->slots) table->outgrown[table->growths++] = table->slots;
+        for (uint32_t i = 0; i < table->growths; i++) munmap(slots_of(table->outgrown[i]), bytes_of(table->outgrown[i]));
+    }
+    memset(&heap, 0, sizeof heap);
+}
+
+#endif

@@ -1,0 +1,101 @@
+/* Results that are remembered: constants, and for each costly node a table from the registers that it reads.
+ *
+ * Each machine has its own tables. One grows while it saves work, and rests for longer and longer if it does not.
+ */
+#ifndef TLA_MEMOS_H
+#define TLA_MEMOS_H
+
+#include "machine.h"
+
+#define FIRST_ROWS 64
+#define MOST_ROWS 65536
+#define MISSES_PER_REVIEW 512
+#define FIRST_PAUSE 16384 /* calls */
+
+static Value evaluate_constant(Machine *m, const Node *n)
+{
+    Value *shared = &program.nodes[n - program.nodes].constant, v = __atomic_load_n(shared, __ATOMIC_ACQUIRE);
+    if (!v) __atomic_store_n(shared, v = n->compute(m, n), __ATOMIC_RELEASE);
+    return m->registers[n->reg] = v;
+}
+
+/* A row has the result, or NO_VALUE, and then the key. */
+HOT Value *row_of(const Machine *m, const Node *n, const Results *results, uint32_t count)
+{
+    uint64_t hash = 0;
+    for (uint32_t i = 0; i < count; i++) hash = (hash + m->registers[n->keys[i]]) * UINT64_C(0x9e3779b97f4a7c15);
+    return results->table + (hash >> 40 & results->mask) * (count + 1);
+}
+
+static void resize_results(Machine *m, const Node *n, Results *results, uint32_t rows)
+{
+    int64_t row_bytes = (int64_t)((n->key_count + 1) * sizeof(Value));
+    Value *table = calloc(rows, (size_t)row_bytes);
+    if (!table) fail_with(m, NO_MEMORY);
+    count_own_bytes(m, row_bytes * (rows - (results->table ? results->mask + 1 : 0)));
+    free(results->table);
+    results->table = table;
+    results->mask = rows - 1;
+    results->filled = 0;
+}
+
+static void review_results(Machine *m, const Node *n, Results *results)
+{
+    uint64_t each = results->work / results->misses + (uint64_t)n->cost, hits = results->calls - results->misses;
+    uint64_t overhead = (uint64_t)results->calls * (2 + n->key_count / 2) + 4 * (uint64_t)results->misses;
+    bool is_full = (results->filled += results->misses) > results->mask;
+    bool may_grow = is_full && results->mask + 1 < MOST_ROWS && each * results->misses > 2 * (uint64_t)results->calls;
+    if (may_grow && (hits * each > overhead || results->mask < 1024)) {
+        resize_results(m, n, results, 4 * (results->mask + 1));
+    } else if (hits * each < overhead) {
+        results->pause = FIRST_PAUSE << results->patience;
+        results->patience += results->patience < 8;
+    }
+    results->calls = results->misses = 0;
+    results->work = 0;
+}
+
+static __attribute__((noinline)) Value remember_result(Machine *m, const Node *n, Results *results)
+{
+    uint64_t before = m->work;
+    Value v = n->compute(m, n);
+    if (!results->table) resize_results(m, n, results, FIRST_ROWS);
+    Value *row = row_of(m, n, results, n->key_count);
+    row[0] = v;
+    for (uint32_t i = 0; i < n->key_count; i++) row[i + 1] = m->registers[n->keys[i]];
+    results->work += m->work - before;
+    results->calls++;
+    if (++results->misses == MISSES_PER_REVIEW) review_results(m, n, results);
+    return v;
+}
+
+HOT Value recall_result(Machine *m, const Node *n, uint32_t count)
+{
+    Results *results = &m->memos[n->memo];
+    if (results->pause) {
+        results->pause--;
+        return n->compute(m, n);
+    }
+    if (results->table) {
+        const Value *row = row_of(m, n, results, count);
+        Value difference = !row[0];
+        for (uint32_t i = 0; i < count; i++) difference |= row[i + 1] ^ m->registers[n->keys[i]];
+        if (!difference) {
+            results->calls += results->calls < UINT32_MAX - MISSES_PER_REVIEW;
+            return row[0];
+        }
+    }
+    return remember_result(m, n, results);
+}
+
+static Value recall_by_one(Machine *m, const Node *n) { return recall_result(m, n, 1); }
+static Value recall_by_two(Machine *m, const Node *n) { return recall_result(m, n, 2); }
+static Value recall_by_three(Machine *m, const Node *n) { return recall_result(m, n, 3); }
+static Value recall_by_many(Machine *m, const Node *n) { return recall_result(m, n, n->key_count); }
+
+static Operation *recalling_operation(uint32_t key_count)
+{
+    return key_count == 1 ? recall_by_one : key_count == 2 ? recall_by_two : key_count == 3 ? recall_by_three : recall_by_many;
+}
+
+#endif

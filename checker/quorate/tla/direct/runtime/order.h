@@ -1,0 +1,246 @@
+/* The order of values, as `Order` in values.py, and comparisons of values of different kinds.
+ *
+ * TLC stops at such a comparison, but whether it gets there can depend on its order of strings. So a comparison fails
+ * only if the values clash in each order, as in clashes.py. Otherwise its node gets a remark, which becomes a warning.
+ */
+#ifndef TLA_ORDER_H
+#define TLA_ORDER_H
+
+#include "machine.h"
+
+typedef enum { MODEL_KIND, STRING_KIND, BOOLEAN_KIND, NUMBER_KIND, SET_KIND, FUNCTION_KIND } Kind; /* as in graph.py */
+
+#define SCANNED 48 /* the most elements that are searched one by one */
+
+HOT Kind kind_of(Value v)
+{
+    static const uint8_t kinds[] = {0, SET_KIND, FUNCTION_KIND, FUNCTION_KIND, STRING_KIND, NUMBER_KIND};
+    if (v >= FIRST_STORED) return (Kind)kinds[form_of(v)];
+    return (Kind)((v >= heap.first_string) + (v >= FALSE_VALUE) + (v >= FIRST_NUMBER));
+}
+
+static __attribute__((noinline)) int64_t large_integer(Machine *m, Value v)
+{
+    int64_t i;
+    memcpy(&i, items_of(with_form(m, v, LARGE_NUMBER)), sizeof i);
+    return i;
+}
+
+HOT int64_t integer(Machine *m, Value v) { return is_small_number(v) ? (int64_t)v - ZERO : large_integer(m, v); }
+
+static __attribute__((noinline)) Value large_number(Machine *m, int64_t i)
+{
+    Value words[2], *first = m->top;
+    memcpy(words, &i, sizeof i);
+    push_words(m, words, 2);
+    return pop_value(m, LARGE_NUMBER, first);
+}
+
+HOT Value number(Machine *m, int64_t i)
+{
+    return i >= FIRST_NUMBER - ZERO && i < FIRST_STORED - ZERO ? (Value)(i + ZERO) : large_number(m, i);
+}
+
+static Value interval(Machine *m, int64_t low, int64_t high)
+{
+    Value *known = (uint64_t)low < 2 && (uint64_t)high < INTERVALS ? &m->intervals[low][high] : NULL;
+    if (known && *known) return *known;
+    if (high < low) return heap.empty_set;
+    if ((uint64_t)high - (uint64_t)low > STACK_WORDS) fail_with(m, TOO_LARGE);
+    Value *first = reserve_words(m, (uint64_t)(high - low) + 1);
+    for (int64_t i = 0; i <= high - low; i++) push_word(m, number(m, low + i));
+    Value set = pop_value(m, SET, first);
+    return known ? *known = set : set;
+}
+
+HOT Value domain_of(Machine *m, Value f)
+{
+    if (form_of(f) == FUNCTION) return items_of(f)[length_of(f)];
+    return interval(m, 1, length_of(with_form(m, f, SEQUENCE)));
+}
+
+/* --- the order ------------------------------------------------------------------------------------------------------- */
+
+static int compare_different(Machine *m, Value a, Value b);
+
+HOT int compare(Machine *m, Value a, Value b) { return a == b ? 0 : compare_different(m, a, b); }
+
+static int compare_different(Machine *m, Value a, Value b)
+{
+    for (;;) {
+        Kind kind = kind_of(a), other = kind_of(b);
+        if (kind != other) {
+            m->has_clashed |= (kind != MODEL_KIND && other != MODEL_KIND) || type_of(a) || type_of(b);
+            return kind < other ? -1 : 1;
+        }
+        if (type_of(a) && type_of(b)) m->has_clashed |= type_of(a) != type_of(b);
+        if (a < FIRST_STORED && b < FIRST_STORED) return a < b ? -1 : 1;
+        if (kind == NUMBER_KIND) return integer(m, a) < integer(m, b) ? -1 : 1;
+        if (a < FIRST_STORED || b < FIRST_STORED) return a < b ? -1 : 1; /* computed strings come last */
+        const Value *x = items_of(a), *y = items_of(b);
+        uint32_t length = length_of(a), i = 0;
+        if (kind == STRING_KIND) {
+            while (i < length && i < length_of(b) && x[i] == y[i]) i++;
+            return i == length || (i < length_of(b) && x[i] < y[i]) ? -1 : 1;
+        }
+        if (length != length_of(b)) return length < length_of(b) ? -1 : 1;
+        if (form_of(a) != form_of(b) || (form_of(a) == FUNCTION && x[length] != y[length])) {
+            a = domain_of(m, a);
+            b = domain_of(m, b);
+            continue;
+        }
+        while (x[i] == y[i]) i++;
+        a = x[i];
+        b = y[i];
+    }
+}
+
+/* The number of items that are less than a value. */
+static uint32_t rank_among(Machine *m, const Value *items, uint32_t count, Value v)
+{
+    uint32_t low = 0;
+    while (low < count) {
+        uint32_t middle = (low + count) / 2;
+        int order = compare(m, items[middle], v);
+        if (!order) return middle;
+        if (order < 0) low = middle + 1;
+        else count = middle;
+    }
+    return low;
+}
+
+/* The position of an element, or at least the length of the set if it is missing. */
+HOT uint32_t position_in(Machine *m, Value set, Value v)
+{
+    const Value *items = items_of(set);
+    uint32_t count = length_of(set), i = 0;
+    if (count > SCANNED) {
+        i = rank_among(m, items, count, v);
+        m->has_clashed = false; /* the set itself is mixed, or the caller compares again */
+        return i < count && items[i] == v ? i : count;
+    }
+    while (i < count && items[i] != v) i++;
+    return i;
+}
+
+/* --- clashes --------------------------------------------------------------------------------------------------------- */
+
+static bool always_clash(Machine *m, Value a, Value b)
+{
+    Kind kind = kind_of(a), other = kind_of(b);
+    check_depth(m);
+    if (kind != other) return kind != MODEL_KIND && other != MODEL_KIND;
+    if (a == b || kind < SET_KIND || length_of(a) != length_of(b)) return false;
+    if (kind == SET_KIND) {
+        FOR_EACH_ITEM(x, a) FOR_EACH_ITEM(y, b) if (!always_clash(m, *x, *y)) return false;
+        return true;
+    }
+    if (domain_of(m, a) != domain_of(m, b)) return always_clash(m, domain_of(m, a), domain_of(m, b));
+    for (uint32_t i = 0; i < length_of(a); i++)
+        if (items_of(a)[i] != items_of(b)[i] && !always_clash(m, items_of(a)[i], items_of(b)[i])) return false;
+    return true;
+}
+
+static __attribute__((noinline, cold)) void remark_clash(Machine *m, const Node *n)
+{
+    m->has_clashed = false;
+    remark(n, CLASH);
+    __atomic_store_n(&program.has_clashed, true, __ATOMIC_RELAXED);
+}
+
+/* Call this after the comparisons of a node. */
+HOT void note_clash(Machine *m, const Node *n)
+{
+    if (m->has_clashed) remark_clash(m, n);
+}
+
+/* At a node with `detail`, a clash only gets a remark. */
+HOT bool are_equal(Machine *m, const Node *n, Value a, Value b)
+{
+    if (a == b) return true;
+    if ((a | b) < FIRST_STORED && kind_of(a) == kind_of(b) && !heap.types) return false;
+    compare_different(m, a, b);
+    if (m->has_clashed && !n->detail) require(m, !always_clash(m, a, b));
+    note_clash(m, n);
+    return false;
+}
+
+/* Compares a value with the elements of a set that lacks it, as `are_equal` does. */
+static void compare_missing(Machine *m, const Node *n, Value set, Value v)
+{
+    rank_among(m, items_of(set), length_of(set), v);
+    if (m->has_clashed && !n->detail) FOR_EACH_ITEM(item, set) require(m, !always_clash(m, v, *item));
+    note_clash(m, n);
+}
+
+HOT bool is_element(Machine *m, const Node *n, Value set, Value v)
+{
+    if (position_in(m, set, v) < length_of(set)) return true;
+    if (length_of(set) && (heap.types || !is_model_value(v))) compare_missing(m, n, set, v);
+    return false;
+}
+
+/* Whether a set within a value has neighbours that clash. TLC sorts each set of a state, and so stops at these. */
+static bool has_mixed_set(Machine *m, Value v)
+{
+    if (kind_of(v) < SET_KIND) return false;
+    check_depth(m);
+    if (form_of(v) == FUNCTION && has_mixed_set(m, domain_of(m, v))) return true;
+    FOR_EACH_ITEM(item, v)
+        if (has_mixed_set(m, *item) || (form_of(v) == SET && item > items_of(v) && always_clash(m, item[-1], *item)))
+            return true;
+    return false;
+}
+
+/* --- sorting --------------------------------------------------------------------------------------------------------- */
+
+/* Pushes the union of two sorted lists. */
+static void push_union(Machine *m, const Value *a, uint32_t a_count, const Value *b, uint32_t b_count)
+{
+    const Value *a_end = a + a_count, *b_end = b + b_count;
+    reserve_words(m, (uint64_t)a_count + b_count);
+    while (a < a_end && b < b_end) {
+        int order = compare(m, *a, *b);
+        push_word(m, order <= 0 ? *a : *b);
+        a += order <= 0;
+        b += order >= 0;
+    }
+    while (a < a_end) push_word(m, *a++);
+    while (b < b_end) push_word(m, *b++);
+    spend(m, a_count + b_count);
+}
+
+/* Sorts a list, and returns the number of its different items. */
+static uint32_t sort_items(Machine *m, Value *items, uint32_t count)
+{
+    if (count < 2) return count;
+    uint32_t half = count / 2, left = sort_items(m, items, half), right = sort_items(m, items + half, count - half);
+    if (left == half && compare(m, items[half - 1], items[half]) < 0) return left + right;
+    Value *merged = m->top;
+    push_union(m, items, left, items + half, right);
+    count = (uint32_t)(m->top - merged);
+    memcpy(items, merged, count * sizeof *items);
+    m->top = merged;
+    return count;
+}
+
+/* Like `pop_value`, for a set whose elements come in any order. */
+static Value pop_set(Machine *m, const Node *n, Value *first)
+{
+    m->top = first + sort_items(m, first, (uint32_t)(m->top - first));
+    note_clash(m, n);
+    return pop_value(m, SET, first);
+}
+
+/* Like `pop_value`, for the values of a function in the order of its domain. */
+static Value pop_function(Machine *m, Value domain, Value *first)
+{
+    uint32_t count = length_of(domain);
+    if (!count) return heap.empty_sequence;
+    if (items_of(domain)[0] == ZERO + 1 && items_of(domain)[count - 1] == number(m, count))
+        return pop_value(m, SEQUENCE, first);
+    push_word(m, domain);
+    return pop_value(m, FUNCTION, first);
+}
+
+#endif

@@ -1,0 +1,161 @@
+/* Operations on listed sets. */
+#ifndef TLA_SETS_H
+#define TLA_SETS_H
+
+#include "order.h"
+
+OPERATION(set) { return pop_set(m, n, push_parts(m, n, 0)); }
+OPERATION(cardinality) { return number(m, length_of(evaluate_set(m, n->a))); }
+
+OPERATION(in)
+{
+    Value v = evaluate(m, n->a);
+    return truth(is_element(m, n, evaluate_set(m, n->b), v));
+}
+
+/* Whether the number `a` is in the range of the other two parts. */
+OPERATION(between)
+{
+    int64_t i = integer(m, evaluate(m, n->a)), low = integer(m, evaluate(m, n->b));
+    return truth((i <= integer(m, evaluate(m, n->parts[2]))) & (i >= low));
+}
+
+/* The set, whose elements must fit a pattern with `detail` names. */
+OPERATION(tuples)
+{
+    Value set = evaluate_set(m, n->a);
+    FOR_EACH_ITEM(item, set) require(m, length_of(with_form(m, *item, SEQUENCE)) == (uint32_t)n->detail);
+    return set;
+}
+
+/* `a \cup {b}` */
+OPERATION(with)
+{
+    Value set = evaluate_set(m, n->a), v = evaluate(m, n->b), *first = m->top;
+    uint32_t count = length_of(set);
+    if (position_in(m, set, v) < count) return set;
+    uint32_t rank = rank_among(m, items_of(set), count, v);
+    note_clash(m, n);
+    push_words(m, items_of(set), rank);
+    push_word(m, v);
+    push_words(m, items_of(set) + rank, count - rank);
+    return pop_value(m, SET, first);
+}
+
+/* `a \ {b}` */
+OPERATION(without)
+{
+    Value set = evaluate_set(m, n->a), v = evaluate(m, n->b), *first = m->top;
+    if (!is_element(m, n, set, v)) return set;
+    uint32_t i = position_in(m, set, v);
+    push_words(m, items_of(set), i);
+    push_words(m, items_of(set) + i + 1, length_of(set) - i - 1);
+    return pop_value(m, SET, first);
+}
+
+/* Like `pop_value`, for a set that contains another one or is part of it. */
+HOT Value pop_related_set(Machine *m, Value other, Value *first)
+{
+    if ((uint32_t)(m->top - first) != length_of(other)) return m->top == first ? heap.empty_set : pop_value(m, SET, first);
+    m->top = first;
+    return other;
+}
+
+static Value union_of(Machine *m, const Node *n, Value a, Value b)
+{
+    Value *first = m->top;
+    push_union(m, items_of(a), length_of(a), items_of(b), length_of(b));
+    note_clash(m, n);
+    return pop_related_set(m, length_of(a) < length_of(b) ? b : a, first);
+}
+
+OPERATION(union)
+{
+    Value a = evaluate_set(m, n->a);
+    return union_of(m, n, a, evaluate_set(m, n->b));
+}
+
+HOT Value elements_of_first(Machine *m, const Node *n, bool are_in_second)
+{
+    Value a = evaluate_set(m, n->a), b = evaluate_set(m, n->b), *first = reserve_words(m, length_of(a));
+    FOR_EACH_ITEM(item, a) if (is_element(m, n, b, *item) == are_in_second) push_word(m, *item);
+    spend(m, 2 * length_of(a));
+    return pop_related_set(m, a, first);
+}
+
+OPERATION(intersection) { return elements_of_first(m, n, true); }
+OPERATION(difference) { return elements_of_first(m, n, false); }
+
+OPERATION(subset_eq)
+{
+    Value a = evaluate_set(m, n->a), b = evaluate_set(m, n->b);
+    spend(m, 2 * length_of(a));
+    FOR_EACH_ITEM(item, a) if (!is_element(m, n, b, *item)) return FALSE_VALUE;
+    return TRUE_VALUE;
+}
+
+OPERATION(flatten)
+{
+    Value sets = evaluate_set(m, n->a), *first = m->top;
+    FOR_EACH_ITEM(set, sets) push_words(m, items_of(with_form(m, *set, SET)), length_of(*set));
+    return pop_set(m, n, first);
+}
+
+/* The subsets come by size, and those of one size in the order of their elements. So they are sorted. */
+OPERATION(subsets)
+{
+    Value set = evaluate_set(m, n->a);
+    uint32_t count = length_of(set), chosen[32];
+    if (count >= 32) fail_with(m, TOO_LARGE);
+    Value *first = reserve_words(m, UINT64_C(1) << count);
+    for (uint32_t size = 0; size <= count; size++) {
+        for (uint32_t i = 0; i < size; i++) chosen[i] = i;
+        for (uint32_t moved = 1; moved;) {
+            Value *subset = m->top;
+            for (uint32_t i = 0; i < size; i++) push_word(m, items_of(set)[chosen[i]]);
+            push_word(m, pop_value(m, SET, subset));
+            for (moved = size; moved && chosen[moved - 1] == count - size + moved - 1;) moved--;
+            for (uint32_t i = moved; moved && i <= size; i++) chosen[i - 1] = (i == moved ? chosen[i - 1] : chosen[i - 2]) + 1;
+        }
+    }
+    return pop_value(m, SET, first);
+}
+
+/* All functions with a value of each of the sets on the stack. The last one changes fastest, so they are sorted. */
+static Value pop_product(Machine *m, Value domain, Value *sets)
+{
+    uint32_t count = length_of(domain);
+    uint64_t total = 1;
+    for (uint32_t i = 0; i < count; i++) {
+        total *= length_of(with_form(m, sets[i], SET));
+        if (total > STACK_WORDS) total = STACK_WORDS;
+    }
+    Value *first = reserve_words(m, total + count);
+    for (uint32_t k = 0; k < total; k++) {
+        Value *values = m->top;
+        m->top += count;
+        for (uint32_t i = count, rest = k; i--; rest /= length_of(sets[i]))
+            values[i] = items_of(sets[i])[rest % length_of(sets[i])];
+        push_word(m, pop_function(m, domain, values));
+    }
+    Value product = pop_value(m, SET, first);
+    m->top = sets;
+    return product;
+}
+
+/* Records or tuples: the domain, and then a set for each of its elements. */
+OPERATION(product)
+{
+    Value domain = evaluate(m, n->a);
+    return pop_product(m, domain, push_parts(m, n, 1));
+}
+
+OPERATION(functions)
+{
+    Value domain = evaluate_set(m, n->a), range = length_of(domain) ? evaluate_set(m, n->b) : NO_VALUE;
+    Value *sets = reserve_words(m, length_of(domain));
+    FOR_EACH_ITEM(key, domain) push_word(m, range);
+    return pop_product(m, domain, sets);
+}
+
+#endif

@@ -1,0 +1,18 @@
+/* model.h, with the macros that a generated model begins with. A state is a few words, whatever its variables are. */
+#ifndef TLA_SIZES_H
+#define TLA_SIZES_H
+
+#define STATE_BYTES 32
+#ifdef VIEW_AT
+#define BUNDLES (2 * VIEW_AT)
+#else
+#define BUNDLES 8
+#endif
+#define ACTIONS MAX_ACTIONS
+#define FINDINGS 0 /* see `sized_kernel` */
+#define BOUNDS 64
+#define STILL 0
+
+#include "model.h"
+
+#endif

@@ -1,0 +1,72 @@
+"""The breadth-first search of a module, with the kernel of `native/`."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from contextlib import closing, contextmanager
+from dataclasses import replace
+from typing import NamedTuple
+
+from quorate.native.build import Optimiser
+from quorate.native.engine import SearchWatch, limits_of
+from quorate.native.library import OutOfMemory, Search, Stop
+from quorate.search.answer import End
+from quorate.search.problem import Options
+from quorate.search.progress import OnProgress, Progress
+from quorate.support.budget import Stopped, Stopwatch
+from quorate.tla.direct.graph import Code, Node
+from quorate.tla.direct.runtime import Runtime
+from quorate.tla.direct.system import Occasion, Roots, System
+
+DEADLOCK, ERROR, FIRST_GOAL = range(3)  # as in model.h
+
+
+class Goal(NamedTuple):
+    """A search looks for an occasion on which the test is true."""
+
+    occasion: Occasion
+    test: Node
+    stop: Stop = Stop.NEVER
+
+
+def with_goals(system: System, roots: Roots, goals: Sequence[Goal]) -> Roots:
+    """The goals are the findings from `FIRST_GOAL` on."""
+
+    def nodes(occasion: Occasion) -> list[Node]:
+        own = ((number, each) for number, each in enumerate(goals, FIRST_GOAL) if each.occasion is occasion)
+        return [system.graph.node(Code.LIST, each.test, detail=number) for number, each in own]
+
+    initial, states, steps = map(nodes, (Occasion.INITIALLY, Occasion.IN_STATES, Occasion.IN_STEPS))
+    return roots._replace(initial_goals=initial, state_goals=states, step_goals=steps)
+
+
+@contextmanager
+def searched(
+    runtime: Runtime, stops: Sequence[Stop], options: Options, progress: OnProgress
+) -> Iterator[tuple[Search, End]]:
+    """A search of the loaded model that has ended. `stops` has an entry for each finding. Raises Stopped."""
+
+    def report(now: Progress) -> None:
+        if progress is not None:
+            progress(
+                replace(now, growth=now.growth and replace(now.growth, bytes=now.growth.bytes + runtime.bytes_used))
+            )
+
+    try:
+        search = runtime.library.search(limits_of(options, stops))
+    except OutOfMemory:
+        raise Stopped("memory") from None
+    with closing(search):
+        watch = SearchWatch(report, Stopwatch(), Optimiser(None))
+        with runtime.following(search):
+            ending = watch.run(search)
+        watch.report_limit(search, ending)
+        yield search, End(search.stopped) if search.stopped else ending.end
+
+
+def run_to(search: Search, finding: int) -> list[bytes] | None:
+    """The states of the run to a finding, or None if it was not found."""
+    if (found := search.finding(finding)) is None:
+        return None
+    depth, is_step = found
+    return search.run_to(finding, depth + 1 + is_step)

@@ -1,0 +1,109 @@
+"""Tests a "holds" of the evaluator in C against the reference. The seed is fixed, and the work is counted."""
+
+from __future__ import annotations
+
+import random
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager, suppress
+from itertools import islice
+
+from quorate.native.library import Search
+from quorate.tla.direct.liveness import Lasso
+from quorate.tla.direct.replay import Replay
+from quorate.tla.direct.runtime import Runtime
+from quorate.tla.direct.system import Claim, Occasion, System
+from quorate.tla.direct.traces import Row
+from quorate.tla.errors import Difference, PerhapsUndefined, TooLarge, Undefined, Unsupported
+from quorate.tla.reference import Evaluator
+from quorate.tla.reference.temporal import Form
+from quorate.tla.values import LEVEL
+
+_WORK = 40_000
+"""For each part of a sample. A unit takes a few microseconds."""
+_MOST_INITIAL, _MOST_STEPS, _WALKS, _LONGEST = 20, 10, 20, 40
+
+
+class Sampler:
+    """Its methods raise Difference. If a comparison `may_clash`, the user has a warning for the reference's errors."""
+
+    def __init__(self, system: System, reference: Evaluator, replay: Replay, *, may_clash: bool) -> None:
+        self._system, self._reference, self._replay, self._may_clash = system, reference, replay, may_clash
+        self._chance = random.Random(0)
+
+    @contextmanager
+    def _limited(self) -> Iterator[None]:
+        """A block that ends when its work is used up, or if the reference cannot evaluate what the search could."""
+        try:
+            with self._reference.limited(_WORK), suppress(TooLarge, Unsupported, PerhapsUndefined):
+                yield
+        except Undefined as error:
+            if not self._may_clash:
+                where = f" at {error.span.place}" if error.span else ""
+                raise Difference(f"the search has missed an error{where}: {error.message}") from error
+
+    def check_search(self, runtime: Runtime, search: Search, claims: Sequence[Claim]) -> None:
+        """Compares some initial states, and a state of each level that the search has expanded. The claims hold."""
+        with self._limited():
+            for state in islice(self._reference.initial_states(), _MOST_INITIAL):
+                self._check_arrival(runtime, search, claims, [(*state.values(), *[1] * (LEVEL in self._system.names))])
+        samples = sorted(search.samples(), key=lambda each: each.depth)
+        with self._limited():
+            for each in self._chance.sample(samples, len(samples)):
+                row = runtime.variables(each.packed)
+                successors = [*dict.fromkeys(self._replay.successors(row))]
+                if {*successors} != {step.values for step in runtime.successors(row)}:
+                    raise Difference(f"the search has other steps than the module in a state at depth {each.depth}")
+                for after in self._chance.sample(successors, min(len(successors), _MOST_STEPS)):
+                    self._check_arrival(runtime, search, claims, [row, after])
+
+    def _check_arrival(self, runtime: Runtime, search: Search, claims: Sequence[Claim], run: Sequence[Row]) -> None:
+        """With a view or with symmetry, the search has evaluated the invariants in another state than the last one."""
+        before, claimed = run[0] if len(run) > 1 else None, Counter(each.origin for each in claims)
+        if self._replay.is_within_constraints(run[-1], before) and not search.has(runtime.packed(run[-1])):
+            raise Difference("the search has missed a state of the module")
+        for claim in claims:
+            if claim.occasion is Occasion.INITIALLY:
+                checked = [] if before else run
+            elif runtime.has_view:
+                checked = (
+                    [] if not before or claimed[claim.origin] > 1 else run[: 1 + (claim.occasion is Occasion.IN_STEPS)]
+                )
+            else:
+                checked = run
+            if checked and self._replay.violated_part(claim, checked):
+                raise Difference(f"the search has missed a violation of `{claim.name}`")
+
+    def check_fair_runs(self, behaviour: Lasso | None, claims: Sequence[Claim]) -> None:
+        """The claims must hold for a behaviour that the search has found, and for some random ones."""
+        with self._limited():
+            if behaviour:
+                self._replay.behaviour(behaviour)
+                self._check_lasso(
+                    behaviour.states[: max(behaviour.loop_from + 1, len(behaviour.states) - 1)],
+                    behaviour.loop_from,
+                    claims,
+                )
+        with self._limited():
+            starts = [(*each.values(),) for each in islice(self._reference.initial_states(), _MOST_INITIAL)]
+            starts = [each for each in starts if self._replay.is_within_constraints(each, None)]
+            for _ in range(_WALKS if starts else 0):
+                self._check_lasso(*self._walk(self._chance.choice(starts)), claims)
+
+    def _walk(self, start: Row) -> tuple[list[Row], int]:
+        """A random run until it returns to one of its states. Otherwise it stops."""
+        run = [start]
+        while len(run) < _LONGEST:
+            moves = [each for each in self._replay.successors(run[-1]) if each != run[-1]]
+            if not moves or not self._replay.is_within_constraints(after := self._chance.choice(moves), run[-1]):
+                break
+            if after in run:
+                return run, run.index(after)
+            run.append(after)
+        return run, len(run) - 1
+
+    def _check_lasso(self, run: Sequence[Row], loop_from: int, claims: Sequence[Claim]) -> None:
+        states = [*map(self._replay.state, run)]
+        for claim in claims if self._reference.unfair(states, loop_from) is None else ():
+            if self._reference.why_false(claim.origin, states, loop_from, {Form.LATE}):
+                raise Difference(f"the search has missed a fair run that violates `{claim.name}`")

@@ -1,0 +1,113 @@
+"""The permutations of a `SYMMETRY` that keep the steps and the properties of a model.
+
+A module can name a model value only through its constants. So a permutation is a symmetry if it keeps the value of each
+largest constant term, unless an operation depends on the order or the name of a model value. `Init` need not be
+symmetric.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from typing import Any, TypeAlias
+
+from quorate.tla.direct.graph import STATEMENTS, Code, Node, Recursion
+from quorate.tla.direct.runtime import NoValue, Runtime
+from quorate.tla.direct.system import System
+from quorate.tla.errors import BadConfiguration, TooLarge
+from quorate.tla.values import Function, ModelValue, Value
+
+_MOST_PERMUTATIONS = 50_000
+Permutation: TypeAlias = tuple[ModelValue, ...]
+"""The image of each model value of the system."""
+
+
+class Symmetry:
+    """`group` begins with the identity. `operations` are the nodes of the `roots` that are not within constants.
+
+    `is_reduced`: constants distinguish some of the values that the configuration calls symmetric.
+    """
+
+    def __init__(self, system: System, runtime: Runtime, roots: Iterable[Node]) -> None:
+        self._system, self._runtime = system, runtime
+        self.operations: set[Node] = set()
+        self._names_values: dict[Node, bool] = {}
+        declared = self.group = self._declared()
+        for constant in self._constants(roots):
+            images = (dict(zip(system.lowering.model_values, each, strict=True)) for each in self.group)
+            self.group = [each for each, to in zip(self.group, images, strict=True) if _image(constant, to) == constant]
+        self.is_reduced = len(self.group) < len(declared)
+
+    @property
+    def moved(self) -> set[ModelValue]:
+        return {old for each in self.group for old, new in zip(self.group[0], each, strict=True) if old is not new}
+
+    def _declared(self) -> list[Permutation]:
+        """The group that the permutations of the configuration generate."""
+        word, values = self._system.model.config.symmetry, self._system.lowering.model_values
+        assert word is not None and self._system.symmetry is not None
+        given = self._runtime.constant(self._system.symmetry)
+        if not isinstance(given, frozenset) or not all(map(_is_permutation, given)):
+            raise BadConfiguration(f"`{word.text}` is not a set of permutations", word.span, "use `Permutations(S)`")
+        group, generators = {tuple(values): None}, list[Mapping[Any, Any]]()
+        for new in (each for each in self._system.model.order.sorted(given) if isinstance(each, Function)):
+            if tuple(new.get(each, each) for each in values) in group:
+                continue
+            generators.append(new)
+            for known in (todo := [*group]):
+                for product in (tuple(to.get(each, each) for each in known) for to in generators):
+                    todo += [product] * (product not in group)
+                    group[product] = None
+                if len(group) > _MOST_PERMUTATIONS:
+                    message = f"`{word.text}` has more than {_MOST_PERMUTATIONS:,} permutations"
+                    raise TooLarge(message, word.span, "permute fewer values")
+        return [*group]
+
+    def _constants(self, roots: Iterable[Node]) -> list[Value]:
+        """The values of the largest constant terms that name model values. One without a value counts by its parts."""
+        found, seen, todo = list[Value](), set[Node](), [*roots]
+        while todo:
+            if (n := todo.pop()) in seen:
+                continue
+            seen.add(n)
+            if not n.reads and n.code not in STATEMENTS and n.code is not Code.LIST:
+                if not self._has_model_value(n):
+                    continue
+                if (value := self._value_of(n)) is not None:
+                    found.append(value)
+                    continue
+            self.operations.add(n)
+            todo += n.parts[:1] if n.code is Code.LABEL else _inner_nodes(n)
+        return found
+
+    def _value_of(self, n: Node) -> Value | None:
+        try:
+            return None if self._system.lowering.unlisted.forms(n) else self._runtime.constant(n)
+        except NoValue:
+            return None
+
+    def _has_model_value(self, n: Node) -> bool:
+        if n not in self._names_values:
+            is_own = isinstance(n.detail, ModelValue | Recursion)
+            self._names_values[n] = is_own or any(map(self._has_model_value, n.parts))
+        return self._names_values[n]
+
+
+def _inner_nodes(n: Node) -> tuple[Node, ...]:
+    return (*n.parts, n.detail.body) if isinstance(n.detail, Recursion) and n.detail.body else n.parts
+
+
+def _is_permutation(value: Value) -> bool:
+    if not isinstance(value, Function):
+        return value == ()
+    return all(isinstance(each, ModelValue) for each in value) and value.keys() == {*value.values()}
+
+
+def _image(value: Value, to: Mapping[ModelValue, ModelValue]) -> Value:
+    match value:
+        case ModelValue():
+            return to[value]
+        case frozenset() | tuple():
+            return type(value)(_image(each, to) for each in value)
+        case Function():
+            return Function({_image(key, to): _image(each, to) for key, each in value.items()})
+    return value

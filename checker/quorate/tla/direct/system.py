@@ -1,0 +1,194 @@
+"""The specification and the properties of a configuration, as nodes."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Sequence
+from enum import Enum
+from typing import NamedTuple
+
+from quorate.source import Span
+from quorate.support.frozen import frozen
+from quorate.tla.configuration import Word
+from quorate.tla.direct.actions import Actions
+from quorate.tla.direct.graph import PRIMES, Code, Node, components
+from quorate.tla.direct.lowering import Lowering
+from quorate.tla.direct.statements import Mode
+from quorate.tla.direct.temporal import constant_set, on_stuttering
+from quorate.tla.errors import BadConfiguration, BadModule, TooLarge, Unsupported
+from quorate.tla.resolve.closures import Closure
+from quorate.tla.resolve.expressions import Level
+from quorate.tla.resolve.model import Model
+from quorate.tla.values import LEVEL
+
+_MOST_CONSTRAINTS = 64  # as in model.h
+
+
+class Occasion(Enum):
+    """When a claim is checked. Each value has the kind of its result, and its suffix if a property has several."""
+
+    INITIALLY = "invariant", "_initially"
+    IN_STATES = "invariant", "_invariant"
+    IN_STEPS = "step", "_step"
+    IN_RUNS = "liveness", ""
+
+    @property
+    def kind(self) -> str:
+        return self.value[0]
+
+
+@frozen
+class Claim:
+    """An invariant, or the part of the property `origin` that has one occasion. Only `IN_RUNS` is temporal."""
+
+    name: str
+    origin: str
+    occasion: Occasion
+    formula: Node
+    span: Span | None
+
+
+class Constraint(NamedTuple):
+    name: str
+    formula: Node
+    is_of_steps: bool
+
+
+class Premise(NamedTuple):
+    """An implication in an invariant, and a test for a state in which its premise is true."""
+
+    span: Span
+    occurs: Node
+
+
+class Roots(NamedTuple):
+    """The parts of a model, as `roots` in states.h. Each goal is a `LIST` with its finding."""
+
+    initial: Node
+    next: Node
+    step_class: Node
+    constraints: Sequence[Node]
+    step_constraints: Sequence[Node]
+    initial_goals: Sequence[Node] = ()
+    state_goals: Sequence[Node] = ()
+    step_goals: Sequence[Node] = ()
+    view: Sequence[Node] = ()
+    fairness: Sequence[Node] = ()
+
+
+class System:
+    """`names` are those of the `variables`, and end with the level if the module reads it. Raises a Refusal.
+
+    `assumed` has the temporal conjuncts of the specification. Properties that are `left_out` have no claims.
+    """
+
+    def __init__(self, model: Model, left_out: Collection[str]) -> None:
+        self.model, config, behaviour = model, model.config, model.behaviour()
+        model.check_constants()
+        self.lowering = lowering = Lowering(config.model_values(model.order))
+        self.graph = g = lowering.graph
+        self.variables = [*map(g.variable, model.variables)]
+        self._initial = [
+            lowering.statements.statement(lowering.of_closure(each), Mode.INITIAL) for each in behaviour.inits
+        ]
+        self.actions = Actions(lowering, behaviour.next)
+        self.claims = [self._invariant(each) for each in config.invariants if each.text not in left_out]
+        self.claims += (
+            claim for each in config.properties if each.text not in left_out for claim in self._claims(each)
+        )
+        self.constraints = [Constraint(each.text, self._named(each, Level.STATE), False) for each in config.constraints]
+        self.constraints += (
+            Constraint(each.text, self._named(each, Level.ACTION), True) for each in config.action_constraints
+        )
+        if len(self.constraints) > _MOST_CONSTRAINTS:
+            raise TooLarge(f"there are more than {_MOST_CONSTRAINTS} constraints", None, "join some of them")
+        self.view = components(self._named(config.view, Level.STATE)) or [g.true] if config.view else [*self.variables]
+        self.symmetry = self._named(config.symmetry, Level.CONSTANT) if config.symmetry else None
+        self.assumed = [*map(lowering.of_closure, behaviour.others)] if self.liveness else []
+        self.names = [*model.variables, *[LEVEL] * lowering.uses_level]
+        if lowering.uses_level and (self.liveness or lowering.composes):
+            message = '`TLCGet("level")` is not supported together with liveness or `\\cdot`'
+            raise Unsupported(message, behaviour.next.expr.span, "count the steps in a variable")
+        if lowering.uses_level:
+            self.variables.append(lowering.level())
+
+    @property
+    def safety(self) -> list[Claim]:
+        return [each for each in self.claims if each.occasion is not Occasion.IN_RUNS]
+
+    @property
+    def liveness(self) -> list[Claim]:
+        return [each for each in self.claims if each.occasion is Occasion.IN_RUNS]
+
+    def roots(self) -> Roots:
+        """The model without goals, view and fairness."""
+        g, initial, step = self.graph, [*self._initial], [self.actions.statement]
+        if self.lowering.uses_level:
+            level = self.variables[-1]
+            initial.append(g.node(Code.ASSIGN, level, g.literal(1)))
+            step.insert(0, g.node(Code.ASSIGN, g.primed(level), g.node(Code.PLUS, level, g.literal(1))))
+        of_states = [each.formula for each in self.constraints if not each.is_of_steps]
+        of_steps = [each.formula if each.is_of_steps else g.primed(each.formula) for each in self.constraints]
+        all_of = self.lowering.statements.all_of
+        return Roots(all_of(initial), all_of(step), g.literal(0), of_states, of_steps)
+
+    def root_node(self, roots: Roots) -> Node:
+        g = self.graph
+        return g.node(Code.LIST, *(each if isinstance(each, Node) else g.node(Code.LIST, *each) for each in roots))
+
+    def premises(self, formula: Node) -> Iterator[Premise]:
+        """Those that an invariant evaluates in each state in which it holds."""
+        match formula.code:
+            case Code.AND:
+                yield from (premise for each in formula.parts for premise in self.premises(each))
+            case Code.FORALL:
+                for span, occurs in self.premises(formula.parts[2]):
+                    yield Premise(span, self.graph.node(Code.EXISTS, *formula.parts[:2], occurs))
+            case Code.CASE if place := self.lowering.implications.get(formula):
+                yield Premise(place, formula.parts[0])
+
+    # --- the configuration --------------------------------------------------------------------------
+
+    def _named(self, word: Word, level: Level) -> Node:
+        found = self.lowering.of_closure(self.model.named(word))
+        if _level_of(found, self.model.named(word)) > level:
+            hint = "name a formula without temporal operators; only `ACTION_CONSTRAINT` allows primes"
+            raise BadConfiguration(f"`{word.text}` does not fit this section", word.span, hint)
+        return found
+
+    def _invariant(self, word: Word) -> Claim:
+        formula = self.model.named(word)
+        if _level_of(found := self.lowering.of_closure(formula), formula) > Level.STATE:
+            message = f"`{word.text}` is not about one state"
+            raise BadConfiguration(message, formula.expr.span, "list it under `PROPERTY`")
+        return Claim(word.text, word.text, Occasion.IN_STATES, found, formula.expr.span)
+
+    def _claims(self, word: Word) -> Iterator[Claim]:
+        formula, parts = self.model.named(word), dict[Occasion, list[Node]]()
+        for occasion, part in self._conjuncts(self.lowering.of_closure(formula)):
+            parts.setdefault(occasion, []).append(part)
+        for occasion, own in parts.items():
+            name = word.text + occasion.value[1] * (len(parts) > 1)
+            yield Claim(name, word.text, occasion, self.graph.conjunction(own), formula.expr.span)
+
+    def _conjuncts(self, n: Node) -> Iterator[tuple[Occasion, Node]]:
+        """As in TLC, a conjunct `P`, `[]P` or `[][A]_v` is checked on finite runs, and without the fairness."""
+        body = n.parts[0] if n.code is Code.ALWAYS else n
+        if not body.is_temporal and not body.reads & PRIMES and on_stuttering(body) is None:
+            yield Occasion.INITIALLY if body is n else Occasion.IN_STATES, body
+        elif not body.is_temporal:
+            if body is n or not on_stuttering(body):
+                raise BadModule("an action needs a subscript here", n.span, "write `[][A]_vars` or `<><<A>>_vars`")
+            yield Occasion.IN_STEPS, body
+        elif n.code is Code.AND:
+            yield from (conjunct for each in n.parts for conjunct in self._conjuncts(each))
+        elif n.code is Code.FORALL:
+            for occasion, part in self._conjuncts(n.parts[2]):
+                yield occasion, self.graph.node(Code.FORALL, n.parts[0], constant_set(n), part)
+        else:
+            yield Occasion.IN_RUNS, n
+
+
+def _level_of(n: Node, formula: Closure) -> Level:
+    """Both overestimate it: a formula for arguments that are not used, and a node for recursions."""
+    own = Level.TEMPORAL if n.is_temporal else Level.ACTION if n.reads & PRIMES else Level(bool(n.reads))
+    return min(own, formula.level)

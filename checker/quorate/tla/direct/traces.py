@@ -1,0 +1,103 @@
+"""Runs and reasons as reports show them, in the words of the module."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from itertools import pairwise
+from typing import TypeAlias
+
+from quorate.interpret.replay import place
+from quorate.support.plurals import count
+from quorate.tla.direct.liveness import Lasso
+from quorate.tla.direct.runtime import Runtime, Successor
+from quorate.tla.direct.system import System
+from quorate.tla.errors import Difference
+from quorate.tla.reference.reasons import Read, Reason
+from quorate.tla.shown import shown
+from quorate.tla.values import Value
+from quorate.verdict import Clause, ShownValue, Step, Trace, show
+from quorate.verdict.trace import ReadPart, Variable
+
+Row: TypeAlias = "tuple[Value, ...]"
+"""A state as the values of the variables, in their order."""
+
+_MOST_READS, _MOST_NAMED = 6, 3
+
+
+class Traces:
+    """The runtime must have a model of the system loaded."""
+
+    def __init__(self, system: System, runtime: Runtime) -> None:
+        self._system, self._runtime, self._order = system, runtime, system.model.order
+        self._labels = [*system.actions.labels]
+
+    def _shown(self, value: Value) -> ShownValue:
+        return shown(value, self._order)
+
+    def trace(self, run: Sequence[Row], loop_from: int | None = None) -> Trace:
+        names = self._system.model.variables
+        states = tuple(tuple(map(self._shown, row[: len(names)])) for row in run)
+        steps = tuple(self._step(self._between(*pair)) for pair in pairwise(run))
+        return Trace(tuple(map(Variable, names)), states, steps, loop_from=loop_from)
+
+    def _between(self, before: Row, after: Row) -> Successor:
+        for each in self._runtime.successors(before):
+            if each.values == after:
+                return each
+        raise Difference("a step of the search cannot be taken again")
+
+    def _step(self, taken: Successor) -> Step:
+        name, span, parameters = self._labels[taken.label]
+        arguments = tuple(zip(parameters, map(self._shown, taken.arguments), strict=False))
+        return Step(name, "action", arguments, place=place(span) if span else None)
+
+    def neglected_steps(self, lasso: Lasso) -> str:
+        """A note on the actions that could leave the loop of a fair run."""
+        loop = lasso.states[lasso.loop_from :]
+        found = [self._runtime.successors(row) for row in loop]
+        enabled = [
+            {each[:2]: each for each in steps if each.values != row} for row, steps in zip(loop, found, strict=True)
+        ]
+        taken = {
+            each[:2] for steps, after in zip(found, loop[1:], strict=False) for each in steps if each.values == after
+        }
+        waiting = {key: each for steps in enabled for key, each in steps.items() if key not in taken}
+        always = [each for key, each in waiting.items() if all(key in steps for steps in enabled)]
+        if not waiting:
+            return "no step changes the last state" if len(loop) == 1 else ""
+        names = [f"`{_call_text(self._step(each))}`" for each in always or waiting.values()]
+        more = f" and {count(len(names) - _MOST_NAMED, 'other step')}" * (len(names) > _MOST_NAMED)
+        subject = f"{', '.join(names[:_MOST_NAMED])}{more} {'is' if len(names) == 1 else 'are'} enabled"
+        if not always:
+            return f"{subject} again and again, but not always"
+        return f"{subject} in the {'last state' if len(loop) == 1 else 'loop'}, but not fair"
+
+    def clause(self, reason: Reason, *, is_of_step: bool) -> Clause:
+        code = self._system.model.modules.code
+        changes = [
+            Clause(code(span), (("before", self._shown(before)), ("after", self._shown(after))))
+            for span, before, after in reason.changes
+        ]
+        values = tuple((self._path(each), self._shown(each.value)) for each in reason.reads[:_MOST_READS])
+        is_whole = reason.core == reason.clause
+        core = [Clause(f"`{code(reason.core)}` is false", () if changes else values, place(reason.core))] * (
+            not is_whole
+        )
+        witnesses = (*((name, self._shown(value)) for name, value in reason.witnesses), *values * is_whole)
+        reads = (
+            ReadPart(each.variable, tuple(map(self._shown, each.keys)), is_of_step and not each.is_primed)
+            for each in reason.reads
+        )
+        return Clause(code(reason.clause), witnesses, place(reason.clause), (*changes, *core), tuple(reads))
+
+    def _path(self, read: Read) -> str:
+        keys = (
+            f".{key}" if isinstance(key, str) and key.isidentifier() else f"[{self._order.text(key)}]"
+            for key in read.keys
+        )
+        return read.variable + "'" * read.is_primed + "".join(keys)
+
+
+def _call_text(step: Step) -> str:
+    arguments = ", ".join(show(value) for _, value in step.arguments)
+    return f"{step.action}({arguments})" if arguments else step.action
