@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import html
 import json
+import pickle
 from dataclasses import replace
 from pathlib import Path
 
@@ -16,6 +17,8 @@ from quorate.tla import importer
 from quorate.tla.comparison import Difference
 from quorate.tla.shown import shown
 from quorate.tla.values import Function, ModelValue, Order
+from quorate.verdict import Assurance, PropertyResult, Status, Verdict
+from quorate.verdict.notes import Note, NoteKind, note_text, prefix_fact
 
 from tests.edits import replaced
 from tests.tla.importing import verdict_of, written
@@ -592,6 +595,20 @@ Done == <>(x = "done")
     status, output = quorate("check Lock.tla", module, "SPECIFICATION Spec\nPROPERTY Done\nCHECK_DEADLOCK FALSE\n")
     assert status == 1 and note in " ".join(output.split())
     assert "`fair" not in output and "`strongly" not in output
+
+
+def test_a_module_gets_each_fact_of_a_note_but_no_advice_for_specs(tmp_path):
+    text = pickle.loads(pickle.dumps(note_text(Note(NoteKind.FAIRNESS, "a; b", "any wording"), "", "c")))
+    assert text == "a; b; any wording; c"
+
+    def search(spec, decl):
+        result = PropertyResult("P", "liveness", Status.UNKNOWN, message=prefix_fact("why: ", text))
+        verdict = Verdict(spec.name, decl.name, "native", Assurance.INCONCLUSIVE, (result,), notes=(text, "d; e"))
+        assert verdict_from_json(verdict_to_json(verdict)) == verdict
+        return verdict
+
+    verdict = importer.Import(importer.Request(written(tmp_path, _COUNTER))).checked(search)
+    assert (verdict.notes, verdict.properties[0].message) == (("a; b; c", "d; e"), "why: a; b; c")
 
 
 @pytest.mark.parametrize(

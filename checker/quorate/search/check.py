@@ -38,7 +38,7 @@ from quorate.search.interpreted.reference import INTERPRETER
 from quorate.search.liveness.fair_steps import FairSteps
 from quorate.search.liveness.proving.scope import seen_whole
 from quorate.search.liveness.questions import FairRuns
-from quorate.search.liveness.results import LivenessResults, of_error, unknown, why_undecided
+from quorate.search.liveness.results import LivenessResults, of_error, unknown
 from quorate.search.problem import Goal, Options, Problem, problem
 from quorate.search.progress import OnProgress, in_stage
 from quorate.search.reporting.coverage import coverage_of
@@ -52,6 +52,7 @@ from quorate.support.budget import STOPS, cause_of
 from quorate.support.frozen import frozen
 from quorate.verdict import ActionCount, Assurance, Census, Clause, Cut, PropertyResult, Status, Verdict, cut_text
 from quorate.verdict.agenda import Item
+from quorate.verdict.notes import Note, NoteKind, note_text, notes_in, prefix_fact
 
 
 def check(
@@ -184,7 +185,8 @@ def _without_symmetry(spec: ir.Spec, question: Problem) -> Iterator[str]:
             where = "" if name in in_search else " in the check of liveness"
             why = f"`choose` ({span.source.name}:{span.line}) depends on the order of its elements"
             remedy = "if any candidate will do, write `pick x in … where …` in the step instead"
-            yield f"symmetry reduction is not used for `{name}`{where}: {why}; {remedy}"
+            fact = f"symmetry reduction is not used for `{name}`{where}: {why}"
+            yield note_text(Note(NoteKind.SYMMETRY, fact, remedy))
 
 
 # --- liveness ---------------------------------------------------------------------------------------
@@ -204,7 +206,7 @@ def _liveness_results(
     elif answer.end is not End.COMPLETE or any(found.subject == ERROR for found in answer.found):
         why = "the search did not cover all states"
     elif answer.view is not None and answer.view.doubt is not None:
-        why = "the view may hide runs; check it in an instance without `view`"
+        why = note_text(Note(NoteKind.VIEW, "the view may hide runs", "check it in an instance without `view`"))
     else:
         from quorate.search.liveness.check import check_liveness  # fifty modules, which safety does not need
 
@@ -221,7 +223,7 @@ def _liveness_results(
         except STOPS as stop:  # outside of its searches. The results for safety remain
             cut = cause_of(stop)
             return LivenessResults(tuple(unknown(p, cut_text(cut)) for p in wanted), cut=cut)
-    return LivenessResults(tuple(unknown(p, f"not checked: {why}") for p in wanted))
+    return LivenessResults(tuple(unknown(p, prefix_fact("not checked: ", why)) for p in wanted))
 
 
 # --- coverage ---------------------------------------------------------------------------------------
@@ -330,7 +332,7 @@ def to_verdict(
     )
     open_ = [result for result in liveness.properties if result.status is Status.UNKNOWN]
     if open_ and verdict.assurance is Assurance.EXHAUSTIVE:
-        reason = "; ".join(dict.fromkeys(f"{result.name} is not decided: {why_undecided(result)}" for result in open_))
+        reason = "; ".join(dict.fromkeys(f"{p.name} is not decided: {notes_in(p.message)[0].fact}" for p in open_))
         verdict = replace(verdict, assurance=Assurance.INCONCLUSIVE, reason=reason)
     if unconfirmed and verdict.assurance is Assurance.EXHAUSTIVE:
         verdict = replace(verdict, assurance=Assurance.INCONCLUSIVE, reason=_doubt(question, unconfirmed))

@@ -21,11 +21,19 @@ from quorate.tla.translate.translation import Translation
 from quorate.tla.write.spec import Written
 from quorate.verdict import Assurance, Clause, Place, PropertyResult, ShownValue, Status, Step, Trace, Verdict, show
 from quorate.verdict.check import ERROR_NAMES
+from quorate.verdict.notes import NoteKind, note_text, notes_in
 from quorate.verdict.trace import ReadPart, Watched
 
-_SPEC_ADVICE = re.compile(r"; (only if the real system|`strongly fair` would claim|if any candidate will do,) .*")
-_TERMINAL_ADVICE = "add a line `terminal`"
-_DEADLOCK_ADVICE = "if the deadlock is an intended end, add `CHECK_DEADLOCK FALSE` to the configuration"
+_ADVICE = {
+    NoteKind.DEADLOCK: "if the deadlock is an intended end, add `CHECK_DEADLOCK FALSE` to the configuration",
+    NoteKind.VIEW: "check it without the `VIEW` of the configuration",
+}
+"""The advice for a module. That of any other note is left out, because it is about the text of a spec."""
+
+
+def _advise_for_module(text: str) -> str:
+    """A note or a message with its facts, and with the advice for a module."""
+    return note_text(*(replace(note, advice=_ADVICE.get(note.kind, "")) for note in notes_in(text)))
 
 
 class Runs:
@@ -160,9 +168,9 @@ class Runs:
         order = self._translation.model.order
         constants = {name: (each.word, order.text(each.value)) for name, each in self._written.constants.items()}
         settings = (constants.get(name, (name, self._text(value))) for name, value in verdict.sizes)
-        notes = (_DEADLOCK_ADVICE if _TERMINAL_ADVICE in note else note for note in verdict.notes)
         sizes = tuple((name, value) for name, value in settings if name != value)
-        renamed: Verdict = self._part(replace(verdict, sizes=sizes, notes=tuple(notes)))
+        notes = tuple(map(_advise_for_module, verdict.notes))
+        renamed: Verdict = self._part(replace(verdict, sizes=sizes, notes=notes))
         return renamed
 
     def _part(self, part: Any) -> Any:
@@ -175,9 +183,9 @@ class Runs:
                 return self._clause(part, is_whole=True)
             case PropertyResult() if part.message and part.code != Undefined.code:  # that one has the module's words
                 inner = self._part(replace(part, message=""))
-                return replace(inner, message=self._text(_SPEC_ADVICE.sub("", part.message)))
+                return replace(inner, message=self._text(_advise_for_module(part.message)))
             case str() if self._source.name in part:
-                return re.sub(rf"{re.escape(self._source.name)}:(\d+)", self._line, _SPEC_ADVICE.sub("", part))
+                return re.sub(rf"{re.escape(self._source.name)}:(\d+)", self._line, part)
             case tuple():
                 return tuple(map(self._part, part))
             case _ if is_dataclass(part) and not isinstance(part, type):

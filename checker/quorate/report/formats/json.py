@@ -150,6 +150,8 @@ def encode(data: Any) -> Any:
             return trace_to_json(data)
         case Enum():
             return data.name.lower()
+        case str():
+            return str(data)  # the text of a note has a class of its own
         case tuple():
             return [encode(item) for item in data]
         case _ if dataclasses.is_dataclass(data):

@@ -11,6 +11,7 @@ from quorate.language.passes.slow_steps import is_slow
 from quorate.search.liveness.replay import Loop, Violation
 from quorate.search.liveness.towards_goal import FAULTS, nearest_first
 from quorate.verdict import show
+from quorate.verdict.notes import Note, NoteKind, note_text
 
 _MOST = 3  # steps that a text names
 
@@ -28,7 +29,8 @@ def advice(interpreter: Interpreter, loop: Loop, violation: Violation) -> str:
         return "the round never ends, because handlers or actions outside of roles always send another message"
     if not stops and (kind := _never_first(interpreter.spec, loop)):
         hint = "if these faults eventually stop for good in the real system, write `assuming no`"
-        return f"`{kind}` need not arrive, because its connection always breaks before it is first in its queue; {hint}"
+        fact = f"`{kind}` need not arrive, because its connection always breaks before it is first in its queue"
+        return note_text(Note(NoteKind.ASSUMPTION, fact, hint))
     if not stops and (starved := _starved(interpreter.spec, loop)):
         return f"`{starved}` is slow, and is never enabled in the loop; other fair steps may keep it waiting"
     if weak := [step for step, group in allowed if group is not None and group not in taken]:
@@ -36,7 +38,8 @@ def advice(interpreter: Interpreter, loop: Loop, violation: Violation) -> str:
         hint = f"`strongly fair` would claim that the real system cannot miss all these chances to take {it}"
         are_slow = all(is_slow(interpreter.spec.actions[step.action]) for step in weak)
         waits = " (a slow step is disabled while another fair step is enabled)" * are_slow
-        return f"{names} {verb} enabled again and again, but not always{waits}; {hint}"
+        fact = f"{names} {verb} enabled again and again, but not always{waits}"
+        return note_text(Note(NoteKind.FAIRNESS, fact, hint))
     unfair = [step for step, group in steps if group is None and step.state not in loop.states]
     wanted = [step for step in unfair if interpreter.spec.actions[step.action].kind not in FAULTS]
     if useful := [step for step in wanted if (step, None) in allowed]:
@@ -45,7 +48,8 @@ def advice(interpreter: Interpreter, loop: Loop, violation: Violation) -> str:
         where = "in the last state" if stops else "in the loop"
         fix = _fix(*(interpreter.spec.actions[n] for n in [*dict.fromkeys(step.action for step in useful)][:_MOST]))
         claim = f"the real system always takes {it} in the end, without an outside request or a fault"
-        return f"{names} {verb} enabled {where}, but not fair; only if {claim}, {fix}"
+        fact = f"{names} {verb} enabled {where}, but not fair"
+        return note_text(Note(NoteKind.FAIRNESS, fact, f"only if {claim}, {fix}"))
     if stops and wanted:
         return "no fair step is enabled in the last state"
     idle = stops and any(after == loop.states[0] for _, after in interpreter.expand(loop.states[0]).steps)

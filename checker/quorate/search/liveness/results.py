@@ -55,11 +55,6 @@ def unknown(property_: ir.Liveness, why: str) -> PropertyResult:
     return known(property_, Status.UNKNOWN, why)
 
 
-def why_undecided(result: PropertyResult) -> str:
-    """The message of an undecided result without its advice. A verdict stores both as one text: `reason; advice`."""
-    return result.message.partition("; ")[0]
-
-
 def doubt_reason(names: Sequence[str]) -> str:
     """Why a search has ended that has a run for each of these properties, but no violation."""
     return f"the search ended with a run that may violate {', '.join(names)} (`--continue` searches on)"

@@ -10,6 +10,7 @@ from quorate.language import ir
 from quorate.language.passes.recurrences import is_added
 from quorate.search.liveness.advice import step_name
 from quorate.search.liveness.questions import FairRuns, Question
+from quorate.verdict.notes import Note, NoteKind, note_text
 
 _MOST_STEPS = 12  # that a note names
 
@@ -42,7 +43,8 @@ def contradiction(runs: FairRuns, spec: ir.Spec, property_: ir.Liveness) -> str:
     if not _has_fair_run(runs, replace(property_, excluded=tuple(n for n in property_.excluded if n not in fair))):
         return ""
     lines = " with ".join(f"`assuming no {name}`" for name in both)
-    return f"{lines} contradicts the fairness of the same steps, so no run is left to check; remove one of them"
+    fact = f"{lines} contradicts the fairness of the same steps, so no run is left to check"
+    return note_text(Note(NoteKind.ASSUMPTION, fact, "remove one of them"))
 
 
 def dead_end_note(runs: FairRuns, interpreter: Interpreter, property_: ir.Liveness) -> str:

@@ -10,6 +10,7 @@ from quorate.interpret.interpreter import Interpreter, State
 from quorate.language import ir
 from quorate.search.answer import DEADLOCK, Answer
 from quorate.verdict import Verdict
+from quorate.verdict.notes import Note, NoteKind, note_text
 
 
 def terminal_advice(interpreter: Interpreter, answer: Answer, verdict: Verdict) -> Iterator[str]:
@@ -18,16 +19,16 @@ def terminal_advice(interpreter: Interpreter, answer: Answer, verdict: Verdict) 
     if found is None or all(result.kind != "deadlock" for result in verdict.failures):
         return
     if (goal := _last_reached(interpreter, found.run)) is None:
-        yield (
+        fact = ""
+        advice = (
             "if the deadlock is an intended end, add a line `terminal`, and indent a formula for such states below it; "
             "`allow deadlock` in an instance accepts every end"
         )
     else:
         lines = ", then ".join(f"`{clause.span.text}`" for clause in goal.clauses)
-        yield (
-            f"{goal.name} is true in the deadlock; if a run may end in every such state, add a line `terminal`, "
-            f"and indent below it: {lines}"
-        )
+        fact = f"{goal.name} is true in the deadlock"
+        advice = f"if a run may end in every such state, add a line `terminal`, and indent below it: {lines}"
+    yield note_text(Note(NoteKind.DEADLOCK, fact, advice))
 
 
 def _last_reached(interpreter: Interpreter, run: Sequence[State]) -> ir.Property | None:

@@ -9,6 +9,7 @@ from typing import TypeAlias
 
 from quorate.support.frozen import frozen
 from quorate.verdict import PropertyResult, Status
+from quorate.verdict.notes import Note, NoteKind, note_text
 
 BEYOND_INSTANCE = "the run was found beyond the bounds of this instance"
 
@@ -46,8 +47,9 @@ class Open:
             given = (n for n, word in enumerate(words) if words[n - 1] == "--set" and word.startswith(f"{name}="))
             place = next(given, len(words) + 1)
             words[place - 1 : place + 1] = "--set", f"{name}={value}"
-        advice = f"; to test it with larger bounds, run: {shlex.join(words)}" if self.larger else ""
-        return replace(self.run, status=Status.UNKNOWN, message=self.reason + advice)
+        advice = f"to test it with larger bounds, run: {shlex.join(words)}" if self.larger else ""
+        message = note_text(self.reason, Note(NoteKind.BOUNDS, "", advice))
+        return replace(self.run, status=Status.UNKNOWN, message=message)
 
 
 Judgement: TypeAlias = Confirmed | Refuted | Open

@@ -21,6 +21,7 @@ from quorate.search.liveness.proving.wider import WiderSystem
 from quorate.search.liveness.questions import FairRuns, Question
 from quorate.search.problem import Options
 from quorate.support.frozen import frozen
+from quorate.verdict.notes import note_text
 
 _FACTOR, _MOST_TIMEOUTS = 3, 100  # for the limit on timeouts; the limit that greater numbers can get
 
@@ -88,8 +89,7 @@ def _with_origin(judgement: Judgement, larger: Mapping[str, int]) -> Judgement:
     """The judgement as a result of the user's instance. A correct spec can have an open run there."""
     match judgement:
         case Confirmed(violation):
-            message = "; ".join(filter(None, (violation.message, BEYOND_INSTANCE)))
-            return Confirmed(replace(violation, message=message))
+            return Confirmed(replace(violation, message=note_text(violation.message, BEYOND_INSTANCE)))
         case Open():
             return replace(judgement, larger={**larger, **judgement.larger}, is_likely=False)
         case _:

@@ -27,6 +27,7 @@ from quorate.search.liveness.fair_steps import Group
 from quorate.search.liveness.replay import Loop, loop_of
 from quorate.source import SpecError
 from quorate.support.work import TooCostly
+from quorate.verdict.notes import Note, NoteKind, note_text, prefix_fact
 
 ROUNDS, MOST_ROUNDS = 12, 80
 """The number of times that a loop must repeat to be reported, and the most rounds to show that it does so forever."""
@@ -201,7 +202,7 @@ class _Trial(LoopRuns):
         more = listed([f"`{each} <= {bounds.limits[each]}`" for each in faults])
         reason = f"a fair run violates it, but has more faults than {more} allows"
         advice = "if the design need not survive them, exclude their effect with `assuming`"
-        return Open(shown.result(), f"{reason}; {advice}", self.needed(shown))
+        return Open(shown.result(), note_text(Note(NoteKind.ASSUMPTION, reason, advice)), self.needed(shown))
 
     def further_faults(self, shown: Excerpt) -> list[str]:
         """The limits on faults that a run exceeds, other than by repeating a loop that a graph has within them."""
@@ -246,7 +247,7 @@ class _Trial(LoopRuns):
             why = "a step may end it later, since it computes with a number that grows"
         else:
             why = "its rounds differ by more than a shift"
-        reason = f"a fair run misses the goal for {rounds} rounds, and may do so forever: {why}"
+        reason = prefix_fact(f"a fair run misses the goal for {rounds} rounds, and may do so forever: ", why)
         return Open(result, reason, {} if run.obstacle == BLOCKED else self.further_bounds(run), is_likely)
 
     def is_fair_lately(self, run: RepeatedRun, rounds: int) -> bool:

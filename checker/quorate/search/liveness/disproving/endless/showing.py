@@ -15,6 +15,7 @@ from quorate.search.liveness.disproving.longer.counterparts import Counterparts
 from quorate.search.liveness.disproving.longer.resizing import retaken
 from quorate.search.liveness.results import declared_steps, violated
 from quorate.verdict import PropertyResult, Repetition
+from quorate.verdict.notes import Note, NoteKind, note_text
 
 
 def result_with_run(view: ClauseView, run: Run, loop_from: int | None = None) -> PropertyResult:
@@ -59,15 +60,14 @@ class Excerpt:
         spec = self.view.system.interpreter.spec
         assert found.trace is not None
         if is_finite or not self.uses:
-            return replace(
-                found, message=f"{advice}; {BEYOND_INSTANCE}" if advice and not is_finite else BEYOND_INSTANCE
-            )
+            return replace(found, message=BEYOND_INSTANCE if is_finite else note_text(advice, BEYOND_INSTANCE))
         uses = " and ".join(f"more {n}" if n in (*LIMITED, "messages") else f"a higher {n}" for n in self.uses)
         start = len(declared_steps(spec, self.run.steps[: self.start]))
         message = f"each round takes {uses}" + ", so only the bounds of the instance end this run" * forever
         fair = {action.qualified for action in spec.actions if action.fairness is not None}
         counted = (step.action for step in found.trace.steps[start:] if step.kind in ("crash", "partition", "timeout"))
         if name := next((each for each in counted if each not in fair), None):
-            message += f"; `assuming no {name}` would claim that this step eventually stops for good in the real system"
+            hint = f"`assuming no {name}` would claim that this step eventually stops for good in the real system"
+            message = note_text(Note(NoteKind.ASSUMPTION, message, hint))
         trace = found.trace if self.is_lasso else replace(found.trace, repeats=Repetition(start, uses, forever))
         return replace(found, trace=trace, message=message)

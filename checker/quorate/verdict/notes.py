@@ -1,0 +1,55 @@
+"""Notes that keep advice apart from facts. Advice is about the text of a spec, which a user of TLA+ does not have.
+
+Verdicts and results have notes as texts. Such a text remembers its notes until it is stored in a file.
+"""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from enum import Enum, auto
+
+from quorate.support.frozen import frozen
+
+
+class NoteKind(Enum):
+    """The subject of a note's advice."""
+
+    OTHER = auto()
+    ASSUMPTION = auto()
+    BOUNDS = auto()
+    DEADLOCK = auto()
+    FAIRNESS = auto()
+    SYMMETRY = auto()
+    VIEW = auto()
+
+
+@frozen
+class Note:
+    """A `fact` that a check has found, and the `advice` that follows from it. Either can be empty."""
+
+    kind: NoteKind
+    fact: str
+    advice: str = ""
+
+
+class _NoteText(str):
+    notes: tuple[Note, ...]
+
+
+def note_text(*parts: Note | str) -> str:
+    """One text with these notes, and the notes of these texts: `fact; advice; fact`."""
+    notes = tuple(note for part in parts for note in (notes_in(part) if isinstance(part, str) else (part,)))
+    text = _NoteText("; ".join(clause for note in notes for clause in (note.fact, note.advice) if clause))
+    text.notes = notes
+    return text
+
+
+def notes_in(text: str) -> tuple[Note, ...]:
+    """The notes of a `note_text`. Any other text is one fact."""
+    return text.notes if isinstance(text, _NoteText) else (Note(NoteKind.OTHER, text),)
+
+
+def prefix_fact(prefix: str, text: str) -> str:
+    """The text with a prefix, which becomes part of its first fact."""
+    first, *others = notes_in(text)
+    return note_text(replace(first, fact=prefix + first.fact), *others)
