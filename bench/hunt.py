@@ -21,7 +21,6 @@ from pathlib import Path
 from statistics import median
 
 import click
-from quorate.check.portfolio.head_start import plain_engine
 from quorate.check.portfolio.policy import Policy
 from quorate.check.portfolio.turns import take_turns
 from quorate.hunt.hunt import hunt
@@ -119,7 +118,7 @@ def one_check(bug: Bug, seed: int, seconds: float) -> int | None:
     options = Options(threads=1, budget=Budget(seconds, 2 << 30))
     spec, decl = bug.loaded()
     renamed = replace(decl, name=f"{decl.name}_{seed}")
-    return steps_of(bug, take_turns(spec, renamed, options, None, plain_engine(), Policy()))
+    return steps_of(bug, take_turns(spec, renamed, options, None, Policy()))
 
 
 def steps_of(bug: Bug, verdict: Verdict) -> int | None:

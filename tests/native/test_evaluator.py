@@ -182,7 +182,7 @@ def test_no_other_engine_starts_during_a_brief_search(monkeypatch: pytest.Monkey
     monkeypatch.setattr("quorate.check.portfolio.team.Attempt", None)
     run, spec, reports = evaluator.Search.run, spec_of(GRID + INSTANCE), []
     monkeypatch.setattr(evaluator.Search, "run", lambda search, watch, every: watch() or run(search, watch, every))
-    verdict = take_turns(spec, first(spec), Options(), reports.append, engine("auto"), Policy(moment=0))
+    verdict = take_turns(spec, first(spec), Options(), reports.append, Policy(moment=0))
     assert reports and verdict.assurance is Assurance.EXHAUSTIVE
 
 

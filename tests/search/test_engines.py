@@ -6,13 +6,19 @@ from dataclasses import replace
 
 import pytest
 import quorate
-from quorate.check.engines import engine, first_of
+from quorate.check.engines import LimitReached, Refusal, Stage, StageName, automatic, engine
+from quorate.search.answer import End
 from quorate.search.capabilities import Preserves
-from quorate.search.interpreted.reference import INTERPRETER
+from quorate.search.engine import Unavailable
+from quorate.search.interpreted.reference import INTERPRETER, up_to
+from quorate.search.problem import Options
+from quorate.support.work import TooCostly
 from quorate.verdict import Outcome, Status
 from quorate.verdict.check import unchecked
 
-from tests.search.exploring import result, verdict_of
+from tests.edits import replaced
+from tests.native.agreeing import question_of
+from tests.search.exploring import first, result, spec_of, verdict_of
 
 COUNTER = """
 state x: 0..2 = 0
@@ -32,6 +38,10 @@ NEEDS = {
 }
 
 
+def first_of(*engines):
+    return automatic(stages=[Stage(StageName.COMPILED, each) for each in engines])
+
+
 def without(lost):
     return replace(INTERPRETER, name="partial", preserves=~lost)
 
@@ -39,7 +49,7 @@ def without(lost):
 @pytest.mark.parametrize("needed", NEEDS)
 @pytest.mark.parametrize("lost", NEEDS)
 def test_an_engine_is_passed_over_only_if_it_loses_what_is_needed(needed, lost):
-    verdict = verdict_of(COUNTER + NEEDS[needed], engine=first_of("auto", (without(lost), INTERPRETER)))
+    verdict = verdict_of(COUNTER + NEEDS[needed], engine=first_of(without(lost), INTERPRETER))
     assert verdict.engine == ("interpreter" if lost is needed else "partial")
 
 
@@ -54,8 +64,40 @@ def test_a_verdict_claims_nothing_that_its_engine_loses():
 
 
 def test_a_choice_never_takes_over_claims_of_the_engines_that_it_did_not_choose():
-    verdict = verdict_of(COUNTER + "instance i\n", engine=first_of("auto", (without(Preserves.DEADLOCKS),)))
+    verdict = verdict_of(COUNTER + "instance i\n", engine=first_of(without(Preserves.DEADLOCKS)))
     assert [p.name for p in verdict.properties] == ["Low"] and unchecked(verdict)[0].item.name == "Deadlock"
+
+
+def raising(error):
+    def explore(*_):
+        raise error
+
+    return replace(INTERPRETER, explore=explore)
+
+
+def test_a_stage_has_an_answer_or_reaches_its_limit_or_refuses():
+    spec = spec_of(
+        replaced(COUNTER, ("0..2", "0..99"), ("require x < 2", "require x < 99"), ("x == 2", "x >= 2"))
+        + "instance i\n    allow deadlock\n"
+    )
+    problem = question_of(spec, first(spec), Options())
+
+    def search(name, by, **options):
+        return Stage(name, by).search(problem, Options(**options), None)
+
+    assert search(StageName.TRIAL, INTERPRETER).end is End.COMPLETE
+    assert isinstance(search(StageName.TRIAL, up_to(9)), LimitReached)
+    assert isinstance(search(StageName.TRIAL, raising(TooCostly())), LimitReached)
+    assert search(StageName.TRIAL, INTERPRETER, states=9).end is End.STATES
+    assert search(StageName.INTERPRETER, up_to(9)).end is End.STATES
+    assert search(StageName.COMPILED, raising(Unavailable("why"))) == Refusal("why")
+
+
+@pytest.mark.parametrize(("trial", "boundaries"), [(INTERPRETER, 0), (raising(TooCostly()), 1)])
+def test_the_boundary_comes_only_if_the_brief_stages_have_no_answer(trial, boundaries):
+    seen, stages = [], [Stage(StageName.TRIAL, trial), Stage(StageName.COMPILED, INTERPRETER)]
+    verdict = verdict_of(COUNTER + "instance i\n    allow deadlock\n", engine=automatic(seen.append, stages))
+    assert (len(seen), verdict.census.states, verdict.notes) == (boundaries, 3, ())
 
 
 # --- symmetry reduction is used, or the verdict says why not ------------------------------------------

@@ -3,26 +3,27 @@
 from __future__ import annotations
 
 import sys
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
+from enum import Enum, auto
 from functools import partial
 from math import inf
-from typing import TYPE_CHECKING, assert_never
+from typing import TYPE_CHECKING, TypeAlias, assert_never
 
 from quorate.interpret.interpreter import Interpreter
 from quorate.interpret.metered import MeteredInterpreter
 from quorate.language import ir
 from quorate.search.answer import Answer, End, TooManyStates
 from quorate.search.capabilities import Accepts, Preserves
-from quorate.search.engine import Engine, Unavailable
+from quorate.search.engine import Engine, Unavailable, nothing
 from quorate.search.interpreted.reference import INTERPRETER, reference_runs, up_to
 from quorate.search.liveness.fair_steps import FairSteps
 from quorate.search.liveness.questions import FairRuns
 from quorate.search.problem import Options, Problem
 from quorate.search.progress import OnProgress
 from quorate.source import Diagnostic, SpecError
-from quorate.support.budget import Stopwatch
+from quorate.support.budget import STOPS, Stopwatch
 from quorate.support.frozen import frozen
 from quorate.support.work import Meter, TooCostly
 
@@ -41,17 +42,49 @@ WORK_BEFORE_COMPILER = 3_000_000
 _BY_INTERPRETER = "the interpreter, which is about 100 times slower than compiled code"
 _BY_EVALUATOR = "the plain search without compiled code, which uses one thread and is slower"
 
+OnBoundary: TypeAlias = Callable[[Problem], None]
+"""A callback between the brief stages and the compiled one. It ends the search if it raises one of `STOPS`."""
+
+
+class StageName(Enum):
+    """The first two stages are brief: they have a limit on their work. The last two replace the `COMPILED` one."""
+
+    TRIAL = auto()
+    BRIEF_EVALUATOR = auto()
+    COMPILED = auto()
+    EVALUATOR = auto()
+    INTERPRETER = auto()
+
+
+class LimitReached:
+    """A brief stage has reached its limit on work or states."""
+
+
+@frozen
+class Refusal:
+    reason: str
+
 
 @frozen
 class Stage:
-    """An engine in a sequence, which searches if those before it are unavailable or have reached their limit.
+    """An engine in a sequence, which searches if those before it have refused or have reached their limit."""
 
-    A stage that `is_brief` has a limit on its work. One that `is_fallback` is slower than generated code.
-    """
-
+    name: StageName
     engine: Engine
-    is_brief: bool = False
-    is_fallback: bool = False
+
+    @property
+    def is_brief(self) -> bool:
+        return self.name in (StageName.TRIAL, StageName.BRIEF_EVALUATOR)
+
+    def search(self, problem: Problem, options: Options, progress: OnProgress) -> Answer | LimitReached | Refusal:
+        try:
+            answer = self.engine.answer(problem, options, progress)
+        except Unavailable as reason:
+            return Refusal(str(reason))
+        except TooCostly:
+            return LimitReached()
+        is_own_limit = self.is_brief and answer.end is End.STATES and answer.states <= (options.states or inf)
+        return LimitReached() if is_own_limit else answer
 
 
 def engine(name: ir.EngineChoice) -> Engine:
@@ -62,13 +95,12 @@ def engine(name: ir.EngineChoice) -> Engine:
     """
     match name:
         case "auto":
-            return automatic(STAGES)
+            return automatic()
         case "interpreter":
             return INTERPRETER
-        case "plain" | "native":  # the second is its former name
-            return first_of(name, (_NATIVE,))
-        case "reduced":
-            return replace(REDUCED, explore=_InTurn(name, (Stage(REDUCED),)).explore)
+        case "plain" | "native" | "reduced":  # the second is the former name of the first
+            only = REDUCED if name == "reduced" else _NATIVE
+            return replace(only, name=name, explore=_InTurn(name, [Stage(StageName.COMPILED, only)]).explore)
         case "bmc":
             from quorate.prove.instance.bounded_check import ENGINE
 
@@ -77,12 +109,12 @@ def engine(name: ir.EngineChoice) -> Engine:
             assert_never(name)
 
 
-def automatic(stages: Sequence[Stage]) -> Engine:
-    """The engine `auto`, with these stages. It follows the `engine` line of an instance.
+def automatic(on_boundary: OnBoundary | None = None, stages: Sequence[Stage] = ()) -> Engine:
+    """The engine `auto`, by default with the `STAGES`. It follows the `engine` line of an instance.
 
     No choice depends on time, so each is reproducible. `quorate.check.portfolio` lets other engines take turns with it.
     """
-    return replace(_NATIVE, name="auto", explore=_InTurn("auto", stages).explore)
+    return replace(_NATIVE, name="auto", explore=_InTurn("auto", stages or STAGES, on_boundary).explore)
 
 
 @dataclass
@@ -91,27 +123,32 @@ class _InTurn:
 
     name: str
     stages: Sequence[Stage]
+    on_boundary: OnBoundary | None = None
     compiled: Interpreter | None = None
     """The instance of the last search, if that has used generated code. A steered series then skips brief stages."""
 
     def explore(self, problem: Problem, options: Options, progress: OnProgress) -> Answer:
-        """The answer of the first stage that is available. Only the last may stop at a limit of states of its own."""
+        """The answer of the first stage that has one. Raises SpecError (Q0714) if the last one refuses."""
         if self.name == "auto" and (named := _named_by_instance(problem, options)) != "auto":
             return engine(named).answer(problem, options, progress)
         stages = [each for each in self.stages if not (each.is_brief and problem.interpreter is self.compiled)]
         clock, obstacle = Stopwatch(), ""
-        for each in sorted(stages, key=lambda each: not each.engine.suits(problem, options)):
-            spent = clock.seconds
+        for stage in sorted(stages, key=lambda each: not each.engine.suits(problem, options)):
+            is_compiled = stage.name is StageName.COMPILED
             try:
-                answer = each.engine.answer(problem, options, progress)
-            except Unavailable as reason:
-                obstacle = obstacle if each.is_brief or each.is_fallback else str(reason)
-                continue
-            if answer.end is not End.STATES or answer.states > (options.states or inf) or each is stages[-1]:
-                self.compiled = problem.interpreter if _is_generated(answer) else None
-                how = _BY_EVALUATOR if answer.is_evaluated else _BY_INTERPRETER
-                notes = (f"explored by {how}: {obstacle}", *answer.notes) if obstacle else answer.notes
-                return replace(answer, seconds=spent + answer.seconds, notes=notes)
+                if is_compiled and self.on_boundary:
+                    self.on_boundary(problem)
+            except STOPS as stop:
+                stopped = nothing(problem, End.by(stop))
+                return replace(stopped, engine=_NATIVE.name, preserves=_NATIVE.preserves, seconds=clock.seconds)
+            spent, result = clock.seconds, stage.search(problem, options, progress)
+            if isinstance(result, Refusal) and is_compiled:
+                obstacle = result.reason
+            if isinstance(result, Answer):
+                self.compiled = problem.interpreter if is_compiled else None
+                how = _BY_EVALUATOR if stage.name is StageName.EVALUATOR else _BY_INTERPRETER
+                notes = (f"explored by {how}: {obstacle}", *result.notes) if obstacle else result.notes
+                return replace(result, seconds=spent + result.seconds, notes=notes)
         raise _unavailable(self.name, problem.interpreter.instance.decl, obstacle)
 
 
@@ -130,10 +167,6 @@ def _unavailable(name: str, decl: ir.InstanceDecl, obstacle: str) -> SpecError:
     return SpecError([Diagnostic("Q0714", f"`--engine {name}`: {obstacle}", hint=hint)])
 
 
-def _is_generated(answer: Answer) -> bool:
-    return answer.engine == _NATIVE.name and not answer.is_evaluated
-
-
 def with_storage(chosen: Engine, storage: Storage) -> Engine:
     """An engine with the same answers, which moves its states to disk if necessary. Raises SpecError (Q0713)."""
     if Accepts.DISK not in chosen.accepts:
@@ -149,11 +182,6 @@ def has_compiler() -> bool:
     return find_compiler() is not None
 
 
-def first_of(name: str, engines: Sequence[Engine]) -> Engine:
-    """An engine that tries others in turn. Its answer says what the one that did the search preserves."""
-    return replace(_NATIVE, name=name, explore=_InTurn(name, [*map(Stage, engines)]).explore)
-
-
 def _is_whole(problem: Problem, options: Options) -> bool:
     """Whether the search is meant to cover all reachable states: it has no depth, and is not steered."""
     return options.depth is None and not problem.starts and problem.target is None
@@ -166,7 +194,7 @@ def _reduced(problem: Problem, options: Options, progress: OnProgress) -> Answer
 
 
 def _trial(problem: Problem, options: Options, _: OnProgress, *, on_disk: bool = False) -> Answer:
-    """The answer of the interpreter for at most `SMALL` states. Raises Unavailable if they take much work."""
+    """The answer of the interpreter for at most `SMALL` states. Raises TooCostly if they take much work."""
     is_last = on_disk or options.hash_compact or options.inspects_states
     meter = Meter(WORK_BEFORE_COMPILER if is_last else TRIAL_WORK)
     try:
@@ -174,7 +202,7 @@ def _trial(problem: Problem, options: Options, _: OnProgress, *, on_disk: bool =
         return up_to(SMALL).explore(replace(problem, interpreter=metered), options, None)
     except (TooCostly, RecursionError):
         if has_compiler():
-            raise Unavailable("the search is not small") from None
+            raise TooCostly from None
         return up_to(SMALL).explore(problem, options, None)
     finally:
         meter.limit = sys.maxsize  # states that are kept refer to this interpreter
@@ -182,9 +210,13 @@ def _trial(problem: Problem, options: Options, _: OnProgress, *, on_disk: bool =
 
 def _evaluated(problem: Problem, options: Options, progress: OnProgress, *, brief: bool = False) -> Answer:
     from quorate.native.evaluator.engine import explore
+    from quorate.native.evaluator.library import GaveUp
 
     unreduced = SMALL if brief and _TRIAL.suits(problem, options) else 0
-    return explore(problem, options, progress, brief=brief, unreduced=unreduced)
+    try:
+        return explore(problem, options, progress, brief=brief, unreduced=unreduced)
+    except GaveUp as reason:
+        raise (TooCostly() if brief else reason) from None
 
 
 def _native(problem: Problem, options: Options, progress: OnProgress) -> Answer:
@@ -194,18 +226,16 @@ def _native(problem: Problem, options: Options, progress: OnProgress) -> Answer:
 
 
 def _automatic(problem: Problem, options: Options, progress: OnProgress) -> Answer:
-    return _InTurn("auto", STAGES).explore(problem, options, progress)
+    return automatic().explore(problem, options, progress)
 
 
 def _on_disk(storage: Storage, problem: Problem, options: Options, progress: OnProgress, *, trial: bool) -> Answer:
     from quorate.native.disk.engine import explore
 
     def if_small() -> Answer | None:
-        with suppress(Unavailable):
-            if trial and _TRIAL.suits(problem, options):
-                first = replace(_TRIAL, explore=partial(_trial, on_disk=True)).answer(problem, options)
-                return None if first.end in (End.STATES, End.MEMORY) else first
-        return None
+        stage = Stage(StageName.TRIAL, replace(_TRIAL, explore=partial(_trial, on_disk=True)))
+        first = stage.search(problem, options, None) if trial and _TRIAL.suits(problem, options) else None
+        return first if isinstance(first, Answer) and first.end not in (End.STATES, End.MEMORY) else None
 
     return explore(problem, options, progress, storage, if_small)
 
@@ -225,7 +255,7 @@ def _fair_runs(steps: FairSteps, options: Options, progress: OnProgress, answer:
     from quorate.native.evaluator.engine import fair_runs
     from quorate.native.fair_runs import native_runs
 
-    if not _is_generated(answer):
+    if answer.engine != _NATIVE.name or answer.is_evaluated:
         with suppress(Unavailable):
             return fair_runs(steps.interpreter, options, progress, brief=True)
     try:
@@ -256,10 +286,9 @@ EVALUATOR: Engine = replace(_NATIVE, explore=_evaluated, fair_runs=_evaluated_ru
 """The evaluator without a limit on its work. It runs the same search as generated code, and has the same name."""
 
 STAGES = (
-    Stage(_TRIAL, is_brief=True),  # up to `SMALL` states and `TRIAL_WORK`; it needs no compiler
-    Stage(replace(_NATIVE, explore=partial(_evaluated, brief=True)), is_brief=True),  # about as long as compiling takes
-    Stage(_NATIVE),
-    Stage(EVALUATOR, is_fallback=True),
-    Stage(INTERPRETER, is_fallback=True),
+    Stage(StageName.TRIAL, _TRIAL),  # up to `SMALL` states and `TRIAL_WORK`; it needs no compiler
+    Stage(StageName.BRIEF_EVALUATOR, replace(_NATIVE, explore=partial(_evaluated, brief=True))),  # as long as compiling
+    Stage(StageName.COMPILED, _NATIVE),
+    Stage(StageName.EVALUATOR, EVALUATOR),
+    Stage(StageName.INTERPRETER, INTERPRETER),
 )
-"""The stages of `auto`."""

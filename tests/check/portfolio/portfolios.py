@@ -59,5 +59,8 @@ def late(engine):
 
 def in_turns(spec, decl, options, plain, *members, progress=None, attempt=AtOnce):
     """The verdict of a portfolio with these engines."""
-    with patch("quorate.check.portfolio.team.Attempt", attempt):
-        return take_turns(spec, decl, options, progress, plain, replace(EAGER, members=members))
+    with (
+        patch("quorate.check.portfolio.team.Attempt", attempt),
+        patch("quorate.check.portfolio.turns.automatic", lambda _: plain),
+    ):
+        return take_turns(spec, decl, options, progress, replace(EAGER, members=members))

@@ -6,8 +6,9 @@ from dataclasses import replace
 import pytest
 import quorate
 from quorate.check import engines
+from quorate.check.engines import Stage, StageName
 from quorate.check.portfolio.attempt import NoVerdict, Pulse
-from quorate.check.portfolio.head_start import has_many_messages, plain_engine
+from quorate.check.portfolio.head_start import has_many_messages
 from quorate.check.portfolio.members import HUNT, REDUCED
 from quorate.check.portfolio.policy import Policy
 from quorate.check.portfolio.turns import take_turns
@@ -68,10 +69,10 @@ def checked(monkeypatch):
         monkeypatch.setattr("quorate.check.portfolio.team.Attempt", begin)
         spec = quorate.loads("spec Votes" + text.format(claim=claim, nodes=nodes)).typed
         policy = Policy(moment=1e9, fraction=0, **policy)
-        return take_turns(spec, spec.instances[0], options or Options(threads=1), progress, plain_engine(), policy), ran
+        return take_turns(spec, spec.instances[0], options or Options(threads=1), progress, policy), ran
 
     brief, last = (replace(INTERPRETER, explore=each) for each in (give_up, compiled))
-    monkeypatch.setattr(engines, "STAGES", (engines.Stage(brief, is_brief=True), engines.Stage(last)))
+    monkeypatch.setattr(engines, "STAGES", (Stage(StageName.TRIAL, brief), Stage(StageName.COMPILED, last)))
     return check
 
 
@@ -137,7 +138,7 @@ def test_a_member_without_turns_gives_its_memory_to_the_plain_search(checked, mo
 
     _, ran = checked(TRUE, 3)
     ran.clear()
-    monkeypatch.setattr(engines, "STAGES", (engines.Stage(replace(INTERPRETER, explore=compiled)),))
+    monkeypatch.setattr(engines, "STAGES", (Stage(StageName.COMPILED, replace(INTERPRETER, explore=compiled)),))
     checked(TRUE, 3, Greedy, options=Options(threads=2))
     assert ran == ["reduced", "closed", "plain"]
 
@@ -184,7 +185,7 @@ def test_no_head_start_comes_before_the_states_that_are_due_to_the_plain_search(
 @pytest.mark.parametrize(("most", "errors"), [(1, ["range"]), (13, [])])
 @pytest.mark.every_commit
 def test_a_member_meets_the_early_errors_of_unread_ghosts(checked, monkeypatch, most, errors):
-    monkeypatch.setattr("quorate.check.portfolio.head_start.has_many_messages", lambda _: True)
+    monkeypatch.setattr("quorate.check.portfolio.plain_search.has_many_messages", lambda _: True)
     ghost = f"ghost count: 0..{most} = 0\nafter Node.vote(n)\n    count := count + 1\ninvariant Claim"
     text = VOTES.replace("invariant Claim", ghost) + "    allow unchecked errors\n"
     verdict, ran = checked(TRUE, 13, text=text)

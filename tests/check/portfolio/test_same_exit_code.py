@@ -119,9 +119,7 @@ def by_each_engine(tmp_path, monkeypatch):
 
     monkeypatch.chdir(tmp_path)
     monkeypatch.setattr("quorate.check.portfolio.team.Attempt", AtOnce)
-    monkeypatch.setattr(
-        "quorate.check.portfolio.head_start.plain_engine", lambda: replace(INTERPRETER, explore=explore)
-    )
+    monkeypatch.setattr("quorate.check.portfolio.turns.automatic", lambda _: replace(INTERPRETER, explore=explore))
     for module in ("policy", "turns"):
         monkeypatch.setattr(f"quorate.check.portfolio.{module}.FEW_STATES", 10)
     return results

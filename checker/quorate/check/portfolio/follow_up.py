@@ -79,8 +79,8 @@ def _searched(
     options = replace(options, stop_at_first=False, threads=1, keep_states=None, coverage=False)
     plain = replace(INTERPRETER, explore=_interpret)
     if engine != "interpreter":
-        compiled = (each for each in engines.STAGES if not each.is_fallback)
-        plain = engines.automatic((*compiled, engines.Stage(plain, is_fallback=True)))
+        fast = (each for each in engines.STAGES if each.is_brief or each.name is engines.StageName.COMPILED)
+        plain = engines.automatic(stages=(*fast, engines.Stage(engines.StageName.INTERPRETER, plain)))
     may_hide = decl.view is not None and (verdict.assumes_view or not verdict.view)
     depth = MOST_DEPTH if may_hide and options.depth is None else options.depth
     try:

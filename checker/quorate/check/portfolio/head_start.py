@@ -6,50 +6,14 @@ orders, a network that is a set has very many states. The reduced search merges 
 
 from __future__ import annotations
 
-from dataclasses import replace
 from math import log2
 
-from quorate.check import engines
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.interpret.probes import probe_steps
-from quorate.search.answer import Answer, End
-from quorate.search.engine import Engine, Unavailable, nothing
-from quorate.search.problem import Options, Problem
-from quorate.search.progress import OnProgress, Progress
-from quorate.support.budget import STOPS
-from quorate.support.frozen import frozen
 
 RUNS, STEPS, WORK = 4, 40, 600_000
 MANY_BITS = 32
 """A random run of a large instance can send its messages in at least 2 to the power of this many orders."""
-
-
-@frozen
-class Uncompiled(Progress):
-    """The report of a plain search that will be compiled next."""
-
-
-@frozen
-class HeadStart(Uncompiled):
-    """The same if its instance is large."""
-
-
-def plain_engine() -> Engine:
-    """The engine `auto`, which reports that it is `Uncompiled` after its brief stages."""
-    brief = [each for each in engines.STAGES if each.is_brief]
-    pause = engines.Stage(replace(engines.EVALUATOR, explore=_pause), is_brief=True)
-    return engines.automatic((*brief, pause, *engines.STAGES[len(brief) :]))
-
-
-def _pause(problem: Problem, _: Options, progress: OnProgress) -> Answer:
-    """Raises Unavailable, so that the next stage begins, unless the search is stopped meanwhile."""
-    try:
-        if progress is not None:
-            report = HeadStart if has_many_messages(problem.interpreter) else Uncompiled
-            progress(report(0, 0, 0, 0, 0.0, is_brief=True))
-    except STOPS as stop:
-        return nothing(problem, End.by(stop))
-    raise Unavailable("it does not search")
 
 
 def has_many_messages(interpreter: Interpreter) -> bool:

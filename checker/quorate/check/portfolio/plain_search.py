@@ -7,31 +7,43 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from contextvars import copy_context
+from enum import Enum
 from functools import partial
 
 from greenlet import getcurrent, greenlet
 
+from quorate.check.engines import OnBoundary
+from quorate.check.portfolio.head_start import has_many_messages
 from quorate.search.progress import OnProgress, Progress
 from quorate.support.budget import Stopwatch
 from quorate.verdict import Verdict
 
 
+class Boundary(Enum):
+    """What follows the brief stages. The value is whether the instance has many messages."""
+
+    COMPILER = False
+    HEAD_START = True
+
+
 class PlainSearch:
-    """A check that waits at each report of its `progress`, and ends with a `verdict`. Call `close` at the end.
+    """A check that waits at each report of its `progress` and at the `boundary`. Call `close` at the end.
 
     Its `seconds` and `processor_seconds` count from its first report that is not brief, so without the compiler.
     """
 
-    def __init__(self, check: Callable[[OnProgress], Verdict]) -> None:
-        self._coroutine = greenlet(partial(check, getcurrent().switch))
+    def __init__(self, check: Callable[[OnProgress, OnBoundary], Verdict]) -> None:
+        wait = getcurrent().switch
+        self._coroutine = greenlet(partial(check, wait, lambda p: wait(Boundary(has_many_messages(p.interpreter)))))
         self._coroutine.gr_context = copy_context()
         self.progress: Progress | None = None
+        self.boundary: Boundary | None = None
         self.verdict: Verdict | None = None
         self.is_timed = False
         self.seconds = self.processor_seconds = 0.0
 
     def resume(self) -> None:
-        """Let it run until its next report, or to its end. Raises what the check raises."""
+        """Let it run until it waits again, or to its end. Raises what the check raises."""
         clock = Stopwatch()
         reached = self._coroutine.switch()
         if self.is_timed:
@@ -39,8 +51,10 @@ class PlainSearch:
             self.processor_seconds += clock.processor_seconds
         if isinstance(reached, Verdict):
             self.verdict = reached
+        elif isinstance(reached, Boundary):
+            self.progress, self.boundary = None, reached
         else:
-            self.progress, self.is_timed = reached, self.is_timed or not reached.is_brief
+            self.progress, self.boundary, self.is_timed = reached, None, self.is_timed or not reached.is_brief
 
     def stop(self, reason: BaseException) -> None:
         """Raise an exception where it waits, until it has ended. For one of `STOPS`, it may still give a verdict."""

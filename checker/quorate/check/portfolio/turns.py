@@ -4,20 +4,17 @@ from __future__ import annotations
 
 from contextlib import AbstractContextManager, closing, nullcontext, suppress
 from dataclasses import dataclass, field, replace
-from functools import partial
 from math import inf
 
-from quorate.check.engines import has_compiler
-from quorate.check.portfolio.head_start import HeadStart, Uncompiled
+from quorate.check.engines import automatic, has_compiler
 from quorate.check.portfolio.merge import Results, harmless
-from quorate.check.portfolio.plain_search import PlainSearch
+from quorate.check.portfolio.plain_search import Boundary, PlainSearch
 from quorate.check.portfolio.policy import FEW_STATES, Policy, is_large
 from quorate.check.portfolio.team import Seat, Team
 from quorate.interpret.instance import instantiate
 from quorate.language import ir
 from quorate.search.agenda import open_results
 from quorate.search.check import check
-from quorate.search.engine import Engine
 from quorate.search.liveness.results import doubt_reason
 from quorate.search.problem import Options
 from quorate.search.progress import Decision, OnProgress, Progress
@@ -28,14 +25,12 @@ from quorate.verdict import Assurance, Cut, Verdict, cut_text
 _NO_PROGRESS = Progress(0, 0, 0, 0, 0.0)
 
 
-def take_turns(
-    spec: ir.Spec, decl: ir.InstanceDecl, options: Options, progress: OnProgress, plain: Engine, policy: Policy
-) -> Verdict:
-    """The verdict of the `plain` search and the members of the policy. Raises what `check` raises."""
+def take_turns(spec: ir.Spec, decl: ir.InstanceDecl, options: Options, progress: OnProgress, policy: Policy) -> Verdict:
+    """The verdict of the plain search and the members of the policy. Raises what `check` raises."""
     results = Results(decl, options, open_results(spec, decl, deadlock=options.deadlock), harmless=harmless(spec))
     if results.has_liveness:
         policy = policy.for_liveness()
-    search = PlainSearch(partial(check, spec, decl, options, engine=plain))
+    search = PlainSearch(lambda report, on_boundary: check(spec, decl, options, report, engine=automatic(on_boundary)))
     with closing(Team(spec, results, policy)) as team, closing(search):
         scheduler = _Scheduler(search, team, results, policy, progress)
         try:
@@ -84,7 +79,7 @@ class _Scheduler:
 
     def idle_cores_for(self, ready: list[Seat]) -> AbstractContextManager[None]:
         """The block for a turn of the plain search. If this turn compiles it on one core, a member uses the others."""
-        is_idle = isinstance(self.plain.progress, Uncompiled) and (self.results.options.threads or machine.cores()) > 1
+        is_idle = self.plain.boundary is not None and (self.results.options.threads or machine.cores()) > 1
         if ready and is_idle and not self._members_must_wait and has_compiler():
             return self.team.running(ready[0], self.open())
         return nullcontext()
@@ -101,7 +96,7 @@ class _Scheduler:
             share = 1 if self.team.has_begun else min(1, self.policy.share(now))
             is_long = seconds * share >= self.policy.moment
         else:
-            is_long = isinstance(now, HeadStart)
+            is_long = plain.boundary is Boundary.HEAD_START
         self.has_members = self.has_members or (is_long and has_compiler())
 
     def due_to_members(self) -> float:
@@ -111,7 +106,7 @@ class _Scheduler:
             return 0.0
         if plain.verdict is not None:
             return 0.0 if plain.verdict.cut == "interrupted" else inf
-        if isinstance(plain.progress, HeadStart):
+        if plain.boundary is Boundary.HEAD_START:
             return self._rest_of_head_start()
         share = self.policy.most if self.team.is_confirming else self.policy.share(plain.progress or _NO_PROGRESS)
         return plain.seconds * share - self.team.seconds
@@ -147,13 +142,12 @@ class _Scheduler:
         if self.progress is None or self.has_answer():
             return
         now = self.plain.progress
-        if isinstance(now, Uncompiled) and not self.has_members:
-            return
-        if self.plain.verdict is not None or isinstance(now, HeadStart):
+        if self.has_members and (self.plain.verdict is not None or self.plain.boundary is not None):
             busy = (seat for seat in self.team.seats if seat.attempt is not None)
             now = next((replace(s.pulse.progress or _NO_PROGRESS, stage=f"engine {s.member.name}") for s in busy), now)
-        if now is not None and self.has_members:
-            now = replace(now, seconds=self.clock.seconds, decided=(*self._decisions().values(),), open=self.open())
+        if self.has_members:
+            decided = tuple(self._decisions().values())
+            now = replace(now or _NO_PROGRESS, seconds=self.clock.seconds, decided=decided, open=self.open())
         if now is not None:
             self.progress(now)
 
