@@ -126,9 +126,8 @@ class Runtime:
     def permute(self, group: Sequence[Sequence[ModelValue]]) -> None:
         """Makes the views of the loaded model canonical. Each row has the images of all model values."""
         rows = array("I", [word for row in group for word in (0, *map(self._words.__getitem__, row))])
-        lists = [self._stored(_Form.SEQUENCE, range(count)) for count in (len(group), 1)]
         self._group = rows
-        self._c.module_set_group(c_void_p(rows.buffer_info()[0]), *lists)
+        self._c.module_set_group(c_void_p(rows.buffer_info()[0]), self._stored(_Form.SEQUENCE, range(len(group))))
 
     def remarks(self) -> Iterator[tuple[Node, Remark]]:
         for number, n in enumerate(self._program.nodes if self._program else ()):

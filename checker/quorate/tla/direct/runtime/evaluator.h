@@ -114,12 +114,11 @@ void module_set_roots(uint32_t findings)
     sized_kernel.shape.findings = findings;
 }
 
-/* `rows` must stay until the next program. The others are the lists 0, 1, 2 … and 0. */
-void module_set_group(const Value *rows, Value all, Value identity)
+/* `rows` must stay until the next program. `all` is the list 0, 1, 2 and so on. */
+void module_set_group(const Value *rows, Value all)
 {
     group.rows = rows;
     group.all = all;
-    group.identity = identity;
 }
 
 /* Call this before a search runs, and with NULL after it. */

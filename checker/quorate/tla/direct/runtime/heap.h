@@ -15,6 +15,10 @@
 #include <stdlib.h>
 #include <sys/mman.h>
 
+#ifdef __AVX2__
+#include <immintrin.h>
+#endif
+
 typedef uint32_t Value;
 
 enum { /* as in runtime.py */
@@ -92,6 +96,54 @@ static void use_large_pages(void *base UNUSED, size_t bytes UNUSED)
 #endif
 }
 
+/* --- lists of words -------------------------------------------------------------------------------------------------- */
+
+#ifdef __AVX2__
+/* Up to eight words. The others are not read, and are zero. */
+HOT __m256i load_words_up_to(const Value *words, uint32_t count)
+{
+    __m256i lanes = _mm256_cmpgt_epi32(_mm256_set1_epi32((int)count), _mm256_setr_epi32(0, 1, 2, 3, 4, 5, 6, 7));
+    return _mm256_maskload_epi32((const int *)words, lanes);
+}
+
+HOT uint32_t equal_lanes(__m256i a, __m256i b)
+{
+    return (uint32_t)_mm256_movemask_ps(_mm256_castsi256_ps(_mm256_cmpeq_epi32(a, b)));
+}
+#endif
+
+/* The position of a value, or `count` if it is missing. */
+HOT uint32_t find_word(const Value *words, uint32_t count, Value v)
+{
+#ifdef __AVX2__
+    for (uint32_t i = 0; i < count; i += 8) {
+        uint32_t found = equal_lanes(load_words_up_to(words + i, count - i), _mm256_set1_epi32((int)v));
+        if (found) return i + (uint32_t)__builtin_ctz(found);
+    }
+#else
+    for (uint32_t i = 0; i < count; i++)
+        if (words[i] == v) return i;
+#endif
+    return count;
+}
+
+/* The first position at which two lists differ, or `count`. */
+HOT uint32_t first_difference(const Value *a, const Value *b, uint32_t count)
+{
+#ifdef __AVX2__
+    for (uint32_t i = 0; i < count; i += 8) {
+        uint32_t found = equal_lanes(load_words_up_to(a + i, count - i), load_words_up_to(b + i, count - i)) ^ 255;
+        if (found) return i + (uint32_t)__builtin_ctz(found);
+    }
+#else
+    for (uint32_t i = 0; i < count; i++)
+        if (a[i] != b[i]) return i;
+#endif
+    return count;
+}
+
+HOT bool same_words(const Value *a, const Value *b, uint32_t count) { return first_difference(a, b, count) == count; }
+
 /* --- tables ---------------------------------------------------------------------------------------------------------- */
 
 HOT uint64_t *slots_of(uintptr_t table) { return (uint64_t *)(table & ~(uintptr_t)SIZE_BITS); }
@@ -133,14 +185,6 @@ HOT uint64_t hash_of_words(Value header, const Value *words, uint32_t count)
         hash = folded(pair ^ hash ^ UINT64_C(0x8bb84b93962eacc9), UINT64_C(0x4b33a62ed433d4a3));
     }
     return folded(hash ^ (count ? *words : 0) ^ UINT64_C(0x4d5a2da51de1aa47), UINT64_C(0x9e3779b97f4a7c15));
-}
-
-HOT bool same_words(const Value *a, const Value *b, uint32_t count)
-{
-    if (count > 8) return !memcmp(a, b, count * sizeof *a);
-    Value difference = 0;
-    for (uint32_t i = 0; i < count; i++) difference |= a[i] ^ b[i];
-    return !difference;
 }
 
 /* The stored value, or else NO_VALUE and the slot at which it belongs. */

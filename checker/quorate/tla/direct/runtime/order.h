@@ -10,7 +10,7 @@
 
 typedef enum { MODEL_KIND, STRING_KIND, BOOLEAN_KIND, NUMBER_KIND, SET_KIND, FUNCTION_KIND } Kind; /* as in graph.py */
 
-#define SCANNED 48 /* the most elements that are searched one by one */
+#define SCANNED 128 /* the most elements that are searched one by one */
 
 HOT Kind kind_of(Value v)
 {
@@ -68,6 +68,14 @@ HOT int compare(Machine *m, Value a, Value b) { return a == b ? 0 : compare_diff
 static int compare_different(Machine *m, Value a, Value b)
 {
     for (;;) {
+        if (a >= FIRST_STORED && b >= FIRST_STORED && *header_of(a) == *header_of(b) && form_of(a) <= FUNCTION) {
+            const Value *x = items_of(a), *y = items_of(b);
+            uint32_t length = length_of(a);
+            uint32_t i = form_of(a) == FUNCTION && x[length] != y[length] ? length : first_difference(x, y, length);
+            a = x[i];
+            b = y[i];
+            continue;
+        }
         Kind kind = kind_of(a), other = kind_of(b);
         if (kind != other) {
             m->has_clashed |= (kind != MODEL_KIND && other != MODEL_KIND) || type_of(a) || type_of(b);
@@ -84,14 +92,8 @@ static int compare_different(Machine *m, Value a, Value b)
             return i == length || (i < length_of(b) && x[i] < y[i]) ? -1 : 1;
         }
         if (length != length_of(b)) return length < length_of(b) ? -1 : 1;
-        if (form_of(a) != form_of(b) || (form_of(a) == FUNCTION && x[length] != y[length])) {
-            a = domain_of(m, a);
-            b = domain_of(m, b);
-            continue;
-        }
-        while (x[i] == y[i]) i++;
-        a = x[i];
-        b = y[i];
+        a = domain_of(m, a); /* of a sequence and another function */
+        b = domain_of(m, b);
     }
 }
 
@@ -113,14 +115,11 @@ static uint32_t rank_among(Machine *m, const Value *items, uint32_t count, Value
 HOT uint32_t position_in(Machine *m, Value set, Value v)
 {
     const Value *items = items_of(set);
-    uint32_t count = length_of(set), i = 0;
-    if (count > SCANNED) {
-        i = rank_among(m, items, count, v);
-        m->has_clashed = false; /* the set itself is mixed, or the caller compares again */
-        return i < count && items[i] == v ? i : count;
-    }
-    while (i < count && items[i] != v) i++;
-    return i;
+    uint32_t count = length_of(set);
+    if (__builtin_expect(count <= SCANNED, 1)) return find_word(items, count, v);
+    uint32_t i = rank_among(m, items, count, v);
+    m->has_clashed = false; /* the set itself is mixed, or the caller compares again */
+    return i < count && items[i] == v ? i : count;
 }
 
 /* --- clashes --------------------------------------------------------------------------------------------------------- */

@@ -1,39 +1,73 @@
-/* Symmetry reduction: the least image of a list of values under a group of permutations of model values.
+/* Symmetry reduction: one image of a list of values under a group of permutations of model values, for all its images.
  *
- * Each value keeps only the permutations that give it its least image, for the values after it. Any fixed order of the
- * images will do, so their words are compared. Each machine remembers recent images.
+ * Each value keeps only the permutations that give its image the least hash, for the values after it. So only the chosen
+ * image is built. If two hashes collide, two symmetric states may both be stored. Each machine remembers recent results.
  */
 #ifndef TLA_PERMUTATIONS_H
 #define TLA_PERMUTATIONS_H
 
 #include "order.h"
 
-#define IMAGE_BITS 17
-#define LEAST_BITS 16
+#define KNOWN_BITS 16
+#define FEW_ITEMS 5
 
 static struct {
     const Value *rows; /* for each permutation, the image of each model value. The first one is the identity */
-    Value all, identity; /* lists of numbers of permutations */
+    Value all;         /* the list of their numbers */
 } group;
 
+typedef struct {
+    Value of, with; /* a value, and a permutation or a list of them */
+    uint64_t result;
+} Known;
+
 struct Images {
-    struct {
-        Value of, permutation, image;
-    } images[1 << IMAGE_BITS];
-    struct {
-        Value of, among, least, tied;
-    } least[1 << LEAST_BITS];
+    Known hashes[2 << KNOWN_BITS], images[1 << KNOWN_BITS], ties[1 << KNOWN_BITS];
 };
 
-static Value stored_image(Machine *m, Value v, uint32_t permutation);
+/* The result of a function, from a table of such a size if it is there. */
+HOT uint64_t known_result(Machine *m, Known *table, uint32_t size, Value of, Value with, uint64_t (*compute)(Machine *, Value, Value))
+{
+    Known *known = &table[((of * UINT64_C(0x9e3779b97f4a7c15) >> 40) + with) & (size - 1)];
+    if (known->of != of || known->with != with) *known = (Known){of, with, compute(m, of, with)};
+    return known->result;
+}
+
+HOT Value renamed_word(Value v, uint32_t permutation)
+{
+    return is_model_value(v) ? group.rows[(size_t)permutation * heap.first_string + v] : v;
+}
+
+static uint64_t new_hash(Machine *m, Value v, uint32_t permutation);
+static uint64_t new_image(Machine *m, Value v, uint32_t permutation);
+
+HOT uint64_t hash_of_image(Machine *m, Value v, uint32_t permutation)
+{
+    if (v < FIRST_STORED) return renamed_word(v, permutation);
+    return known_result(m, m->images->hashes, 2 << KNOWN_BITS, v, permutation, new_hash);
+}
 
 HOT Value image_of(Machine *m, Value v, uint32_t permutation)
 {
-    if (is_model_value(v)) return group.rows[(size_t)permutation * heap.first_string + v];
-    return v < FIRST_STORED || !permutation ? v : stored_image(m, v, permutation);
+    if (v < FIRST_STORED) return renamed_word(v, permutation);
+    return (Value)known_result(m, m->images->images, 1 << KNOWN_BITS, v, permutation, new_image);
 }
 
-static Value new_image(Machine *m, Value v, uint32_t permutation)
+/* A sum does not depend on the order of the items. */
+static uint64_t new_hash(Machine *m, Value v, uint32_t permutation)
+{
+    uint64_t sum = *header_of(v);
+    if (kind_of(v) < SET_KIND) return v;
+    check_depth(m);
+    const Value *keys = form_of(v) == FUNCTION ? items_of(domain_of(m, v)) : NULL;
+    for (uint32_t i = 0; i < length_of(v); i++) {
+        uint64_t key = keys ? hash_of_image(m, keys[i], permutation) : form_of(v) == SEQUENCE ? i : 0;
+        sum += mix(mix(key, 0), hash_of_image(m, items_of(v)[i], permutation));
+    }
+    return mix(sum, 1);
+}
+
+static uint64_t new_image(Machine *m, Value v, uint32_t permutation)
 {
     Value *first = reserve_words(m, length_of(v) + 1);
     if (kind_of(v) < SET_KIND) return v;
@@ -58,39 +92,31 @@ static Value new_image(Machine *m, Value v, uint32_t permutation)
     return pop_value(m, form_of(v), first);
 }
 
-static Value stored_image(Machine *m, Value v, uint32_t permutation)
+/* Those of the permutations that give the image of a value the least hash. */
+static uint64_t least_permutations(Machine *m, Value v, Value among)
 {
-    __auto_type known = &m->images->images[(v * 0x9e3779b1u + (permutation << (32 - IMAGE_BITS))) >> (32 - IMAGE_BITS)];
-    if (known->of == v && known->permutation == permutation) return known->image;
-    Value image = new_image(m, v, permutation);
-    known->of = v;
-    known->permutation = permutation;
-    return known->image = image;
+    Value *first = reserve_words(m, length_of(among));
+    uint64_t least = UINT64_MAX;
+    FOR_EACH_ITEM(permutation, among) {
+        uint64_t hash = hash_of_image(m, v, *permutation);
+        if (hash < least) m->top = first, least = hash;
+        if (hash == least) push_word(m, *permutation);
+    }
+    return pop_value(m, SEQUENCE, first);
 }
 
 static UNUSED void make_canonical(Machine *m, Value *values, uint32_t count)
 {
+    Value tied = group.all;
     if (!m->images) {
         if (!(m->images = calloc(1, sizeof *m->images))) fail_with(m, NO_MEMORY);
         count_own_bytes(m, sizeof *m->images);
     }
-    for (Value tied = group.all, *v = values; v < values + count && tied != group.identity; v++) {
-        __auto_type known = &m->images->least[mix(*v, tied) >> (64 - LEAST_BITS)];
-        if (known->of != *v || known->among != tied) {
-            Value least = UINT32_MAX, *first = reserve_words(m, length_of(tied));
-            FOR_EACH_ITEM(permutation, tied) {
-                Value image = image_of(m, *v, *permutation);
-                if (image < least) m->top = first, least = image;
-                if (image == least) push_word(m, *permutation);
-            }
-            known->tied = pop_value(m, SEQUENCE, first);
-            known->of = *v;
-            known->among = tied;
-            known->least = least;
-        }
-        *v = known->least;
-        tied = known->tied;
-    }
+    for (uint32_t late = 0; late < 2; late++) /* large values cost most, and often find only one permutation left */
+        for (Value *v = values; v < values + count && length_of(tied) > 1; v++)
+            if ((*v >= FIRST_STORED && (form_of(*v) == SET || length_of(*v) > FEW_ITEMS)) == late)
+                tied = (Value)known_result(m, m->images->ties, 1 << KNOWN_BITS, *v, tied, least_permutations);
+    for (Value *v = values, chosen = items_of(tied)[0]; chosen && v < values + count; v++) *v = image_of(m, *v, chosen);
 }
 
 #endif
