@@ -8,6 +8,7 @@ from typing import NamedTuple
 
 from quorate.check.instance import check_instance
 from quorate.search.problem import Options
+from quorate.tla.direct.check import DirectCheck
 from quorate.tla.importer import Import, Request
 from quorate.verdict import Assurance, Verdict
 
@@ -39,6 +40,11 @@ def verdict_of(path: str, engine: str = "auto", **request: object) -> Verdict:
     module = Import(Request(path, **request))
     options = Options(symmetry=module.uses_symmetry, threads=1)
     return module.checked(lambda spec, decl: check_instance(spec, decl, options, None, engine=engine))
+
+
+def direct_verdict_of(path: str, options: Options | None = None, **request: object) -> Verdict:
+    """The verdict without a translation."""
+    return DirectCheck(Request(path, **request)).verdict(options or Options(threads=1))
 
 
 def result_of(verdict: Verdict) -> str:

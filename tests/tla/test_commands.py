@@ -297,7 +297,9 @@ def test_settings_with_one_name_in_two_modules_stay_apart(tmp_path):
 )
 def test_a_finite_run_decides_a_derived_property_only_if_it_can_go_on(conjunct, formula, code, tmp_path):
     text = f"VARIABLE x\nNext == x = 0 /\\ x' \\in 1..2\nSpec == x = 0 /\\ [][Next]_x /\\ {conjunct}\nP == {formula}"
-    assert run(["check", written(tmp_path, text + "\n-- SPECIFICATION Spec PROPERTY P CHECK_DEADLOCK FALSE")]) == code
+    path = written(tmp_path, text + "\n-- SPECIFICATION Spec PROPERTY P CHECK_DEADLOCK FALSE")
+    assert run(["check", path, "--engine", "interpreter"]) == code
+    assert run(["check", path]) == (0 if code == 4 else code)
 
 
 def test_strings_keep_their_blanks(tmp_path):
@@ -425,7 +427,7 @@ def test_a_constant_can_be_set(quorate):
 
 
 def test_a_property_without_a_translation_is_left_out_only_by_name(quorate):
-    code, output = quorate("check Lock.tla", config="INVARIANT Bounded PROPERTY Nested")
+    code, output = quorate("check Lock.tla --engine interpreter", config="INVARIANT Bounded PROPERTY Nested")
     assert code == 2 and "Q1104" in output and "Lock.tla:24" in output and "--without Nested" in output
     code, output = quorate("check Lock.tla --without Nested", config="INVARIANT Bounded PROPERTY Nested")
     assert code == 0 and "`Nested` of the module is left out" in output

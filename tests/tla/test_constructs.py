@@ -11,7 +11,7 @@ from quorate.formatting.formatter import formatted
 from quorate.tla.importer import Import, Request
 
 from tests.export.tlc import is_violated, needs_tlc, states_without_error, tlc
-from tests.tla.importing import models, result_of, verdict_of, written
+from tests.tla.importing import direct_verdict_of, models, result_of, verdict_of, written
 from tests.tla.library_examples import ALSO_EXTENDED, EXAMPLES
 
 each_model = pytest.mark.parametrize("model", models(), ids=lambda model: model.name)
@@ -21,6 +21,13 @@ each_model = pytest.mark.parametrize("model", models(), ids=lambda model: model.
 @pytest.mark.every_commit
 def test_a_model_has_the_result_of_tlc(model, tmp_path):
     assert result_of(verdict_of(written(tmp_path, model.text))) == model.result
+
+
+@each_model
+@pytest.mark.compiler
+@pytest.mark.every_commit
+def test_a_model_has_the_result_of_tlc_without_a_translation(model, tmp_path):
+    assert result_of(direct_verdict_of(written(tmp_path, model.text))) == model.result
 
 
 @each_model
@@ -39,7 +46,8 @@ def test_each_operator_of_the_library_has_its_value(module, tmp_path):
     for found, wanted in own:
         extended = ", ".join(dict.fromkeys([module, *ALSO_EXTENDED]))
         text = f"EXTENDS {extended}\nVARIABLE x\nInit == x = ({wanted})\nNext == x' = ({found})"
-        assert result_of(verdict_of(written(tmp_path, text))) == "1", found
+        path = written(tmp_path, text)
+        assert result_of(verdict_of(path)) == result_of(direct_verdict_of(path)) == "1", found
 
 
 @each_model

@@ -1,4 +1,4 @@
-"""`export` and then `import` keep the states and the violations of a spec."""
+"""`export` and then `import` or a direct check keep the states and the violations of a spec."""
 
 from __future__ import annotations
 
@@ -9,6 +9,7 @@ from quorate.language.load import load_source
 from quorate.search.check import check
 from quorate.search.problem import Options
 from quorate.source import Source, SpecError
+from quorate.tla.direct.check import DirectCheck
 from quorate.tla.importer import Import, Request
 from quorate.verdict import Status
 
@@ -27,8 +28,13 @@ def assert_same(spec, decl, verdict, directory):
     for name, text in module.files.items():
         (directory / name).write_text(text)
     config = str(directory / next(iter(module.configurations)))
-    imported = Import(Request(str(directory / f"{module.name}.tla"), config))
-    again = imported.checked(lambda spec, decl: check(spec, decl, _ALL))
+    request = Request(str(directory / f"{module.name}.tla"), config)
+    imported = Import(request).checked(lambda spec, decl: check(spec, decl, _ALL))
+    return min(same_results(verdict, each) for each in (imported, DirectCheck(request).verdict(_ALL)))
+
+
+def same_results(verdict, again):
+    """The number of properties that are compared."""
     assert again.census.states == verdict.census.states
     results = {each.name: each.status for each in again.properties}
     for each in verdict.properties:

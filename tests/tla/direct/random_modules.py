@@ -1,0 +1,112 @@
+"""Random modules of TLA+ with few states. Their terms bind many names, pass operators, and share definitions."""
+
+from random import Random
+
+_DEFINITIONS = r"""VARIABLES n, s, f
+vars == <<n, s, f>>
+Twice(Op(_), a) == Op(Op(a))
+Some(S, Test(_)) == \E e \in S : Test(e)
+Mapped(S, a) == {(e + a) % 2 : e \in S}
+RECURSIVE Total(_, _)
+Total(S, Weight(_)) == IF S = {} THEN 0 ELSE LET e == CHOOSE c \in S : TRUE IN Weight(e) + Total(S \ {e}, Weight)
+RECURSIVE Down(_, _)
+Down(k, v) == IF k <= 0 THEN v ELSE Down(k - 1, (v + f[k % 2]) % 3)
+After(e) == e'
+RECURSIVE SetN(_, _)
+SetN(k, v) == IF k = 0 THEN n' = v % 3 ELSE \E d \in 0..1 : SetN(k - 1, v + d)
+Init == n = 0 /\ s \in {{}, {1}} /\ f = [i \in 0..1 |-> i]
+"""
+_FORMS = {
+    "I": [
+        "n", "n", "1", "2", "(<I> + <I>)", "((<I> * <I>) % 5)", "((<I> - <I>) \\div 2)", "f[(<I>) % 2]", "Cardinality(<S>)",
+        "(IF <B> THEN <I> ELSE <I>)", "(LET $ == <I> IN <I$>)", "Twice(LAMBDA $ : <I$>, <I>)", "Down((<I>) % 3, <I>)",
+        "Total(<S>, LAMBDA $ : <I$>)", "(CHOOSE $ \\in <S> \\cup {7} : $ = 7 \\/ <B$>)", "<F>[(<I>) % 2]", "Len(<Q>)",
+        "[a |-> <I>, b |-> <S>].a", "Head(Append(<Q>, <I>))", "(CASE <B> -> <I> [] <B> -> <I> [] OTHER -> <I>)",
+        "(LET g$[$ \\in Nat] == IF $ = 0 THEN <I> ELSE g$[$ - 1] + <I$> IN g$[2])",
+    ],
+    "B": [
+        "n = 1", "0 \\in s", "<I> < <I>", "<I> = <I>", "<S> = <S>", "(<B> /\\ <B>)", "(<B> \\/ <B>)", "(<B> => <B>)",
+        "~(<B>)", "<I> \\in <U>", "<S> \\subseteq <U>", "(\\A $ \\in <S> : <B$>)", "(\\E $ \\in <S> : <B$>)",
+        "Some(<S>, LAMBDA $ : <B$>)", "<F> \\in [0..1 -> <U>]", "<S> \\in SUBSET (<U>)", "<Q> \\in Seq(<U>)",
+        "<<<I>, <S>>> \\in (<U>) \\X (SUBSET (<U>))", "[a |-> <I>] \\in [a : <U>] \\cup [b : <U>]", "<Q> # <Q>",
+        "(\\E <<$, u$>> \\in (<S>) \\X {0, 1} : u$ = 1 /\\ <B$>)", "(ENABLED (n' = <I> /\\ n' # n /\\ <B>))",
+    ],
+    "S": [
+        "s", "s", "{0, 1}", "{<I>, <I>}", "(0..((<I>) % 3))", "(<S> \\cup <S>)", "(<S> \\cap <U>)", "(<S> \\ <U>)",
+        "{$ \\in <S> : <B$>}", "{<I$> : $ \\in <S>}", "Mapped(<S>, <I>)", "(UNION {<S$> : $ \\in <S>})", "(DOMAIN <Q>)",
+        "{<I$> + v$ : $ \\in <S>, v$ \\in <S>}", "(<S> \\cup {<I>})", "(<S> \\ {<I>})", "(UNION SUBSET (<S>))",
+    ],
+    "U": [
+        "Nat", "s", "(1..2)", "<S>", "(<U> \\cup <U>)", "(<U> \\ <U>)", "{$ \\in <U> : <B$>}", "(<U> \\cap <U>)",
+        "(UNION {<U$> : $ \\in <S>})", "(IF <B> THEN <U> ELSE <U>)", "[$ \\in Int |-> 0..(<I$>)][<I>]",
+    ],
+    "F": [
+        "f", "f", "[i \\in 0..1 |-> 1]", "[$ \\in 0..1 |-> <I$>]", "[<F> EXCEPT ![(<I>) % 3] = @ + <I>]",
+        "((((<I>) % 2) :> <I>) @@ <F>)", "[<<<F>>> EXCEPT ![1][0] = <I>, ![1][1] = @ + 1][1]",
+    ],
+    "Q": [
+        "<<n>>", "<<>>", "<<1, 0>>", "Append(<Q>, <I>)", "(<Q> \\o <Q>)", "SelectSeq(<Q>, LAMBDA $ : <B$>)",
+        "Tail(Append(<Q>, 0))", "[$ \\in 1..((<I>) % 3) |-> <I$>]",
+    ],
+    "N": [
+        "n' = (n + 1) % 3", "UNCHANGED n", "n' \\in 0..1", "n' = (<I>) % 3", "(<N> \\/ <N>)", "(<B> /\\ <N>)",
+        "(\\E $ \\in <S> \\cup {0} : <N$>)", "(IF <B> THEN <N> ELSE <N>)", "SetN(2, <I>)", "(<N> /\\ After(<I>) # 4)",
+        "((\\A $ \\in <S> : <N$>) /\\ <N>)", "(LET $ == <I> IN <N$>)", "After(n) = (<I>) % 3",
+    ],
+}  # fmt: skip
+"""The first three of each kind have no parts. `$` is a new name, and `<I$>` a number in its scope."""
+
+
+class _Terms:
+    def __init__(self, chance):
+        self.chance, self.count = chance, 0
+
+    def term(self, kind, depth, names=()):
+        if kind == "I" and names and self.chance.random() < (0.3 if depth else 0.7):
+            return self.chance.choice(names)
+        self.count += 1
+        name, text = f"x{self.count}", self.chance.choice(_FORMS[kind][: None if depth else 2 + (kind != "B")])
+        for each in _FORMS:
+            for mark, scope in ((f"<{each}>", names), (f"<{each}$>", (*names, name))):
+                while mark in text:
+                    text = text.replace(mark, f" {self.term(each, depth - 1, scope)} ", 1)
+        return text.replace("$", name)
+
+
+def random_module(seed):
+    """A text for `written`, with the invariant `Inv`, and at most 108 states."""
+    terms = _Terms(Random(seed))
+    actions = [
+        f"\\E p \\in 0..1 : {terms.term('N', 3, ('p',))} /\\ UNCHANGED <<s, f>>",
+        f"\\E p \\in 0..1 : {terms.term('N', 2, ('p',))} /\\ s' = {{e % 2 : e \\in {terms.term('S', 3, ('p',))}}} /\\ f' = f",
+        f"\\E p \\in 0..1 : UNCHANGED <<n, s>> /\\ f' = [f EXCEPT ![p] = ({terms.term('I', 3, ('p',))}) % 3]",
+    ]
+    steps = "".join(f"A{number} == {each}\n" for number, each in enumerate(actions))
+    return f"{_DEFINITIONS}{steps}Next == A0 \\/ A1 \\/ A2\nInv == {terms.term('B', 4)}\n-- INVARIANT Inv"
+
+
+def random_temporal_module(seed):
+    """A text with three states, random fairness, and a random temporal property `P`."""
+    chance = Random(seed)
+
+    def state():
+        return f"x \\in {{{', '.join(map(str, chance.sample(range(3), chance.randint(1, 2))))}}}"
+
+    def fairness():
+        action = chance.choice(["A", "B", "C", "A \\/ B", "x' = 0"])
+        return f"{chance.choice('WS')}F_x({action})"
+
+    def formula(depth):
+        forms = ["S", "[]S", "<>S", "[]<>S", "<>[]S", "(S ~> S)", "W", "[]<><<A>>_x", "<>[][B]_x", "[][~C]_x", "<><<B>>_x"]
+        nested = ["[]T", "<>T", "~T", "(T /\\ T)", "(T \\/ T)", "(T => T)", "(T ~> T)", "(\\A i \\in 0..1 : x = i ~> T)"]
+        parts = {"S": state, "W": fairness, "T": lambda: formula(depth - 1)}
+        text = chance.choice(nested if depth and chance.random() < 0.8 else forms)
+        return "".join(f"({parts[each]()})" if each in parts else each for each in text)
+
+    def edges():
+        return " \\/ ".join(f"(x = {chance.randrange(3)} /\\ x' = {chance.randrange(3)})" for _ in range(chance.randint(1, 3)))
+
+    assumed = [fairness() if chance.random() < 0.85 else f"(TRUE => {formula(0)} \\/ <>FALSE)" for _ in range(chance.randint(0, 3))]
+    actions = "".join(f"{name} == {edges()}\n" for name in "ABC")
+    spec = " /\\ ".join(["x \\in {0, 1}" if chance.random() < 0.3 else "x = 0", "[][A \\/ B \\/ C]_x", *assumed])
+    return f"VARIABLE x\n{actions}Spec == {spec}\nP == <>FALSE \\/ {formula(chance.randint(0, 2))}\n-- SPECIFICATION Spec PROPERTY P"

@@ -1,0 +1,66 @@
+"""The direct check of random modules agrees with plain searches by the reference evaluator."""
+
+import pytest
+from quorate.search.problem import Options
+from quorate.tla.errors import TooLarge
+from quorate.tla.loading import LoadedModule, Request, deep_calls
+from quorate.verdict import Assurance, Status
+
+from tests.catalogue import THOROUGH
+from tests.tla.direct.random_modules import random_module, random_temporal_module
+from tests.tla.importing import direct_verdict_of, written
+
+pytestmark = [pytest.mark.compiler, pytest.mark.slow, pytest.mark.every_commit]
+
+_ALL = Options(threads=2, stop_at_first=False)
+
+
+def levels_of(reference):
+    seen, level = set(), {(*each.values(),): each for each in reference.initial_states()}
+    while level:
+        seen.update(level)
+        yield level.values()
+        after = (new for each in level.values() for new in reference.successors(each))
+        level = {row: each for each in after if (row := (*each.values(),)) not in seen}
+
+
+@pytest.mark.parametrize("first", range(0, 300 if THOROUGH else 20, 10))
+def test_states_and_violations_are_those_of_the_reference(first, tmp_path):
+    depths = set()
+    for seed in range(first, first + 10):
+        path = written(tmp_path, random_module(seed))
+        verdict, reference = direct_verdict_of(path, _ALL), LoadedModule(Request(path)).reference
+        with deep_calls(path):
+            levels = [[reference.holds("Inv", each) for each in level] for level in levels_of(reference)]
+        depth = next((number for number, level in enumerate(levels) if not all(level)), None)
+        (result,) = verdict.properties
+        assert (len(result.trace.steps) if result.trace else None) == depth, seed
+        assert depth is not None or verdict.census.states == sum(map(len, levels)), seed
+        depths.add(depth is None)
+    assert depths == {True, False}
+
+
+def lassos_of(reference, longest):
+    runs = [[each] for each in reference.initial_states()]
+    for run in runs:  # the list grows
+        yield run, len(run) - 1
+        for value in {each["x"] for each in reference.successors(run[-1])} - {run[-1]["x"]}:
+            yield from ((run, start) for start, each in enumerate(run) if each["x"] == value)
+            runs += [[*run, {"x": value}]] * (len(run) < longest)
+
+
+@pytest.mark.parametrize("first", range(0, 2000 if THOROUGH else 40, 40))
+def test_a_temporal_property_that_holds_has_no_short_counterexample(first, tmp_path):
+    """The check itself replays each violation."""
+    statuses = []
+    for seed in range(first, first + 40):
+        path = written(tmp_path, random_temporal_module(seed))
+        try:
+            verdict, reference = direct_verdict_of(path, _ALL), LoadedModule(Request(path)).reference
+        except TooLarge:  # the automaton of a deeply nested formula
+            continue
+        assert verdict.assurance in (Assurance.EXHAUSTIVE, Assurance.VIOLATED), seed
+        statuses.append(status := verdict.properties[0].status)
+        for run, start in lassos_of(reference, 6) if status is Status.HOLDS else ():
+            assert reference.unfair(run, start) or reference.satisfies("P", run, start), (seed, run, start)
+    assert {*statuses} == {Status.HOLDS, Status.VIOLATED} and len(statuses) > 35
