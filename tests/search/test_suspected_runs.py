@@ -673,6 +673,104 @@ def test_a_wider_run_is_replayed_with_its_copies_of_actions(edit):
     assert answer(replaced(text, ("boots < 3", "boots < 4"))) is CLEAN
 
 
+UNHEARD = """
+message M from C to B
+network fair lossy, duplicating, reordering
+single role B
+    durable x: Bool = false
+    durable got: Bool = false
+    action flip
+        fair
+        x := not x
+    on M
+        require x
+        got := true
+"""
+IDLE_HANDLER = """
+type Count = 0..
+message M from C to B
+network lossy, duplicating, reordering
+single role B
+    durable written: Count = 0
+    durable saved: Count = 0
+    durable x: Bool = false
+    action flip
+        fair
+        x := not x
+    action write
+        fair
+        written := written + 1
+    on M
+        strongly fair
+        require x
+        saved := written
+"""
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("other", "bound"),
+    [(UNHEARD, ""), (replaced(UNHEARD, ("duplicating, ", "")), ""), (IDLE_HANDLER, "    Count <= 2\n")],
+    ids=["lost", "lost_from_bag", "idle_handler"],
+)
+def test_a_message_to_another_node_refutes_no_wider_run(other, bound):
+    text = other + replaced(THIRD_START, ("up := true", "up := true\n        send M to B")) + bound
+    (run,) = verdict_of(text).open_runs
+    assert "--set crashes=2" in run.message
+    assert answer(replaced(text, ("crashes <= 1", "crashes <= 2"))) is VIOLATED
+    assert answer(replaced(text, ("boots < 3", "boots < 4"))) is CLEAN
+
+
+def test_a_wider_run_is_replayed_with_its_losses(monkeypatch):
+    busy = "    durable busy: Bool = false\n    action tidy\n        fair\n        busy := not busy\n"
+    edits = (NETWORKS[0], NETWORKS[1]), ("    on Order\n", f"{busy}    on Order\n        require not busy\n")
+    text = replaced(RETRIES, *edits, ("tries < 3", "tries < 20"))
+    monkeypatch.setattr("quorate.search.liveness.disproving.endless.find.near_loose_ends", lambda *_: None)
+    with patch.object(EndlessRuns, "find", return_value=None):
+        assert answer(text) is VIOLATED
+    fixes = (" and tries < 20", ""), ("tries + 1", "min(tries + 1, 20)"), ("        require not busy\n", "")
+    assert answer(replaced(text, *fixes)) is CLEAN
+
+
+def test_an_unfair_wider_run_does_not_hide_a_real_one():
+    text = """
+        order Epoch from zero
+        message Hello(epoch: Epoch) from Client to Server
+        message Welcome from Server to Client
+        network fair lossy, duplicating, reordering
+        single role Client
+            fault crash
+            volatile up: Bool = false
+            durable epoch: Epoch = zero
+            durable boots: 0..3 = 0
+            durable done: Bool = false
+            action boot
+                fair
+                require not up
+                up := true
+                epoch := epoch.next
+                boots := min(boots + 1, 3)
+            action retry
+                fair
+                require up and not done
+                send Hello(epoch) to Server
+            on Welcome
+                done := done or boots < 3
+        single role Server
+            on Hello
+                send Welcome to Client
+        liveness L
+            assuming no Client.crash
+            eventually Client.done
+        instance i
+            Epoch = 4
+            crashes <= 1
+            allow deadlock
+        """
+    assert (answer(text), answer(replaced(text, ("crashes <= 1", "crashes <= 2")))) == (WARNING, VIOLATED)
+    assert answer(replaced(text, ("boots < 3", "boots < 4"))) is CLEAN
+
+
 def verdict_of_design(name):
     spec = load(Path(__file__).parent / "designs" / f"{name}.spec").spec
     return check(spec, first(spec), Options(threads=1), engine=engine_named("evaluator"))

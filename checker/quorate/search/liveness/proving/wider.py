@@ -29,7 +29,7 @@ from quorate.language.passes.widening.counters import without_counters
 from quorate.language.traverse import reached
 from quorate.search.answer import TooManyStates
 from quorate.search.liveness.fair_steps import FairSteps
-from quorate.search.liveness.graphs import smallest_graphs
+from quorate.search.liveness.graphs import Graph, smallest_graphs
 from quorate.search.liveness.labelling import labelled
 from quorate.search.liveness.proving import scope
 from quorate.search.liveness.proving.abstraction import check as abstraction
@@ -165,9 +165,10 @@ class WiderSystem:
         passed: list[bool] = []
         with self.optional_search(states) as runs_of:
             _, graphs, refused = smallest_graphs(spec, decl)
-            for steps in (FairSteps.of(change(each.resent or each.spec), decl) for each in graphs):
+            for graph in (Graph(change(each.spec), each.resent and change(each.resent)) for each in graphs):
+                steps = FairSteps.of(graph.spec, decl)
                 if next(steps.interpreter.initial(), None) is not None:
-                    with closing(runs_of(steps, None)) as runs:
+                    with closing(graph.fair_runs(steps, runs_of)) as runs:
                         (property_,) = steps.interpreter.spec.liveness
                         passed += (test(steps, runs, Question(property_, clause)) for clause in property_.clauses)
             return all(passed) and not refused

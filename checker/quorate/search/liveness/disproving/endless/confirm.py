@@ -196,7 +196,7 @@ class _Trial(LoopRuns):
         if not (faults := self.further_faults(shown)):
             return Confirmed(shown.result(hint))
         bounds, name = self.bounds, self.attempt.name
-        if stopped := bounds.exceeded(s for s in shown.run.steps if bounds.spec.actions[s.action].kind == "stop"):
+        if stopped := bounds.exceeded_stops(shown.run.steps):
             self.attempt.notes[f"{name} needs its limit on crashes: it fails if {stopped['crashes']} nodes stop"] = None
             return Refuted()
         more = listed([f"`{each} <= {bounds.limits[each]}`" for each in faults])

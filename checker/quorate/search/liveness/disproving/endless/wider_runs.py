@@ -8,6 +8,7 @@ the receipt of a duplicate, needs no counterpart.
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from itertools import islice
 
 from quorate.bounds import EndOf
 from quorate.interpret.instance import Instance
@@ -42,25 +43,27 @@ def targets_of(wider: WiderRun, property_: ir.Liveness, instance: Instance) -> I
 def judge_wider_run(view: ClauseView, wider: WiderRun, attempt: Attempt) -> Judgement:
     """Judge a run by its counterparts in the system of a view. Raises Stopped and `OBSTACLES`.
 
-    It is refuted only if all of them are, and if no bound has stopped a step in the search for them.
+    It is refuted only if no bound has stopped a step in the search for them, and if there are none, or if they stop
+    more nodes than the instance allows. The loop of a counterpart can differ from the wider one in its messages and its
+    choices. So it can confirm the run, but its failure refutes nothing.
     """
-    replay = _Replay(view, wider)
+    replay, bounds, failed = _Replay(view, wider), view.system.bounds, None
     try:
-        for number, run in enumerate(replay.counterparts(attempt)):
-            if number == _MOST_COUNTERPARTS:
-                return _unfinished_run(view, wider, run, "too many real runs are like it")
+        for run in islice(replay.counterparts(attempt), _MOST_COUNTERPARTS):
             first, edges = OutlineGraph(view).begin_after(run).stem()
             stem = sum(step is not None for step, _ in replay.path[: wider.loop_from + 1])
             candidate = LoopCandidate(edges[stem - 1].target if stem else first, edges[stem:])
             attempt.loose_ends.append(LooseEnd(view.target, run, view.outline(run.states[-1]).tops))
             if not isinstance(judgement := judge_loop(view, candidate, attempt, exact=False), Refuted):
                 return judgement
-            if replay.skips_idle_step():
-                return _unfinished_run(view, wider, run, "a strongly fair step of its loop has no effect at first")
+            if failed is None and not bounds.exceeded_stops(run.steps):
+                failed = run
     except OBSTACLES as obstacle:
         if not replay.path:
             raise
         return _unfinished_run(view, wider, replay.run, attempt.reason_of(obstacle))
+    if failed is not None:
+        return _unfinished_run(view, wider, failed, "no fair way to continue it was found")
     return Refuted() if replay.stopped is None else _unfinished_run(view, wider, replay.stopped, "a bound stops it")
 
 
@@ -68,6 +71,7 @@ def _unfinished_run(view: ClauseView, wider: WiderRun, beginning: Run, why: str)
     """Return the open run, with bounds that have room for one element in each step of the wider run."""
     bounds, steps = view.system.bounds, len(wider.run.steps)
     larger = {name: 2 * view.system.facts.domains.sizes[name] for name in bounds.orders}
+    larger |= bounds.exceeded(beginning.steps)
     larger |= {each.name: each.most + steps for each in given_bounds(bounds.spec, bounds.instance.instance.decl)}
     if timeouts := bounds.limits.get("timeouts"):
         larger["timeouts"] = max(timeouts, steps)
@@ -115,19 +119,6 @@ class _Replay:
                 else:
                     yield self.run
                     self.path.pop()
-
-    def skips_idle_step(self) -> bool:
-        """Whether the loop lacks a strongly fair action, other than a handler, that later rounds may need."""
-        start, actions = self._wider.loop_from, self._wider.instance.spec.actions
-        for wanted, (step, state) in zip(self._wider.run.steps[start:], self.path[start + 1 :], strict=True):
-            action = actions[wanted.action]
-            if step is None and not action.handles and action.fairness and action.fairness.strength == "strong":
-                own = self._system.bounds.spec.actions
-                if all(
-                    own[each.taken.action].qualified != action.qualified for each in self._system.enabled(state).steps
-                ):
-                    return True
-        return False
 
     def _agrees(self, state: State, number: int) -> bool:
         return all(state[ours] == self._states[number][theirs] for ours, theirs in self._shared)

@@ -196,6 +196,10 @@ class Bounds:
         counts = Counter(name for step in steps for name in self.limits_of(step.action))
         return {name: count for name, count in counts.items() if count > self.limits[name]}
 
+    def exceeded_stops(self, steps: Iterable[Taken]) -> dict[str, int]:
+        """Return `exceeded` for the steps that stop a node for good."""
+        return self.exceeded(step for step in steps if self.spec.actions[step.action].kind == "stop")
+
     def excludes(self, action: int) -> bool:
         """Whether a limit of 0 forbids the steps of an action, also beyond the bounds."""
         return any(self.limits[name] == 0 for name in self.limits_of(action))
