@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from contextlib import closing
 from dataclasses import replace
 from pathlib import Path
-from threading import Timer
+from threading import Event, Timer
 
 import pytest
 import quorate
@@ -84,9 +84,13 @@ def test_a_slow_compiler_shows_progress(driver, monkeypatch, capsys):
     assert "Paxos small: compiling the model" in capsys.readouterr().err
 
 
-def test_an_interrupted_compiler_leaves_no_process(driver: Path) -> None:
+def test_an_interrupted_compiler_leaves_no_process(driver: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    is_awaited, ends_within = Event(), build._ends_within
+    monkeypatch.setattr(build, "_ends_within", lambda *arguments: is_awaited.set() or ends_within(*arguments))
+
     def interrupt() -> None:
         started(driver)
+        is_awaited.wait(300)  # on a busy machine, the driver can run before `Popen` has returned
         os.kill(os.getpid(), signal.SIGINT)  # only to this process: job managers do not signal its children
 
     with interruptible(), pytest.raises(KeyboardInterrupt):
