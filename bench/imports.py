@@ -2,7 +2,7 @@
 
 DIRECTORY has files `manifest.json` with TLC's results, as a checkout of tlaplus/Examples does. The models are the
 exhaustive ones with a violation or at most a million states. A NAME selects those whose name contains it. Times are CPU
-seconds, with the import and the compilation. Only Quorate's own runtimes are compiled already. The exit code is 1 if a
+seconds, for whole commands. Quorate's evaluator is compiled already. The exit code is 1 if a
 result differs from TLC's.
 """
 
@@ -23,8 +23,8 @@ from quorate.source import SpecError
 from quorate.tla.errors import UnsupportedProperty
 
 from bench.measure import Failed, python, run, time_limit
-from bench.reach import ROOT, WARM_UP
-from bench.tla_models import VIOLATIONS, Answer, Model, Result, models, quorate_answer, tlc_answer
+from bench.reach import ROOT
+from bench.tla_models import VIOLATIONS, WARM_UP, Answer, Model, Result, models, quorate_answer, tlc_answer
 from bench.tla_mutants import KINDS, Edit, Edits
 
 SMALL, LARGE = 10_000, 500_000

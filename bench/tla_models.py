@@ -25,6 +25,13 @@ MOST_STATES = 1_000_000
 _ALL_CODES = range(-64, 256)
 _TIMED_OUT = 124
 
+WARM_UP = """from quorate.native import build, kernels
+from quorate.tla.direct.runtime import SOURCE, Kernel
+for file, macros in (each.value for each in Kernel):
+    with kernels.own_copy(kernels.including(SOURCE), macros, "-O2", file, build.UNLIMITED):
+        pass"""
+"""Compiles the evaluator of modules, which happens once for each installation."""
+
 
 class Result(Enum):
     """How a check ends. The first four values are those of the manifests."""

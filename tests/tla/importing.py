@@ -19,8 +19,8 @@ class Model(NamedTuple):
     text: str
 
 
-def models() -> list[Model]:
-    parts = re.split(r"(?m)^== (\w+): (.*)\n", (Path(__file__).parent / "constructs.txt").read_text())[1:]
+def models(name: str = "constructs.txt") -> list[Model]:
+    parts = re.split(r"(?m)^== (\w+): (.*)\n", (Path(__file__).parent / name).read_text())[1:]
     return [Model(*parts[i : i + 3]) for i in range(0, len(parts), 3)]
 
 

@@ -15,6 +15,9 @@ from tests.tla.importing import direct_verdict_of, models, result_of, verdict_of
 from tests.tla.library_examples import ALSO_EXTENDED, EXAMPLES
 
 each_model = pytest.mark.parametrize("model", models(), ids=lambda model: model.name)
+each_direct_model = pytest.mark.parametrize(
+    "model", [*models(), *models("direct/constructs.txt")], ids=lambda model: model.name
+)
 
 
 @each_model
@@ -23,7 +26,7 @@ def test_a_model_has_the_result_of_tlc(model, tmp_path):
     assert result_of(verdict_of(written(tmp_path, model.text))) == model.result
 
 
-@each_model
+@each_direct_model
 @pytest.mark.compiler
 @pytest.mark.every_commit
 def test_a_model_has_the_result_of_tlc_without_a_translation(model, tmp_path):
@@ -50,7 +53,7 @@ def test_each_operator_of_the_library_has_its_value(module, tmp_path):
         assert result_of(verdict_of(path)) == result_of(direct_verdict_of(path)) == "1", found
 
 
-@each_model
+@each_direct_model
 @pytest.mark.tlc
 @needs_tlc
 def test_tlc_confirms_the_result(model, tmp_path, monkeypatch):

@@ -1,5 +1,6 @@
 """Random modules of TLA+ with few states. Their terms bind many names, pass operators, and share definitions."""
 
+import re
 from random import Random
 
 _DEFINITIONS = r"""VARIABLES n, s, f
@@ -18,7 +19,8 @@ Init == n = 0 /\ s \in {{}, {1}} /\ f = [i \in 0..1 |-> i]
 """
 _FORMS = {
     "I": [
-        "n", "n", "1", "2", "(<I> + <I>)", "((<I> * <I>) % 5)", "((<I> - <I>) \\div 2)", "f[(<I>) % 2]", "Cardinality(<S>)",
+        "n", "n", "1", "2", "(<I> + <I>)", "((<I> * <I>) % 5)", "((<I> - <I>) \\div 2)", "f[(<I>) % 2]",
+        "Cardinality(<S>)",
         "(IF <B> THEN <I> ELSE <I>)", "(LET $ == <I> IN <I$>)", "Twice(LAMBDA $ : <I$>, <I>)", "Down((<I>) % 3, <I>)",
         "Total(<S>, LAMBDA $ : <I$>)", "(CHOOSE $ \\in <S> \\cup {7} : $ = 7 \\/ <B$>)", "<F>[(<I>) % 2]", "Len(<Q>)",
         "[a |-> <I>, b |-> <S>].a", "Head(Append(<Q>, <I>))", "(CASE <B> -> <I> [] <B> -> <I> [] OTHER -> <I>)",
@@ -77,8 +79,9 @@ def random_module(seed):
     """A text for `written`, with the invariant `Inv`, and at most 108 states."""
     terms = _Terms(Random(seed))
     actions = [
-        f"\\E p \\in 0..1 : {terms.term('N', 3, ('p',))} /\\ UNCHANGED <<s, f>>",
-        f"\\E p \\in 0..1 : {terms.term('N', 2, ('p',))} /\\ s' = {{e % 2 : e \\in {terms.term('S', 3, ('p',))}}} /\\ f' = f",
+        f"\\E p \\in 0..1 : UNCHANGED <<s, f>> /\\ {terms.term('N', 3, ('p',))}",
+        f"\\E p \\in 0..1 : s' = {{e % 2 : e \\in {terms.term('S', 3, ('p',))}}} /\\ f' = f"
+        f" /\\ {terms.term('N', 2, ('p',))}",
         f"\\E p \\in 0..1 : UNCHANGED <<n, s>> /\\ f' = [f EXCEPT ![p] = ({terms.term('I', 3, ('p',))}) % 3]",
     ]
     steps = "".join(f"A{number} == {each}\n" for number, each in enumerate(actions))
@@ -97,16 +100,46 @@ def random_temporal_module(seed):
         return f"{chance.choice('WS')}F_x({action})"
 
     def formula(depth):
-        forms = ["S", "[]S", "<>S", "[]<>S", "<>[]S", "(S ~> S)", "W", "[]<><<A>>_x", "<>[][B]_x", "[][~C]_x", "<><<B>>_x"]
-        nested = ["[]T", "<>T", "~T", "(T /\\ T)", "(T \\/ T)", "(T => T)", "(T ~> T)", "(\\A i \\in 0..1 : x = i ~> T)"]
+        forms = [
+            "S",
+            "[]S",
+            "<>S",
+            "[]<>S",
+            "<>[]S",
+            "(S ~> S)",
+            "W",
+            "[]<><<A>>_x",
+            "<>[][B]_x",
+            "[][~C]_x",
+            "<><<B>>_x",
+            "1 > 2",
+        ]
+        nested = [
+            "[]T",
+            "<>T",
+            "~T",
+            "(T /\\ T)",
+            "(T \\/ T)",
+            "(T => T)",
+            "(T ~> T)",
+            "(\\A i \\in 0..1 : x = i ~> T)",
+        ]
+        nested += ["(\\A i \\in 0..1 : i > 0 => T)", "(IF S THEN T ELSE T)", "(T <=> T)"]
         parts = {"S": state, "W": fairness, "T": lambda: formula(depth - 1)}
         text = chance.choice(nested if depth and chance.random() < 0.8 else forms)
-        return "".join(f"({parts[each]()})" if each in parts else each for each in text)
+        text = re.sub(r"\bi\b", f"i{depth}", text)
+        return re.sub(r"\b[SWT]\b", lambda found: f"({parts[found[0]]()})", text)
 
     def edges():
-        return " \\/ ".join(f"(x = {chance.randrange(3)} /\\ x' = {chance.randrange(3)})" for _ in range(chance.randint(1, 3)))
+        return " \\/ ".join(
+            f"(x = {chance.randrange(3)} /\\ x' = {chance.randrange(3)})" for _ in range(chance.randint(1, 3))
+        )
 
-    assumed = [fairness() if chance.random() < 0.85 else f"(TRUE => {formula(0)} \\/ <>FALSE)" for _ in range(chance.randint(0, 3))]
+    assumed = [
+        fairness() if chance.random() < 0.85 else f"(TRUE => {formula(0)} \\/ <>FALSE)"
+        for _ in range(chance.randint(0, 3))
+    ]
     actions = "".join(f"{name} == {edges()}\n" for name in "ABC")
     spec = " /\\ ".join(["x \\in {0, 1}" if chance.random() < 0.3 else "x = 0", "[][A \\/ B \\/ C]_x", *assumed])
-    return f"VARIABLE x\n{actions}Spec == {spec}\nP == <>FALSE \\/ {formula(chance.randint(0, 2))}\n-- SPECIFICATION Spec PROPERTY P"
+    claim = f"<>FALSE \\/ {formula(chance.randint(0, 2))}"
+    return f"VARIABLE x\n{actions}Spec == {spec}\nP == {claim}\n-- SPECIFICATION Spec PROPERTY P"

@@ -24,10 +24,10 @@ def levels_of(reference):
         level = {row: each for each in after if (row := (*each.values(),)) not in seen}
 
 
-@pytest.mark.parametrize("first", range(0, 300 if THOROUGH else 20, 10))
+@pytest.mark.parametrize("first", range(0, 240 if THOROUGH else 30, 30))
 def test_states_and_violations_are_those_of_the_reference(first, tmp_path):
     depths = set()
-    for seed in range(first, first + 10):
+    for seed in range(first, first + 30):
         path = written(tmp_path, random_module(seed))
         verdict, reference = direct_verdict_of(path, _ALL), LoadedModule(Request(path)).reference
         with deep_calls(path):

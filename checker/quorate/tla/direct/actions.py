@@ -40,7 +40,7 @@ class Actions:
                 inner = lowering.body_env(lowering.operator(e, env), given)
                 if not definition.local:
                     pairs = zip(definition.parameters, given, strict=True)
-                    shown = {name.name: each for name, each in pairs if isinstance(each, Node)}
+                    shown = {name.name: each for name, each in pairs if isinstance(each, Node) and self._is_shown(each)}
                     label, arguments = Label(definition.name, definition.span, (*shown,)), (*shown.values(),)
                 return self._branches(definition.body, inner, label, arguments, is_whole=is_whole and not given)
             case Op.OR:
@@ -65,6 +65,9 @@ class Actions:
         if self.labels.setdefault(label, len(self.labels)) >= _MOST_LABELS:
             raise TooLarge(f"the model has more than {_MOST_LABELS:,} actions", e.span, "join some of them")
         return g.node(Code.LABEL, self._of(e, env), g.node(Code.TUPLE, *arguments), detail=self.labels[label])
+
+    def _is_shown(self, argument: Node) -> bool:
+        return self._lowering.unlisted.forms(argument) <= {Code.RANGE}
 
     def _of(self, e: Expr, env: Env) -> Node:
         return self._lowering.statements.statement(self._lowering.node(e, env), Mode.STEP)

@@ -19,10 +19,10 @@ def check_long_assumptions(module: LoadedModule, remarks: Remarks, budget: Budge
     """Reduces those that are `unchecked`. Only the reference says that one is false, so it raises that Refusal."""
     model, true = module.model, set[Span]()
     lowering = Lowering(model.config.model_values(model.order))
-    with opened(Kernel.PLAIN, lowering, model.order, budget) as runtime:
+    with opened(Kernel.PLAIN, lowering, model.order, budget, remarks) as runtime:
         for each in (each for each in model.assumptions if each.body.span in module.unchecked):
             with suppress(Unsupported, TooLarge, NoValue):
                 if runtime.constant(lowering.node(each.body, {})) is True and each.body.span:
                     true.add(each.body.span)
-                    remarks.add(runtime)
+        remarks.add(runtime)
     module.unchecked = module.reference.check_assumptions(known=true)

@@ -21,7 +21,6 @@ from quorate.search.reporting.forecast import Forecast
 from quorate.source import INSTANCE_OF_MODULES, Diagnostic, Span
 from quorate.support.budget import STOPS, Stopwatch, cause_of
 from quorate.tla.direct.assumptions import BRIEF_WORK, check_long_assumptions
-from quorate.tla.direct.graph import Code
 from quorate.tla.direct.liveness import FairRuns, UndefinedInGraph
 from quorate.tla.direct.replay import DEADLOCK_RESULT, Replay, open_result
 from quorate.tla.direct.runtime import Kernel, NoValue, Remark, Remarks, Runtime, opened
@@ -129,8 +128,7 @@ class _Searches:
     def __init__(self, system: System, module: LoadedModule, remarks: Remarks, hunt: str) -> None:
         self._system, self._reference, self._remarks, self._hunt = system, module.reference, remarks, hunt
         self._config = system.model.config
-        invariants = (each.formula for each in system.safety if each.occasion is Occasion.IN_STATES)
-        self._premises = [*dict.fromkeys(premise for each in invariants for premise in system.premises(each))]
+        self._premises = [*dict.fromkeys(system.premises())]
 
     def decide(self, verdict: Verdict, options: Options, progress: OnProgress) -> Verdict:
         wanted = [each for each in self._system.liveness if open_result(each) in verdict.properties]
@@ -150,7 +148,7 @@ class _Searches:
 
     def _opened(self, kernel: Kernel, options: Options) -> AbstractContextManager[Runtime]:
         system = self._system
-        return opened(kernel, system.lowering, system.model.order, options.budget)
+        return opened(kernel, system.lowering, system.model.order, options.budget, self._remarks)
 
     def _replay(self, runtime: Runtime) -> Replay:
         return Replay(self._system, self._reference, Traces(self._system, runtime))
@@ -268,8 +266,7 @@ class _Searches:
                 x.name.text for x in config.settings if isinstance(x.value, frozenset) and x.value and x.value <= moved
             ]
             verdict = replace(verdict, census=replace(verdict.census, symmetry=(*sets,) or (config.symmetry.text,)))
-            ties = [n for n, remarks in runtime.remarks() if Remark.TIE in remarks and n in symmetry.operations]
-            if ties := ties or [n for n in symmetry.operations if n.code is Code.TO_STRING]:
+            if ties := symmetry.doubts():
                 assumed.append(f"SYMMETRY {config.symmetry.text}")
                 where = min((each.span.place for each in ties if each.span), default="one place")
                 notes.append(
@@ -290,7 +287,7 @@ class _Searches:
             with self._opened(Kernel.FAIR, options) as runtime:
                 runs = FairRuns(system, runtime, claims)
                 try:
-                    runs.search(options, progress, lambda: self._remarks.add(runtime))
+                    runs.search(options, progress)
                 except STOPS as stop:
                     verdict = replace(verdict, cut=cause_of(stop))
                 runtime.load_model(system.root_node(system.roots()), system.variables, FIRST_GOAL)

@@ -7,7 +7,7 @@ state with P, avoids Q, and serves a weak group. Any other case gets an `Automat
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from contextlib import closing, contextmanager
 from dataclasses import dataclass, field, replace
 from typing import NamedTuple
@@ -36,7 +36,7 @@ from quorate.tla.direct.temporal import (
     cases_of,
     conjuncts,
 )
-from quorate.tla.values import Value
+from quorate.tla.values import Value, is_same
 
 _MOST_STEP_TESTS = 11
 _ACTIONS = 4095  # as in model.h. The graph has the class of a step as its action: a bit for each test that it fails
@@ -140,15 +140,14 @@ class FairRuns:
         is_found = claim in self.violations if claim else self.behaviour is not None
         return is_found or all(claim != own for batch in self._batches for own, _ in batch.cases)
 
-    def search(self, options: Options, progress: OnProgress, after_graph: Callable[[], None]) -> None:
-        """Calls `after_graph` before the runtime gets another program. Raises UndefinedInGraph, and `STOPS`."""
+    def search(self, options: Options, progress: OnProgress) -> None:
+        """Raises UndefinedInGraph, and `STOPS`."""
         while self._batches:
             batch = self._batches[0]
             if not all(self.is_decided(claim) for claim, _ in batch.cases):
                 with self._graph_of(batch, options, progress) as (search, graph):
                     for claim, case in batch.cases:
                         self._answer(claim, batch.question(case), search, graph)
-                after_graph()
             del self._batches[0]
 
     def _answer(self, claim: Claim | None, question: NativeQuestion, search: Search, graph: NativeFairGraph) -> None:
@@ -257,5 +256,5 @@ def _case_of(g: Graph, formulas: Sequence[Formula]) -> _Case:
 
 def _without_stuttering(states: Sequence[tuple[Value, ...]], loop_from: int) -> Lasso:
     """An automaton can move while the variables stay."""
-    kept = [i for i, each in enumerate(states) if i == 0 or each != states[i - 1]]
+    kept = [i for i, each in enumerate(states) if i == 0 or not is_same(each, states[i - 1])]
     return Lasso([states[i] for i in kept], sum(i <= loop_from for i in kept) - 1)

@@ -8,7 +8,7 @@ from typing import NamedTuple, TypeAlias
 from quorate.source import Span
 from quorate.support.plurals import count
 from quorate.tla.direct.graph import INFINITE, NAMES, PRIMES, VARIABLES, Code, Graph, Node, Recursion
-from quorate.tla.direct.statements import Statements
+from quorate.tla.direct.statements import Statements, with_arms
 from quorate.tla.direct.unlisted import Unlisted
 from quorate.tla.errors import BadModule, TooLarge, Unsupported, UntranslatedLevel
 from quorate.tla.resolve.closures import Closure
@@ -153,12 +153,8 @@ class Lowering:
             case Op.PRODUCT | Op.RECORD | Op.RECORDS:
                 keys = g.node(Code.SET, *map(g.literal, e.data or range(1, len(parts) + 1)))
                 return g.node(Code.RECORD if e.op is Op.RECORD else Code.PRODUCT, keys, *parts)
-            case Op.APPLY if parts[0].code is Code.FUNCTION:  # as in TLC, only this entry is computed
-                name, domain, body = parts[0].parts
-                entry = g.node(Code.CASE, g.node(Code.IN, name, domain), body, g.node(Code.UNDEFINED))
-                return g.node(Code.LET, name, parts[1], entry)
             case Op.APPLY:
-                return g.node(Code.APPLY, *parts)
+                return self._entry(*parts) or g.node(Code.APPLY, *parts)
             case Op.DOMAIN:
                 return parts[0].parts[1] if parts[0].code is Code.FUNCTION else g.node(Code.DOMAIN, *parts)
             case Op.TO_STRING:
@@ -174,6 +170,21 @@ class Lowering:
                 follows = g.node(Code.CASE, parts[0], g.node(Code.EVENTUALLY, parts[1]), g.true)
                 return g.node(Code.ALWAYS, follows)
         raise Unsupported("this expression is not supported", g.span, "write it in another way")
+
+    def _entry(self, function: Node, key: Node) -> Node | None:
+        """As in TLC, only one entry is computed of a function that is written here."""
+        g, parts = self.graph, function.parts
+        match function.code:
+            case Code.FUNCTION:
+                entry = g.node(Code.CASE, g.node(Code.IN, *parts[:2]), parts[2], g.node(Code.UNDEFINED))
+                return g.node(Code.LET, parts[0], key, entry)
+            case Code.OPAQUE:
+                return self._entry(parts[0], key)
+            case Code.CASE:
+                entries = {arm: self._entry(arm, key) for arm in (*parts[1::2], parts[-1])}
+                if any(entries.values()):
+                    return g.node(Code.CASE, *with_arms(parts, lambda x: entries[x] or g.node(Code.APPLY, x, key)))
+        return None
 
     def _printed(self, e: Expr, env: Env) -> Node:
         """What is shown can use operators that are not supported, such as the statistics of TLC."""
@@ -267,7 +278,13 @@ class Lowering:
         if self._enabling and definition in self._enabling.variables:
             return g.variable(definition, body)
         is_in_java = definition.span is None and not definition.local and body.code in _LOGIC
-        return g.node(Code.OPAQUE, body) if is_in_java else body
+        return g.node(Code.OPAQUE, body) if is_in_java or self._is_precomputed(definition, body) else body
+
+    def _is_precomputed(self, definition: Definition, body: Node) -> bool:
+        """Whether it is a constant whose branches an action would follow. TLC evaluates it before the search."""
+        is_constant = not (definition.parameters or definition.local or definition.facts.free or definition.facts.level)
+        has_branches = body.code in _LOGIC | {Code.CASE, Code.LET, Code.CALL} and not self.unlisted.forms(body)
+        return is_constant and has_branches
 
     def _recursive_call(self, operator: Operator, arguments: Sequence[Meaning]) -> Node:
         g, definition = self.graph, operator.definition
@@ -281,7 +298,8 @@ class Lowering:
             self._check_nesting(definition)
             outside = self.reads([operator, *filter(None, fixed)])
             reads = outside | self._mentioned(operators)
-            reads |= (reads & VARIABLES) << 1 if any(each.definition.facts.primes for each in operators) else 0
+            is_action = any(each.definition.facts.level >= Level.ACTION for each in operators)
+            reads |= (reads & VARIABLES) << 1 if is_action else 0
             recursion = instances[key] = Recursion(g.names(fixed.count(None), outside), reads)
             parameters = iter(recursion.parameters)
             env = self.body_env(operator, [each or next(parameters) for each in fixed])
@@ -325,7 +343,9 @@ class Lowering:
         outer, instance = self._enabling, e.data if e.data and e.data.substitutes else None
         passed = [env[name] for name in e.facts.free]
         takes_state = self.reads(passed) & ~NAMES or self._mentioned(_operators(passed))
-        if (outer and outer is not instance) or (instance and (takes_state or not instance.variables)):
+        if (outer and outer is not instance) or (
+            instance and (takes_state or not instance.variables or _has_setting_with_state(e))
+        ):
             message = "this `ENABLED`, `WF` or `SF` is not supported within an instance that has variables"
             hint = "write it in the module that declares them, and pass it no action or variable as an argument"
             raise Unsupported(message, self.graph.span, hint)
@@ -341,6 +361,10 @@ def _operators(meanings: Iterable[Meaning]) -> Iterable[Operator]:
         if isinstance(each, Operator):
             yield each
             yield from _operators(each.captured)
+
+
+def _has_setting_with_state(e: Expr) -> bool:
+    return any(isinstance(each, Definition) and each.setting and each.facts.level for each in _reachable([e]))
 
 
 def _reachable(todo: list[Expr | Definition]) -> Iterator[Expr | Definition]:

@@ -49,6 +49,7 @@ _NO_MEMORY = 4  # as in machine.h
 class Remark(IntFlag):
     TIE = 1
     CLASH = 2
+    ORDER = 4
 
 
 class Remarks:
@@ -76,12 +77,15 @@ class Successor(NamedTuple):
 
 
 @contextmanager
-def opened(kernel: Kernel, lowering: Lowering, order: Order, budget: Budget) -> Iterator[Runtime]:
-    """The evaluator with a kernel, for one module. Raises Unavailable and Stopped."""
+def opened(kernel: Kernel, lowering: Lowering, order: Order, budget: Budget, remarks: Remarks) -> Iterator[Runtime]:
+    """The evaluator with a kernel, for one module. Each program adds its `remarks` when it is replaced.
+
+    Raises Unavailable and Stopped.
+    """
     file, defines = kernel.value
     with compiling(), own_copy(including(SOURCE), defines, "-O2", file, budget) as library:
         try:
-            yield Runtime(library, kernel, lowering, order, budget)
+            yield Runtime(library, kernel, lowering, order, budget, remarks)
         finally:
             library.module_close()
 
@@ -89,9 +93,11 @@ def opened(kernel: Kernel, lowering: Lowering, order: Order, budget: Budget) -> 
 class Runtime:
     """The values of one module, and the program that was loaded last. Its methods raise NoValue and Stopped."""
 
-    def __init__(self, library: ctypes.CDLL, kernel: Kernel, lowering: Lowering, order: Order, budget: Budget) -> None:
+    def __init__(
+        self, library: ctypes.CDLL, kernel: Kernel, lowering: Lowering, order: Order, budget: Budget, remarks: Remarks
+    ) -> None:
         self._c, self._lowering, self._order, self._budget = library, lowering, order, budget
-        self.has_view = kernel is Kernel.VIEW
+        self.has_view, self._remarks = kernel is Kernel.VIEW, remarks
         self._atoms: list[Value] = [*lowering.model_values, *order.words]
         self._words = {atom: word for word, atom in enumerate(self._atoms, _FIRST_ATOM)}
         self._values: dict[int, Value] = {}
@@ -109,6 +115,7 @@ class Runtime:
     # --- programs -----------------------------------------------------------------------------------
 
     def load(self, root: Node, variables: Sequence[Node] = ()) -> None:
+        self._remarks.add(self)
         program = Program(self._lowering, root, variables, self._word_of)
         functions = [ctypes.cast(getattr(self._c, name), c_void_p) for name in program.functions]
         code, words = program.code.buffer_info()

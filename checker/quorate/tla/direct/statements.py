@@ -79,7 +79,7 @@ class Statements:
             case Code.ANGLE:
                 return self.all_of([self.statement(parts[0], mode), g.negation(parts[1])])
             case Code.CASE:
-                return g.node(Code.BRANCH, *_with_arms(parts, lambda each: self.statement(each, mode)))
+                return g.node(Code.BRANCH, *with_arms(parts, lambda each: self.statement(each, mode)))
             case Code.EXISTS | Code.FORALL | Code.LET:
                 return g.node(_BINDERS[n.code], *parts[:2], self.statement(parts[2], mode))
             case Code.COMPOSITION:
@@ -113,7 +113,7 @@ class Statements:
                     code = Code.EXISTS_OF_ALL if n.code is Code.EXISTS else n.code
                     found = g.node(code, *parts[:2], self._exhaustive(parts[2]))
                 case Code.CASE:
-                    found = g.node(Code.CASE, *_with_arms(parts, self._exhaustive))
+                    found = g.node(Code.CASE, *with_arms(parts, self._exhaustive))
                 case Code.CALL:
                     found = g.node(Code.CALL, *parts, detail=self._variant(n.detail, None))
             self._known[n, None] = found
@@ -127,5 +127,6 @@ class Statements:
         return self._variants[key]
 
 
-def _with_arms(parts: tuple[Node, ...], change: Callable[[Node], Node]) -> list[Node]:
+def with_arms(parts: tuple[Node, ...], change: Callable[[Node], Node]) -> list[Node]:
+    """The parts of a `CASE`, with each arm changed."""
     return [change(each) if i % 2 or i == len(parts) - 1 else each for i, each in enumerate(parts)]

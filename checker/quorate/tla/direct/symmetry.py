@@ -11,25 +11,26 @@ from collections.abc import Iterable, Mapping
 from typing import Any, TypeAlias
 
 from quorate.tla.direct.graph import STATEMENTS, Code, Node, Recursion
-from quorate.tla.direct.runtime import NoValue, Runtime
+from quorate.tla.direct.runtime import NoValue, Remark, Runtime
 from quorate.tla.direct.system import System
 from quorate.tla.errors import BadConfiguration, TooLarge
 from quorate.tla.values import Function, ModelValue, Value
 
 _MOST_PERMUTATIONS = 50_000
+_COMMUTATIVE = frozenset({Code.PLUS, Code.TIMES, Code.UNION, Code.INTERSECTION, Code.AND, Code.OR})
 Permutation: TypeAlias = tuple[ModelValue, ...]
 """The image of each model value of the system."""
 
 
 class Symmetry:
-    """`group` begins with the identity. `operations` are the nodes of the `roots` that are not within constants.
+    """`group` begins with the identity.
 
     `is_reduced`: constants distinguish some of the values that the configuration calls symmetric.
     """
 
     def __init__(self, system: System, runtime: Runtime, roots: Iterable[Node]) -> None:
         self._system, self._runtime = system, runtime
-        self.operations: set[Node] = set()
+        self._operations: set[Node] = set()  # the nodes of the roots that are not within constants
         self._names_values: dict[Node, bool] = {}
         declared = self.group = self._declared()
         for constant in self._constants(roots):
@@ -40,6 +41,16 @@ class Symmetry:
     @property
     def moved(self) -> set[ModelValue]:
         return {old for each in self.group for old, new in zip(self.group[0], each, strict=True) if old is not new}
+
+    def doubts(self) -> list[Node]:
+        """The operations of the last search whose result may have depended on the order or the names of values."""
+        remarks = dict(self._runtime.remarks())
+        return [
+            n
+            for n in self._operations
+            if n.code is Code.TO_STRING
+            or (n in remarks and (Remark.TIE in remarks[n] or (Remark.ORDER in remarks[n] and not _is_commutative(n))))
+        ]
 
     def _declared(self) -> list[Permutation]:
         """The group that the permutations of the configuration generate."""
@@ -75,7 +86,7 @@ class Symmetry:
                 if (value := self._value_of(n)) is not None:
                     found.append(value)
                     continue
-            self.operations.add(n)
+            self._operations.add(n)
             todo += n.parts[:1] if n.code is Code.LABEL else _inner_nodes(n)
         return found
 
@@ -94,6 +105,12 @@ class Symmetry:
 
 def _inner_nodes(n: Node) -> tuple[Node, ...]:
     return (*n.parts, n.detail.body) if isinstance(n.detail, Recursion) and n.detail.body else n.parts
+
+
+def _is_commutative(fold: Node) -> bool:
+    """Whether the form of a fold shows that each order gives the same result."""
+    so_far, body = fold.parts[1], fold.parts[-1]
+    return body.code in _COMMUTATIVE and [each for each in body.parts if each.reads & so_far.reads] == [so_far]
 
 
 def _is_permutation(value: Value) -> bool:

@@ -15,7 +15,7 @@ from quorate.tla.direct.lowering import Lowering
 from quorate.tla.direct.statements import Mode
 from quorate.tla.direct.temporal import constant_set, on_stuttering
 from quorate.tla.errors import BadConfiguration, BadModule, TooLarge, Unsupported
-from quorate.tla.resolve.closures import Closure
+from quorate.tla.resolve.closures import Closure, is_liveness
 from quorate.tla.resolve.expressions import Level
 from quorate.tla.resolve.model import Model
 from quorate.tla.values import LEVEL
@@ -104,6 +104,10 @@ class System:
         self.view = components(self._named(config.view, Level.STATE)) or [g.true] if config.view else [*self.variables]
         self.symmetry = self._named(config.symmetry, Level.CONSTANT) if config.symmetry else None
         self.assumed = [*map(lowering.of_closure, behaviour.others)] if self.liveness else []
+        for each in behaviour.others:
+            if not self.liveness and not is_liveness(each):
+                message = "this conjunct of the specification is not supported"
+                raise Unsupported(message, each.expr.span, "move it into `Init` or `Next`")
         self.names = [*model.variables, *[LEVEL] * lowering.uses_level]
         if lowering.uses_level and (self.liveness or lowering.composes):
             message = '`TLCGet("level")` is not supported together with liveness or `\\cdot`'
@@ -135,13 +139,19 @@ class System:
         g = self.graph
         return g.node(Code.LIST, *(each if isinstance(each, Node) else g.node(Code.LIST, *each) for each in roots))
 
-    def premises(self, formula: Node) -> Iterator[Premise]:
+    def premises(self) -> Iterator[Premise]:
+        """Each is tested only where its invariant holds, because it may be undefined elsewhere."""
+        for formula in (each.formula for each in self.safety if each.occasion is Occasion.IN_STATES):
+            for span, occurs in self._premises_in(formula):
+                yield Premise(span, self.graph.node(Code.AND, formula, occurs))
+
+    def _premises_in(self, formula: Node) -> Iterator[Premise]:
         """Those that an invariant evaluates in each state in which it holds."""
         match formula.code:
             case Code.AND:
-                yield from (premise for each in formula.parts for premise in self.premises(each))
+                yield from (premise for each in formula.parts for premise in self._premises_in(each))
             case Code.FORALL:
-                for span, occurs in self.premises(formula.parts[2]):
+                for span, occurs in self._premises_in(formula.parts[2]):
                     yield Premise(span, self.graph.node(Code.EXISTS, *formula.parts[:2], occurs))
             case Code.CASE if place := self.lowering.implications.get(formula):
                 yield Premise(place, formula.parts[0])

@@ -52,6 +52,7 @@ class Fairness:
 
 
 Formula: TypeAlias = Atom | AllOf | AnyOf | Always | Eventually | Fairness
+_TRUE, _FALSE = AllOf(()), AnyOf(())
 _Bindings: TypeAlias = tuple[tuple[Node, Node], ...]
 
 
@@ -100,12 +101,14 @@ class NormalForm:
             case Code.AND | Code.OR:
                 return _junction(map(inner, parts), (n.code is Code.AND) == is_positive)
             case Code.CASE if len(parts) == 3 and parts[2] is g.true:
-                return _junction([inner(parts[0], not is_positive), inner(parts[1])], not is_positive)
+                return _junction(map(inner, parts[:2], (not is_positive, is_positive)), not is_positive)
             case Code.CASE | Code.IFF:
                 other = g.negation(parts[1]) if n.code is Code.IFF else parts[2]
                 other = g.node(Code.CASE, *parts[2:]) if len(parts) > 3 else other
-                cases = ((True, parts[1]), (False, other))
-                return _junction((_junction([inner(parts[0], sign), inner(arm)], True) for sign, arm in cases), False)
+                cases = (
+                    map(inner, (parts[0], arm), (sign, is_positive)) for sign, arm in ((True, parts[1]), (False, other))
+                )
+                return _junction((_junction(each, True) for each in cases), False)
             case Code.FORALL | Code.EXISTS:
                 if not isinstance(values := self._value_of(self._bound(constant_set(n), bindings)), frozenset):
                     raise BadModule("this is not a set", parts[1].span, "quantify over a constant set")
@@ -122,11 +125,13 @@ class NormalForm:
                 return AllOf((stays, Eventually(Always(Atom(g.negation(taken), True)))))
         raise Unsupported("a temporal formula cannot be used here", n.span, "combine it only with logical operators")
 
-    def _atom(self, n: Node, is_positive: bool, bindings: _Bindings) -> Atom:
+    def _atom(self, n: Node, is_positive: bool, bindings: _Bindings) -> Formula:
         n = n if is_positive else self._graph.negation(n)
         if (value := on_stuttering(n)) is None and n.reads & PRIMES:
             raise BadModule("an action needs a subscript here", n.span, "write `[][A]_vars` or `<><<A>>_vars`")
-        return Atom(self._bound(n, bindings), value)
+        if not (test := self._bound(n, bindings)).reads and isinstance(constant := self._value_of(test), bool):
+            return _TRUE if constant else _FALSE
+        return Atom(test, value)
 
     def _bound(self, n: Node, bindings: _Bindings) -> Node:
         for name, value in reversed(bindings):
@@ -139,16 +144,20 @@ def conjuncts(formula: Formula) -> tuple[Formula, ...]:
 
 
 def _junction(parts: Iterable[Formula], is_conjunction: bool) -> Formula:
-    kind = AllOf if is_conjunction else AnyOf
-    flat = [*dict.fromkeys(each for part in parts for each in (part.parts if isinstance(part, kind) else (part,)))]
-    return flat[0] if len(flat) == 1 else kind(tuple(flat))
+    """It takes no more `parts` after a constant that decides it."""
+    kind, flat = AllOf if is_conjunction else AnyOf, dict[Formula, None]()
+    for part in parts:
+        if part == (_FALSE if is_conjunction else _TRUE):
+            return part
+        flat |= dict.fromkeys(part.parts if isinstance(part, kind) else (part,))
+    return next(iter(flat)) if len(flat) == 1 else kind(tuple(flat))
 
 
 def _modal(part: Formula, is_always: bool) -> Formula:
     """`[]` is moved into a conjunction, and `<>` into a disjunction."""
     if isinstance(part, AllOf if is_always else AnyOf):
         return _junction((_modal(each, is_always) for each in part.parts), is_always)
-    if isinstance(part, (Always if is_always else Eventually, Fairness)):
+    if isinstance(part, (Always if is_always else Eventually, Fairness)) or part in (_TRUE, _FALSE):
         return part
     return Always(part) if is_always else Eventually(part)
 

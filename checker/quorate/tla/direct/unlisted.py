@@ -115,7 +115,7 @@ class Unlisted:
             case Code.NAT:
                 return of_kind(Kind.NUMBER, g.node(Code.AT_LEAST, v, g.literal(0)))
             case Code.RANGE:
-                return of_kind(Kind.NUMBER, g.node(Code.BETWEEN, v, *parts))
+                return g.node(Code.BETWEEN, v, *parts, detail=int(not is_strict))
             case Code.SUBSETS:
                 return of_kind(Kind.SET, self._each_in(Code.FORALL, v, parts[0]))
             case Code.SEQUENCES:
@@ -135,7 +135,9 @@ class Unlisted:
                 )
                 return of_kind(Kind.FUNCTION, self._has_domain(v, parts[0]), *fields)
             case Code.TUPLES:
-                return within(parts[0])
+                has_length = g.node(Code.EQUAL, g.node(Code.LENGTH, v), g.literal(among.detail))
+                fits = g.node(Code.AND, g.node(Code.IS_SEQUENCE, v), has_length)
+                return g.node(Code.AND, within(parts[0]), g.node(Code.CASE, fits, g.true, g.node(Code.UNDEFINED)))
             case Code.DIFFERENCE | Code.WITHOUT:
                 other = parts[1] if among.code is Code.DIFFERENCE else g.node(Code.SET, parts[1])
                 return g.node(Code.AND, within(parts[0]), g.negation(within(other)))

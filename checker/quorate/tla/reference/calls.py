@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from operator import itemgetter
 from typing import Any, TypeAlias
@@ -43,6 +43,17 @@ def unfolded(m: Machine, t: Term, frame: Frame) -> tuple[Term, Frame]:
     if t.kind not in TRANSPARENT or variable(m, t):
         return t, frame
     return unfolded(m, *entry(m, t)(frame))
+
+
+def arguments_in(m: Machine, t: Term, frame: Frame, seen: set[Term]) -> Iterator[Cell]:
+    """The cells of the parameters that a term uses, also through local definitions."""
+    if t.kind == "parameter" and t.detail.index < len(frame):
+        yield frame[t.detail.index]
+    elif t.kind == "definition" and t.detail.scope.depth > 1 and not t.instances and t not in seen:
+        seen.add(t)
+        yield from arguments_in(m, m.body(t.detail, len(t.parts)), frame[: t.detail.scope.depth], seen)
+    for each in t.parts:
+        yield from arguments_in(m, each, frame, seen)
 
 
 def variable(m: Machine, t: Term) -> str | None:

@@ -38,7 +38,7 @@ class Evaluator:
 
     def __init__(self, modules: Modules, config: Configuration, order: Order, *, is_exact: bool = False) -> None:
         """One that `is_exact` also follows TLC where a translation does not: numbers have 32 bits, `Print` evaluates
-        what it shows, and the entry of a function can be an action."""
+        what it shows, the entry of a function can be an action, and a constant is not one."""
         self._root = Names(modules, config.settings).root
         self._frame: Frame = ({},)
         self._terms: dict[str, Term] = {}

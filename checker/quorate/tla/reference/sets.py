@@ -25,6 +25,8 @@ from quorate.tla.reference.unlisted import (
 from quorate.tla.values import Function, entries, function
 
 _FEW = 64
+_LISTED = frozenset({"literal", "finite_set_literal", "\\dots_2"})
+"""The sets of which TLC filters all elements at once."""
 _BOOLEANS = frozenset({False, True})
 
 
@@ -261,8 +263,14 @@ def _interval(m: Machine, t: Term, loose: bool) -> Code:
 
 
 def _filter(m: Machine, t: Term, loose: bool) -> Code:
-    items, test = m.set(t.parts[0], True), lazy(m.test(t.parts[-1]))
-    return _finished(m, t, loose, lambda frame: _kept(m, items(frame), lambda each: test((*frame, each))))
+    items, test = m.set(t.parts[0], True), m.test(t.parts[-1])
+
+    def run(frame: Frame) -> AnySet:
+        is_eager = m.is_exact and not t.scope.module.in_library and unfolded(m, t.parts[0], frame)[0].kind in _LISTED
+        fits = test if is_eager else lazy(test)
+        return _kept(m, items(frame), lambda each: fits((*frame, each)))
+
+    return _finished(m, t, loose, run)
 
 
 def _image(m: Machine, t: Term, loose: bool) -> Code:

@@ -7,7 +7,7 @@ from functools import cache
 from typing import Any, TypeAlias
 
 from quorate.tla.errors import PerhapsUndefined, Refusal, Undefined, Unsupported
-from quorate.tla.reference.calls import TRANSPARENT, entry, primed, unfolded, variable
+from quorate.tla.reference.calls import TRANSPARENT, arguments_in, entry, primed, unfolded, variable
 from quorate.tla.reference.expressions import branch
 from quorate.tla.reference.machine import AFTER, NOW, Machine, Rule, in_order, placed, taking
 from quorate.tla.reference.scopes import Context, Mapped
@@ -90,7 +90,7 @@ def _guard(m: Machine, t: Term) -> Step:
 
 
 def _call(m: Machine, t: Term) -> Step:
-    if t.kind == "definition" and t.detail.scope.module.in_library:
+    if t.kind == "definition" and (t.detail.scope.module.in_library or _is_precomputed(m, t)):
         return _guard(m, t)
     enter = entry(m, t)
 
@@ -100,6 +100,11 @@ def _call(m: Machine, t: Term) -> Step:
         return step(m, body)(inner, known)
 
     return run
+
+
+def _is_precomputed(m: Machine, t: Term) -> bool:
+    """TLC evaluates a constant of a module before the search, so it does not follow its branches."""
+    return m.is_exact and not t.parts and t.detail.scope.depth == 1 and not _has_variable(m, t, set())
 
 
 def _entry(m: Machine, t: Term) -> Step:
@@ -303,10 +308,8 @@ def _enabled(m: Machine, t: Term, loose: bool) -> Code:
 
 def _takes_variable(m: Machine, t: Term, frame: Frame) -> bool:
     """Whether a parameter in a term stands for an expression with variables."""
-    cells = [frame[t.detail.index]] if t.kind == "parameter" and t.detail.index < len(frame) else []
-    return any(
-        _has_variable(m, each.term, set()) or _takes_variable(m, each.term, each.frame) for each in cells
-    ) or any(_takes_variable(m, each, frame) for each in t.parts)
+    cells = arguments_in(m, t, frame, set())
+    return any(_has_variable(m, each.term, set()) or _takes_variable(m, each.term, each.frame) for each in cells)
 
 
 def _has_variable(m: Machine, t: Term, seen: set[Term]) -> bool:

@@ -7,7 +7,7 @@ from enum import Enum, auto
 from typing import NamedTuple, TypeAlias
 
 from quorate.tla.errors import Unsupported
-from quorate.tla.reference.calls import unfolded
+from quorate.tla.reference.calls import arguments_in, unfolded
 from quorate.tla.reference.machine import AFTER, NOW, Machine, Rule, placed, taking
 from quorate.tla.reference.scopes import Slot
 from quorate.tla.reference.sets import bindings
@@ -49,11 +49,21 @@ def is_temporal(m: Machine, t: Term, seen: set[Term]) -> bool:
     return any(is_temporal(m, each, seen) for each in (*t.parts, *bodies))
 
 
+def _is_temporal_in(m: Machine, t: Term, frame: Frame) -> bool:
+    cells = arguments_in(m, t, frame, set())
+    return is_temporal(m, t, set()) or any(_is_temporal_in(m, each.term, each.frame) for each in cells)
+
+
+def _bare_formula(m: Machine, t: Term, frame: Frame) -> tuple[Term, Frame]:
+    t, frame = unfolded(m, t, frame)
+    return _bare_formula(m, t.parts[0], frame) if t.kind == "\\lor" and len(t.parts) == 1 else (t, frame)
+
+
 def form_of(m: Machine, t: Term, frame: Frame) -> Form:
-    whole, _ = unfolded(m, t, frame)
-    if not is_temporal(m, whole, set()):
+    whole, inner = _bare_formula(m, t, frame)
+    if not _is_temporal_in(m, whole, inner):
         return Form.NOW
-    return Form.LATE if whole.kind != "\\always" or is_temporal(m, whole.parts[0], set()) else Form.ALWAYS
+    return Form.LATE if whole.kind != "\\always" or _is_temporal_in(m, whole.parts[0], inner) else Form.ALWAYS
 
 
 def bound_values(body: Term, frame: Frame) -> Witnesses:
@@ -63,7 +73,7 @@ def bound_values(body: Term, frame: Frame) -> Witnesses:
 
 
 def conjuncts(m: Machine, t: Term, frame: Frame, witnesses: Witnesses = ()) -> list[Conjunct]:
-    whole, inner = unfolded(m, t, frame)
+    whole, inner = _bare_formula(m, t, frame)
     if (form := form_of(m, t, frame)) is Form.LATE and whole.kind == "\\land":
         return [part for each in whole.parts for part in conjuncts(m, each, inner, witnesses)]
     if form is Form.LATE and whole.kind == "forall":

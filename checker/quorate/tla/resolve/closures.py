@@ -186,3 +186,16 @@ class Closure:
 
 def known(value: Value) -> Closure:
     return Closure(Expr(Op.LITERAL, (), None, value), {}, value)
+
+
+def is_liveness(formula: Closure) -> bool:
+    """Whether it has one of the forms that only ask for something to happen later, which a check of safety ignores."""
+    whole = formula.unfolded()
+    match whole.op:
+        case Op.AND | Op.IF:
+            return all(map(is_liveness, whole.parts[1:] if whole.op is Op.IF else whole.parts))
+        case Op.OR:
+            return any(map(is_liveness, whole.parts))
+        case Op.IMPLIES | Op.FORALL | Op.EXISTS | Op.ALWAYS:
+            return is_liveness(whole.parts[-1])
+    return whole.expr.data is True or whole.op in (Op.WEAK_FAIRNESS, Op.STRONG_FAIRNESS, Op.EVENTUALLY, Op.LEADS_TO)

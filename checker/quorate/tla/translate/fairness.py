@@ -87,19 +87,6 @@ def _with_premise_in_set(forall: Closure) -> Closure:
     return Closure(Expr(Op.FORALL, (chosen, body.args[1]), forall.expr.span, binds=forall.expr.binds), forall.env)
 
 
-def is_liveness(formula: Closure) -> bool:
-    """Whether it has one of the forms that only ask for something to happen later, which a check of safety ignores."""
-    whole = formula.unfolded()
-    match whole.op:
-        case Op.AND | Op.IF:
-            return all(map(is_liveness, whole.parts[1:] if whole.op is Op.IF else whole.parts))
-        case Op.OR:
-            return any(map(is_liveness, whole.parts))
-        case Op.IMPLIES | Op.FORALL | Op.EXISTS | Op.ALWAYS:
-            return is_liveness(whole.parts[-1])
-    return whole.expr.data is True or whole.op in (Op.WEAK_FAIRNESS, Op.STRONG_FAIRNESS, Op.EVENTUALLY, Op.LEADS_TO)
-
-
 class Matcher:
     """Finds the steps of a fairness condition among the `actions`, which are the cases of the definition `whole`."""
 

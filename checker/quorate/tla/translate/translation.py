@@ -11,13 +11,13 @@ from quorate.source import Span
 from quorate.support.frozen import frozen
 from quorate.tla.configuration import Word
 from quorate.tla.errors import BadConfiguration, Refusal, TooLarge, Unsupported, UnsupportedProperty
-from quorate.tla.resolve.closures import Closure
+from quorate.tla.resolve.closures import Closure, is_liveness
 from quorate.tla.resolve.expressions import Level, Op
 from quorate.tla.resolve.model import Model
 from quorate.tla.translate import logic, properties
 from quorate.tla.translate.cases import Case, cases
 from quorate.tla.translate.context import placed
-from quorate.tla.translate.fairness import Conjunct, Fairness, Matcher, is_liveness
+from quorate.tla.translate.fairness import Conjunct, Fairness, Matcher
 from quorate.tla.translate.formulas import Formulas
 from quorate.tla.translate.initial import Start, initial
 from quorate.tla.translate.parameters import Parameters, stated

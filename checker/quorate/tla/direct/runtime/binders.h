@@ -135,7 +135,9 @@ static Value fold_backwards(Machine *m, const Node *n) { return fold_elements(m,
 OPERATION(fold)
 {
     Value v = fold_elements(m, n, false);
-    if (seeks_tie(n, evaluate(m, n->parts[3])) && attempt(m, fold_backwards, n) != v) remark(n, TIE);
+    if (!seeks_tie(n, evaluate(m, n->parts[3]))) return v;
+    if (!has_remark(n, ORDER)) remark(n, ORDER);
+    if (attempt(m, fold_backwards, n) != v) remark(n, TIE);
     return v;
 }
 

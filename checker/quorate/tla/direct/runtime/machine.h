@@ -17,11 +17,12 @@
 #define REVIEW_EVERY (1 << 18) /* units of work */
 #define INTERVALS 64
 
-/* As in runtime.py. An attempt catches only UNDEFINED and TOO_LARGE. */
+/* As in runtime.py. */
 typedef enum { NO_FAILURE, UNDEFINED, TOO_LARGE, TOO_DEEP, NO_MEMORY, STOPPED } Failure;
 
-/* What has happened at a node: a tie, or a comparison of different kinds on which TLC may stop. */
-enum { TIE = 1, CLASH = 2 };
+/* What has happened at a node: a tie, a comparison of different kinds on which TLC may stop, or a fold over values other
+ * than numbers. */
+enum { TIE = 1, CLASH = 2, ORDER = 4 };
 
 typedef struct Node Node;
 typedef struct Machine Machine;
@@ -199,8 +200,8 @@ HOT Value *push_parts(Machine *m, const Node *n, uint32_t from)
     return first;
 }
 
-/* The result of an operation that TLC would not have begun, or NO_VALUE if it is undefined. */
-static __attribute__((noinline)) Value attempt(Machine *m, Operation *operation, const Node *n)
+/* The result of an operation that TLC would not have begun, or NO_VALUE for a failure up to the `worst` one. */
+static __attribute__((noinline)) Value attempt_up_to(Machine *m, Operation *operation, const Node *n, Failure worst)
 {
     jmp_buf here, *outer = m->catcher;
     Value *saved = m->top;
@@ -212,11 +213,14 @@ static __attribute__((noinline)) Value attempt(Machine *m, Operation *operation,
     m->catcher = outer;
     m->top = saved;
     if (v) return v;
-    if (m->failure != UNDEFINED && m->failure != TOO_LARGE) fail_with(m, m->failure);
+    if (m->failure > worst) fail_with(m, m->failure);
     memcpy(m->registers, saved, program.changing * sizeof *saved);
     m->unassigned = unassigned;
     m->is_settled = m->has_clashed = false;
     return NO_VALUE;
 }
+
+/* If attempts within a recursion caught TOO_DEEP, each of its levels would start it again. */
+static inline Value attempt(Machine *m, Operation *operation, const Node *n) { return attempt_up_to(m, operation, n, TOO_LARGE); }
 
 #endif

@@ -16,8 +16,13 @@ OPERATION(in)
 /* Whether the number `a` is in the range of the other two parts. */
 OPERATION(between)
 {
-    int64_t i = integer(m, evaluate(m, n->a)), low = integer(m, evaluate(m, n->b));
-    return truth((i <= integer(m, evaluate(m, n->parts[2]))) & (i >= low));
+    Value v = evaluate(m, n->a);
+    int64_t low = integer(m, evaluate(m, n->b)), high = integer(m, evaluate(m, n->parts[2]));
+    if (is_small_number(v) || kind_of(v) == NUMBER_KIND) return truth(integer(m, v) >= low && integer(m, v) <= high);
+    if (low > high) return FALSE_VALUE;
+    require(m, n->detail || is_model_value(v)); /* with a `detail`, another kind only gets a remark */
+    if (!is_model_value(v) || type_of(v)) remark_clash(m, n);
+    return FALSE_VALUE;
 }
 
 /* The set, whose elements must fit a pattern with `detail` names. */

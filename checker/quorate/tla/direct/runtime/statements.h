@@ -302,7 +302,7 @@ OPERATION(enabled)
 STATEMENT(label)
 {
     m->label = n;
-    if (m->is_describing) m->arguments = attempt(m, evaluate_part, n->b);
+    if (m->is_describing) m->arguments = attempt_up_to(m, evaluate_part, n->b, TOO_DEEP);
     execute(m, n->a, rest);
 }
 

@@ -1,0 +1,72 @@
+"""The evaluator in C compiles without warnings, and the sanitizers find no fault in it."""
+
+import os
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+from quorate.native.build import SOURCES, find_compiler
+from quorate.tla.direct.runtime import SOURCE, Kernel
+
+from tests.native.test_sanitizers import compiler, library, sanitized
+from tests.tla.importing import written
+
+pytestmark = pytest.mark.compiler
+
+_ALL_MODELS = """
+import os, sys, tempfile
+from pathlib import Path
+from tests.tla.importing import direct_verdict_of, models, result_of, written
+
+del os.environ["LD_PRELOAD"]
+for model in (*models(), *models("direct/constructs.txt")):
+    with tempfile.TemporaryDirectory() as directory:
+        assert result_of(direct_verdict_of(written(Path(directory), model.text))) == model.result, model.name
+print("clean")
+"""
+_THREADS = """
+import os, sys
+from quorate.search.problem import Options
+from tests.tla.importing import direct_verdict_of, result_of
+
+del os.environ["LD_PRELOAD"]
+print(result_of(direct_verdict_of(sys.argv[1], Options(threads=3))))
+"""
+_GROWING = r"""CONSTANT Node
+VARIABLES log, seen
+Init == log = [n \in Node |-> <<>>] /\ seen = {}
+Next == \E n \in Node, v \in 1..2 : /\ Len(log[n]) < 4 /\ log' = [log EXCEPT ![n] = Append(@, v)]
+                                    /\ seen' = {[by |-> m, all |-> log'[m]] : m \in Node}
+Symmetry == Permutations(Node)
+-- CONSTANT Node = {a, b, c}
+"""
+
+
+@pytest.mark.parametrize("kernel", Kernel)
+def test_it_compiles_without_warnings(kernel):
+    file, macros = kernel.value
+    flags = ["-std=gnu11", "-fsyntax-only", "-Wall", "-Wextra", "-Werror", *(f"-D{each}" for each in macros)]
+    files = [f"-I{SOURCES}", "-include", SOURCE, SOURCES / file]
+    ran = subprocess.run([*find_compiler().command, *flags, *files], capture_output=True, text=True)
+    assert (ran.returncode, ran.stderr) == (0, "")
+
+
+@pytest.mark.slow
+def test_it_uses_only_its_own_memory(tmp_path):
+    done = sanitized(tmp_path, _ALL_MODELS)
+    assert (done.returncode, done.stdout) == (0, "clean\n"), done.stderr
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("section", "states"), [("", 31**3), ("-- SYMMETRY Symmetry", 31 * 32 * 33 // 6)])
+def test_its_threads_have_no_race(section, states, tmp_path):
+    environment = os.environ | {
+        "CC": f"{compiler} -fsanitize=thread",
+        "LD_PRELOAD": library("libtsan.so"),
+        "QUORATE_CACHE": str(tmp_path / "cache"),
+        "PYTHONPATH": str(Path(__file__).parents[3]),
+    }
+    command = [sys.executable, "-c", _THREADS, written(tmp_path, _GROWING + section)]
+    done = subprocess.run(command, env=environment, capture_output=True, text=True)
+    assert (done.returncode, done.stdout) == (0, f"{states}\n"), done.stderr

@@ -1,0 +1,131 @@
+"""What a direct check assumes, refuses and warns about, and how it ends early."""
+
+import pytest
+from quorate.search.problem import Options
+from quorate.support.budget import Budget
+from quorate.tla.direct import lowering
+from quorate.tla.direct.check import DirectCheck
+from quorate.tla.direct.graph import Code
+from quorate.tla.errors import Difference, Undefined, Unsupported
+from quorate.tla.loading import Request
+from quorate.verdict import Assurance, Status
+
+from tests.tla.importing import direct_verdict_of, result_of, written
+
+pytestmark = [pytest.mark.compiler, pytest.mark.slow, pytest.mark.every_commit]
+
+_SETS = r"""EXTENDS Integers, FiniteSets, FiniteSetsExt, TLC
+CONSTANTS Node, First
+VARIABLE on
+Init == on = {}
+Next == \E n \in Node : on' = on \cup {n}
+Symmetry == Permutations(Node)
+-- CONSTANTS Node = {a, b, c} First = a SYMMETRY Symmetry INVARIANT Inv
+Inv == """
+_SECOND = r"FoldSet(LAMBDA n, r : <<r[1] + 1, IF r[1] = 1 THEN {n} ELSE r[2]>>, <<0, {}>>, Node \cup on)[2]"
+_COUNTER = "VARIABLE x\nNext == x' = x + 1\nSpec == x = 0 /\\ [][Next]_x /\\ WF_x(Next)\n"
+
+
+@pytest.mark.parametrize(
+    ("invariant", "states", "assumed"),
+    [
+        ("Cardinality(on) < 4", 4, ""),
+        ("FoldSet(LAMBDA n, sum : sum + 1, 0, on) < 4", 4, ""),
+        (r"First \in on \/ on # Node", 6, ""),
+        (r"on = {} \/ (CHOOSE n \in on : TRUE) \in on", 4, "SYMMETRY Symmetry"),
+        (f"on # {_SECOND} \\/ on # {{}}", 4, "SYMMETRY Symmetry"),
+        (r'\A n \in on : ToString(n) # ""', 4, "SYMMETRY Symmetry"),
+    ],
+)
+def test_symmetry_is_an_assumption_if_order_or_names_can_matter(invariant, states, assumed, tmp_path):
+    verdict = direct_verdict_of(written(tmp_path, _SETS + invariant))
+    assert (result_of(verdict), verdict.view, verdict.assumes_view) == (str(states), assumed, bool(assumed))
+
+
+@pytest.mark.parametrize("node", ["a", "b", "c"])
+def test_symmetry_hides_no_violation_that_a_constant_names(node, tmp_path):
+    path = written(tmp_path, _SETS.replace("First = a", f"First = {node}") + "on # {First}")
+    assert result_of(direct_verdict_of(path)) == "violated"
+
+
+def test_a_view_is_an_assumption_and_hides_no_fair_run(tmp_path):
+    text = "VARIABLES x, y\nSpec == x = 0 /\\ y = 0 /\\ [][x' = x /\\ y' = 1]_<<x, y>>\nView == x\nP == <>[](y = 0)"
+    path = written(tmp_path, text + "\n-- SPECIFICATION Spec VIEW View PROPERTY P")
+    assert result_of(direct_verdict_of(path)) == "violated"
+    assert direct_verdict_of(path, without=("P",)).view == "VIEW View"
+
+
+@pytest.mark.parametrize(
+    "formula", [r'<>(x = CHOOSE s \in {"a", "b"} : TRUE)', r'\A p \in {CHOOSE s \in {"a", "b"} : TRUE} : <>(x = p)']
+)
+def test_a_tie_in_a_temporal_formula_is_a_warning(formula, tmp_path):
+    text = f'VARIABLE x\nSpec == x = "a" /\\ [][x\' = "b"]_x\nP == {formula}\n-- SPECIFICATION Spec PROPERTY P'
+    check = DirectCheck(Request(written(tmp_path, text)))
+    check.verdict(Options(threads=1))
+    assert [each.code for each in check.warnings] == ["Q1108"]
+
+
+@pytest.mark.parametrize("limit", ["states", "depth", "time"])
+def test_a_search_that_is_cut_short_decides_no_liveness(limit, tmp_path):
+    path = written(tmp_path, _COUNTER + "P == <>(x < 0)\n-- SPECIFICATION Spec PROPERTY P")
+    direct_verdict_of(path, Options(states=1))  # compiles the kernel
+    limits = {"budget": Budget(1, None)} if limit == "time" else {limit: 50}
+    verdict = direct_verdict_of(path, Options(threads=2, **limits))
+    assert [each.status for each in verdict.properties] == [Status.UNKNOWN]
+    assert verdict.assurance is not Assurance.EXHAUSTIVE
+
+
+def test_values_count_towards_the_limit_of_memory(tmp_path):
+    text = "VARIABLE x\nInit == x = <<0>>\nNext == x' = [i \\in 1..20000 |-> x[1] + i]"
+    verdict = direct_verdict_of(written(tmp_path, text), Options(threads=1, budget=Budget(None, 2**29)))
+    assert verdict.cut == "memory" and verdict.census.states < 2**29 // 80_000
+
+
+def test_liveness_is_unknown_if_each_fair_run_leaves_the_constraint(tmp_path):
+    text = _COUNTER + "Low == x < 3\nP == <>(x < 0)\n-- SPECIFICATION Spec PROPERTY P CONSTRAINT Low"
+    assert [each.status for each in direct_verdict_of(written(tmp_path, text)).properties] == [Status.UNKNOWN]
+
+
+@pytest.mark.parametrize("conjunct", ["[](x < 2)", "~<>(x = 2)", r"\A i \in {1} : [][x' < 2]_x"])
+def test_a_conjunct_that_may_exclude_finite_runs_is_not_ignored(conjunct, tmp_path):
+    text = f"{_COUNTER}Whole == Spec /\\ {conjunct}\nInv == x < 3\n-- SPECIFICATION Whole INVARIANT Inv"
+    with pytest.raises(Unsupported, match="this conjunct"):
+        direct_verdict_of(written(tmp_path, text))
+
+
+@pytest.mark.parametrize("setting", ["v <- [M] Outer", "G <- [M] Guard"])
+def test_enabled_in_an_instance_takes_no_variable_from_a_setting(setting, tmp_path):
+    text = "VARIABLE x\nI == INSTANCE M\nOuter == x\nGuard == x < 2\nInit == x = 0\nNext == I!Can /\\ x' = x + 1\n"
+    text += f"-- CONSTANT {setting}\n++ M\nVARIABLE x\nv == x\nG == x = 0\nCan == ENABLED <<G /\\ x' = 1>>_v\n"
+    with pytest.raises(Unsupported, match="within an instance"):
+        direct_verdict_of(written(tmp_path, text))
+
+
+def test_a_pattern_must_fit_an_element_of_an_unlisted_set(tmp_path):
+    text = "VARIABLE x\nInit == x = 0\nNext == <<1, 2, x>> \\in {<<a, b>> \\in Seq(Nat) : a < b} /\\ x' = 1"
+    assert result_of(direct_verdict_of(written(tmp_path, text))) == "perhaps an error"
+
+
+def test_a_model_can_have_only_assumptions(tmp_path):
+    path = written(tmp_path, "CONSTANT N\nASSUME \\A i \\in 1..200000 : i # N")
+    (tmp_path / "Main.cfg").write_text("CONSTANT N = 0")
+    assert [(each.name, each.status) for each in direct_verdict_of(path).properties] == [("ASSUME", Status.HOLDS)]
+    with pytest.raises(Undefined, match="assumption is false"):
+        direct_verdict_of(path, overrides={"N": "150000"})
+
+
+@pytest.mark.parametrize(
+    ("guard", "checked", "message"),
+    [
+        ("x <= 2", "", "other steps than the module"),
+        ("x < 3", "Inv == ~(x <= 3) \\/ x < 3\n-- INVARIANT Inv", "missed a violation"),
+        ("x < 3", "Inv == x <= 3\n-- INVARIANT Inv", "does not violate"),
+        ("x < 3", "P == <>(x <= 0)\n-- PROPERTY P", "does not violate"),
+        ("x < 3", "P == <>~(3 <= 3 + x * 0)\n-- PROPERTY P", "missed a fair run"),
+    ],
+)
+def test_the_reference_notices_a_wrong_operator(guard, checked, message, tmp_path, monkeypatch):
+    monkeypatch.setitem(lowering._SIGNS, "<=", Code.LESS)
+    text = f"VARIABLE x\nSpec == x = 0 /\\ [][{guard} /\\ x' = x + 1]_x\n{checked}\n-- SPECIFICATION Spec"
+    with pytest.raises(Difference, match=message):
+        direct_verdict_of(written(tmp_path, text))
