@@ -9,10 +9,11 @@ import pytest
 from quorate.language.load import load
 from quorate.search.check import check
 from quorate.search.liveness.disproving.confirmation import Confirmation
-from quorate.search.liveness.disproving.endless import attempt
+from quorate.search.liveness.disproving.endless import attempt, find
 from quorate.search.liveness.disproving.endless.find import EndlessRuns
 from quorate.search.liveness.graphs import graphs_of
 from quorate.search.problem import Options
+from quorate.support.work import TooCostly
 from quorate.verdict import Outcome, Status
 
 from tests.catalogue import THOROUGH
@@ -811,3 +812,92 @@ def test_random_arithmetic_is_violated_only_if_its_run_misses_the_goal():
         answers.append(answer(text))
         assert answers[-1] in ((CLEAN, WARNING) if is_reached else (VIOLATED, UNKNOWN, WARNING)), text
     assert {VIOLATED, CLEAN} <= {*answers}
+
+
+CONSTRAINED = """
+type Count = 0..
+state tries: Count = 0
+state busy: Bool = false
+state done: Bool = false
+action begin
+    fair
+    require not busy
+    busy := true
+timeout abort
+    require busy and not done
+    busy := false
+    tries := tries + 1
+action finish
+    fair
+    require busy
+    done := true
+liveness L
+    eventually done
+instance small
+    Count <= 3
+    constraint tries <= 100
+    allow deadlock
+"""
+WITH_ORDER = (
+    ("type Count = 0..", "order Count from zero\nstate used: Set[Count] = {}"),
+    ("Count = 0", "Count = zero"),
+    ("tries := tries + 1", "tries := tries.next\n    used := used union {tries}"),
+    ("Count <= 3", "Count = 4"),
+    ("tries <= 100", "size(used) <= 8"),
+)
+
+
+@pytest.mark.parametrize("edits", [(), [("timeout abort", "action abort\n    fair")], [("<= 100", "<= 5")], WITH_ORDER])
+def test_a_constraint_that_stops_a_loop_does_not_refute_it(edits):
+    assert answer(replaced(CONSTRAINED, *edits)) is WARNING
+
+
+def test_a_loop_that_ends_before_its_constraint_is_refuted():
+    assert answer(replaced(CONSTRAINED, ("busy and not done", "busy and not done and tries < 20"))) is CLEAN
+
+
+WEARING_OUT = """
+type Count = 0..
+sort Server
+role Server
+    fault crash
+    durable restarts: 0..3 = 0
+    durable done: Bool = false
+    durable epoch: Count = 0
+    on restart
+        restarts := min(restarts + 1, 3)
+        epoch := epoch + 1
+    action work
+        fair
+        require restarts < 3
+        done := true
+liveness L
+    eventually exists s in Server: s.done
+instance small
+    Server = 1
+    Count <= 2
+    crashes <= 1
+    allow deadlock
+"""
+
+
+def test_a_wider_run_is_open_if_the_bounds_cannot_be_lifted():
+    branches = "".join(f"    if k == {n + 1}\n        k := {n}\n" for n in range(13))
+    assert (
+        answer(replaced(WEARING_OUT, ("liveness", f"state k: 0..13 = 0\naction sort_out\n{branches}liveness"))) is WARNING
+    )
+
+
+@pytest.mark.parametrize("part", ["System", "ClauseView", "judge_wider_run"])
+def test_a_wider_run_is_open_if_its_replay_cannot_begin(part, monkeypatch):
+    monkeypatch.setattr(EndlessRuns, "find", lambda *_: None)
+    with patch.object(find, part, side_effect=TooCostly):
+        found = result(verdict_of(WEARING_OUT, engine_named("interpreter"), threads=1), "L")
+    assert "was not replayed" in found.open_run.message
+
+
+def test_a_run_with_too_many_stops_hides_none_with_restarts():
+    assert (
+        answer(replaced(WEARING_OUT, ("Server = 1", "Server = 2"), ("fault crash", "fault crash\n    fault stop")))
+        is WARNING
+    )

@@ -22,6 +22,7 @@ from quorate.language.analyses.endless import endless_orders, node_orders
 from quorate.language.analyses.order_bounds import passed_orders
 from quorate.language.analyses.unbounded import counter_of, given_bounds
 from quorate.language.ir import build
+from quorate.language.passes.constraints import disabled
 from quorate.language.passes.limits import LIMITED, counts_action
 from quorate.language.passes.pipelines import Pass, for_fair_runs, for_liveness
 from quorate.language.passes.widening.bags import plain_bags, with_duplicates, with_many
@@ -89,7 +90,8 @@ class WiderSystem:
     def violations(self, name: str, states: int) -> Iterator[WiderRun]:
         """Yield the runs for which `satisfies` has failed. Raises Stopped.
 
-        A run with too many faults may hide one without. So its system is searched again, with the limits on faults.
+        A run with too many faults may hide one without. So its system is searched again: with the limits on faults,
+        and without nodes that stop for good.
         """
         kept = tuple((each, n) for each, n in self.decl.limits if each in LIMITED and (each != "timeouts" or not n))
         for about, system, found in self._violations:  # the list grows
@@ -98,8 +100,10 @@ class WiderSystem:
                 actions = [found.instance.spec.actions[step.action] for step in found.run.steps]
                 if any(sum(counts_action(each, action) for action in actions) > most for each, most in kept):
                     limited = system._replace(decl=replace(system.decl, limits=(*system.decl.limits, *kept)))
-                    if set(kept).isdisjoint(system.decl.limits):
-                        self._each_graph(limited, states, partial(self._holds, limited))
+                    again = [limited] * set(kept).isdisjoint(system.decl.limits)
+                    again += [system._replace(change=_without_stops)] * any(each.kind == "stop" for each in actions)
+                    for each_system in again:
+                        self._each_graph(each_system, states, partial(self._holds, each_system))
 
     def abstract_failure(self, name: str, budget: Budget) -> abstraction.Failure | None:
         """None if a system of `abstraction` satisfies the property. These cover more specs, but take longer."""
@@ -193,6 +197,10 @@ class WiderSystem:
         bounds: set[Bound] = {EndOf(name) for name in orders if name not in node_orders(runs)}
         bounds.update(part.bound for part in reached(runs, runs.actions) if isinstance(part, ir.Within))
         return not bounds.isdisjoint(self.met)
+
+
+def _without_stops(graph: ir.Spec) -> ir.Spec:
+    return replace(graph, actions=tuple(disabled(each) if each.kind == "stop" else each for each in graph.actions))
 
 
 def _ends_well(_: FairSteps, runs: FairRuns, question: Question) -> bool:

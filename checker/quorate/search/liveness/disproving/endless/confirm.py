@@ -5,6 +5,7 @@ from __future__ import annotations
 import math
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
+from dataclasses import replace
 
 from quorate.interpret.replay import NotARun
 from quorate.interpret.runs import Run
@@ -39,7 +40,7 @@ def judge_loop(source: ClauseView, candidate: LoopCandidate, attempt: Attempt, *
     """Judge the run that repeats the loop, if that is `exact`, and else the run that adapts it. Raises Stopped.
 
     Where the loop cannot go on, the system may give up, or go on in another loop. So only both runs refute it, and
-    that place is kept for another search.
+    that place is kept for another search. A run that a constraint or a fixed bound has changed refutes nothing.
     """
     for adapts in (False, True) if exact else (True,):
         trial = _Trial(source, candidate, attempt, adapts)
@@ -48,6 +49,8 @@ def judge_loop(source: ClauseView, candidate: LoopCandidate, attempt: Attempt, *
         except (Stuck, NotARun):
             if adapts != exact and trial.latest is not None and (end := trial.latest.loose_end()):
                 attempt.loose_ends.append(end)
+            if trial.latest is not None and trial.latest.was_cut:
+                return replace(trial.untried(BLOCKED), larger={})
         except EndsWith as end:
             attempt.notes[f"steps can put off {attempt.name} until {end} ends, which the spec observes"] = None
             break

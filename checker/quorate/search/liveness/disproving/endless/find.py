@@ -12,14 +12,14 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.endless import counted_types
 from quorate.search.liveness.assumptions import listed
-from quorate.search.liveness.disproving.endless.attempt import Attempt
+from quorate.search.liveness.disproving.endless.attempt import OBSTACLES, Attempt
 from quorate.search.liveness.disproving.endless.graph import SPARE, OutlineGraph
 from quorate.search.liveness.disproving.endless.leads import Follower
 from quorate.search.liveness.disproving.endless.near import MOST_WORK, in_more_detail, near_loose_ends, near_start
 from quorate.search.liveness.disproving.endless.system import System
 from quorate.search.liveness.disproving.endless.view import ClauseChoice, ClauseView
-from quorate.search.liveness.disproving.endless.wider_runs import judge_wider_run, targets_of
-from quorate.search.liveness.disproving.judgement import Confirmed, Open
+from quorate.search.liveness.disproving.endless.wider_runs import judge_wider_run, targets_of, unreplayed_run
+from quorate.search.liveness.disproving.judgement import Confirmed, Judgement, Open
 from quorate.search.liveness.disproving.longer.bounds import Bounds
 from quorate.search.liveness.proving.scope import seen_whole
 from quorate.search.liveness.questions import Lead, WiderRun
@@ -106,18 +106,28 @@ class EndlessRuns:
 
     def replay(self, property_: ir.Liveness, runs: Iterable[WiderRun]) -> Confirmed | Open | None:
         """A real run that follows one of these runs of wider systems. Raises Stopped."""
-        attempt, bounds = self.attempt_for(property_), self.bounds
-        for wider in () if bounds.obstacle else runs:  # the report names an obstacle
+        attempt = self.attempt_for(property_)
+        for wider in runs:
             attempt.renew_budget("replaying")
-            sizes = bounds.with_huge_numbers(self._sizes(bounds.orders, SPARE + _PER_STEP * len(wider.run.steps)))
-            for target in targets_of(wider, property_, bounds.instance.instance):
+            for target in targets_of(wider, property_, self.bounds.instance.instance):
+                attempt.loose_ends.clear()
+                found = attempt.record(self._judge_wider_run(wider, target, attempt))
                 with attempt.of_a_search():
-                    view = ClauseView(System(bounds, sizes, meter=attempt.meter), target)
-                    attempt.loose_ends.clear()
-                    found = attempt.record(judge_wider_run(view, wider, attempt))
-                    if found := found or near_loose_ends(self._system, attempt):
-                        return found
+                    found = found or (near_loose_ends(self._system, attempt) if attempt.loose_ends else None)
+                if found:
+                    return found
         return None
+
+    def _judge_wider_run(self, wider: WiderRun, target: ClauseChoice, attempt: Attempt) -> Judgement:
+        """A run that cannot be replayed at all is open."""
+        bounds = self.bounds
+        if bounds.obstacle:
+            return unreplayed_run(bounds, wider, target, bounds.obstacle)
+        try:
+            sizes = bounds.with_huge_numbers(self._sizes(bounds.orders, SPARE + _PER_STEP * len(wider.run.steps)))
+            return judge_wider_run(ClauseView(System(bounds, sizes, meter=attempt.meter), target), wider, attempt)
+        except OBSTACLES as obstacle:
+            return unreplayed_run(bounds, wider, target, attempt.reason_of(obstacle))
 
     def follow(
         self,

@@ -24,8 +24,10 @@ from quorate.search.liveness.disproving.endless.loops import LoopCandidate
 from quorate.search.liveness.disproving.endless.showing import result_with_run
 from quorate.search.liveness.disproving.endless.view import ClauseChoice, ClauseView
 from quorate.search.liveness.disproving.judgement import Judgement, Open, Refuted
+from quorate.search.liveness.disproving.longer.bounds import Bounds
 from quorate.search.liveness.disproving.longer.resizing import initial_states, label_of
 from quorate.search.liveness.questions import WiderRun
+from quorate.search.liveness.results import violated
 
 _MOST_COUNTERPARTS = 32
 
@@ -67,16 +69,29 @@ def judge_wider_run(view: ClauseView, wider: WiderRun, attempt: Attempt) -> Judg
     return Refuted() if replay.stopped is None else _unfinished_run(view, wider, replay.stopped, "a bound stops it")
 
 
+def unreplayed_run(bounds: Bounds, wider: WiderRun, target: ClauseChoice, why: str) -> Open:
+    """Return the open run for a wider one of which no step was replayed. It has only an initial state."""
+    start = Run(next(initial_states(bounds.instance, target.world)), ())
+    shown = violated(bounds.instance, target.property_, target.clause, target.names, start, None)
+    reason = f"a wider system has a run that violates it, which was not replayed: {why}"
+    return Open(shown, reason, _larger_bounds(bounds, wider, bounds.doubled))
+
+
 def _unfinished_run(view: ClauseView, wider: WiderRun, beginning: Run, why: str) -> Open:
-    """Return the open run, with bounds that have room for one element in each step of the wider run."""
-    bounds, steps = view.system.bounds, len(wider.run.steps)
-    larger = {name: 2 * view.system.facts.domains.sizes[name] for name in bounds.orders}
-    larger |= bounds.exceeded(beginning.steps)
-    larger |= {each.name: each.most + steps for each in given_bounds(bounds.spec, bounds.instance.instance.decl)}
+    bounds = view.system.bounds
+    orders = {name: 2 * view.system.facts.domains.sizes[name] for name in bounds.orders}
+    larger = _larger_bounds(bounds, wider, orders | bounds.exceeded(beginning.steps))
+    reason = f"a run may violate it after these steps, but was not replayed to the end: {why}"
+    return Open(result_with_run(view, beginning), reason, larger)
+
+
+def _larger_bounds(bounds: Bounds, wider: WiderRun, known: dict[str, int]) -> dict[str, int]:
+    """The `known` bounds, and others with room for one element in each step of the wider run."""
+    steps, given = len(wider.run.steps), given_bounds(bounds.spec, bounds.instance.instance.decl)
+    larger = known | {each.name: each.most + steps for each in given}
     if timeouts := bounds.limits.get("timeouts"):
         larger["timeouts"] = max(timeouts, steps)
-    reason = f"a run may violate it after these steps, but was not replayed to the end: {why}"
-    return Open(result_with_run(view, beginning), reason, larger or bounds.doubled)
+    return larger or bounds.doubled
 
 
 class _Replay:

@@ -16,7 +16,7 @@ from quorate.language.analyses.endless import counted_types, in_use, whole_types
 from quorate.language.analyses.unbounded import bounds_in, counter_of, given_bounds, unbounded_in
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
-from quorate.language.passes.constraints import disabled
+from quorate.language.passes.constraints import constraints_of, disabled
 from quorate.language.passes.limits import LIMITED, counts_action, message_count
 from quorate.language.traverse import everything, reached
 from quorate.search.liveness.disproving.longer.numbers import Numbers
@@ -69,11 +69,13 @@ class Bounds:
         ]
 
     def _measured(self, names: Iterable[str]) -> Numbers:
-        """The measures for a search, for which the premises matter too."""
+        """The measures for a search, for which the premises matter too. The number in a constraint would hide a loop."""
         premises = (
             replace(p, assumed=(*p.assumed, *(c.premise for c in p.clauses if c.premise))) for p in self.spec.liveness
         )
-        return Numbers(replace(self.spec, liveness=tuple(premises)), self.instance.instance.worlds[0], names)
+        actions = (replace(a, body=(*(s for s in a.body if s not in constraints_of(a)),)) for a in self.spec.actions)
+        spec = replace(self.spec, liveness=tuple(premises), actions=tuple(actions))
+        return Numbers(spec, self.instance.instance.worlds[0], names)
 
     @cached_property
     def _measures(self) -> Numbers:
