@@ -187,7 +187,7 @@ class Lowering:
         return None
 
     def _printed(self, e: Expr, env: Env) -> Node:
-        """What is shown can use operators that are not supported, such as the statistics of TLC."""
+        """The shown value can use operators that are not supported, such as the statistics of TLC."""
         shown, *others = e.args
         result = self.node(others[0], env) if others else self.graph.true
         operators = (each.definition for each in _operators(env[name] for name in shown.facts.free))

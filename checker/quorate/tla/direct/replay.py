@@ -120,7 +120,7 @@ class Replay:
         raise NoValue
 
     def initial_error(self) -> Exception:
-        """What to raise if the search has failed to list the initial states."""
+        """The exception to raise if the search has failed to list the initial states."""
         try:
             for state in self._reference.initial_states():
                 self._check_kinds(state, self._system.model.behaviour().inits[0].expr.span)

@@ -13,7 +13,7 @@ _BINDERS = {Code.EXISTS: Code.PICK, Code.FORALL: Code.EACH, Code.LET: Code.BIND}
 
 
 class Mode(Enum):
-    """What a statement looks for. With `ENABLED`, the first step is enough."""
+    """The kind of state that a statement looks for. With `ENABLED`, the first step is enough."""
 
     INITIAL = auto()
     STEP = auto()

@@ -69,7 +69,7 @@ class Bounds:
         ]
 
     def _measured(self, names: Iterable[str]) -> Numbers:
-        """The measures for a search, for which the premises matter too. The number in a constraint would hide a loop."""
+        """The measures for a search: with premises, and without constraints, whose numbers would hide a loop."""
         premises = (
             replace(p, assumed=(*p.assumed, *(c.premise for c in p.clauses if c.premise))) for p in self.spec.liveness
         )
