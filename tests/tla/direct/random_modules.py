@@ -15,6 +15,8 @@ Down(k, v) == IF k <= 0 THEN v ELSE Down(k - 1, (v + f[k % 2]) % 3)
 After(e) == e'
 RECURSIVE SetN(_, _)
 SetN(k, v) == IF k = 0 THEN n' = v % 3 ELSE \E d \in 0..1 : SetN(k - 1, v + d)
+RECURSIVE Can(_, _)
+Can(k, A) == IF k = 0 THEN ENABLED (n' \in 0..2 /\ A) ELSE Can(k - 1, A)
 Init == n = 0 /\ s \in {{}, {1}} /\ f = [i \in 0..1 |-> i]
 """
 _FORMS = {
@@ -54,6 +56,7 @@ _FORMS = {
         "n' = (n + 1) % 3", "UNCHANGED n", "n' \\in 0..1", "n' = (<I>) % 3", "(<N> \\/ <N>)", "(<B> /\\ <N>)",
         "(\\E $ \\in <S> \\cup {0} : <N$>)", "(IF <B> THEN <N> ELSE <N>)", "SetN(2, <I>)", "(<N> /\\ After(<I>) # 4)",
         "((\\A $ \\in <S> : <N$>) /\\ <N>)", "(LET $ == <I> IN <N$>)", "After(n) = (<I>) % 3",
+        "(<N> /\\ Can(1, n' < <I>))",
     ],
 }  # fmt: skip
 """The first three of each kind have no parts. `$` is a new name, and `<I$>` a number in its scope."""

@@ -48,6 +48,28 @@ def test_symmetry_hides_no_violation_that_a_constant_names(node, tmp_path):
     assert result_of(direct_verdict_of(path)) == "violated"
 
 
+def test_symmetry_does_not_take_one_for_true(tmp_path):
+    table = r"C == [n \in Node |-> <<IF n = First THEN 1 ELSE TRUE>>]"
+    text = _SETS.replace("Inv == ", table + "\nInv == ") + r"\A n \in on : DOMAIN C[n] = {1}"
+    assert result_of(direct_verdict_of(written(tmp_path, text))) == "6"
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        r"""RECURSIVE Can(_, _)
+Can(A, n) == IF n = 0 THEN (x' \in 0..1 /\ A) \cdot (x' = x + 100) ELSE Can(A, n - 1)
+Spec == x \in 0..99 /\ [][x = 77 /\ x' = 100 /\ Can(x' < 1, 1)]_x
+P == [](x < 100)""",
+        r"""Spec == x \in 0..99 /\ [][x' = x]_x
+P == ENABLED (((x' = 1 \/ x' = 2) /\ x' = 3) \cdot (x' = 0)) \/ <>(x # 77)""",
+    ],
+)
+def test_a_composition_gives_the_primed_variables_new_values(text, tmp_path):
+    path = written(tmp_path, f"VARIABLE x\n{text}\n-- SPECIFICATION Spec PROPERTY P")
+    assert result_of(direct_verdict_of(path)) == "violated"
+
+
 def test_a_view_is_an_assumption_and_hides_no_fair_run(tmp_path):
     text = "VARIABLES x, y\nSpec == x = 0 /\\ y = 0 /\\ [][x' = x /\\ y' = 1]_<<x, y>>\nView == x\nP == <>[](y = 0)"
     path = written(tmp_path, text + "\n-- SPECIFICATION Spec VIEW View PROPERTY P")
@@ -87,8 +109,9 @@ def test_liveness_is_unknown_if_each_fair_run_leaves_the_constraint(tmp_path):
 
 
 @pytest.mark.parametrize("conjunct", ["[](x < 2)", "~<>(x = 2)", r"\A i \in {1} : [][x' < 2]_x"])
-def test_a_conjunct_that_may_exclude_finite_runs_is_not_ignored(conjunct, tmp_path):
-    text = f"{_COUNTER}Whole == Spec /\\ {conjunct}\nInv == x < 3\n-- SPECIFICATION Whole INVARIANT Inv"
+@pytest.mark.parametrize("more", ["", "\nP == <>(x = 0)\n-- PROPERTY P"])
+def test_a_conjunct_that_may_exclude_finite_runs_is_not_ignored(conjunct, more, tmp_path):
+    text = f"{_COUNTER}Whole == Spec /\\ {conjunct}\nInv == x < 3\n-- SPECIFICATION Whole INVARIANT Inv{more}"
     with pytest.raises(Unsupported, match="this conjunct"):
         direct_verdict_of(written(tmp_path, text))
 

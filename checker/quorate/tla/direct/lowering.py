@@ -313,7 +313,7 @@ class Lowering:
             raise TooLarge(message, self.graph.span, "pass this argument on unchanged")
 
     def _is_passed_by_value(self, argument: Meaning, may_prime: bool) -> bool:
-        if not isinstance(argument, Node) or (may_prime and argument.reads & VARIABLES):
+        if not isinstance(argument, Node) or (may_prime and argument.reads & (VARIABLES | PRIMES)):
             return False
         if argument.code in (Code.VARIABLE, Code.PRIMED):  # the operator may give it its value
             return False

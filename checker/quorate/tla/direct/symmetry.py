@@ -8,13 +8,14 @@ symmetric.
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
+from itertools import compress
 from typing import Any, TypeAlias
 
 from quorate.tla.direct.graph import STATEMENTS, Code, Node, Recursion
 from quorate.tla.direct.runtime import NoValue, Remark, Runtime
 from quorate.tla.direct.system import System
 from quorate.tla.errors import BadConfiguration, TooLarge
-from quorate.tla.values import Function, ModelValue, Value
+from quorate.tla.values import Function, ModelValue, Value, is_same
 
 _MOST_PERMUTATIONS = 50_000
 _COMMUTATIVE = frozenset({Code.PLUS, Code.TIMES, Code.UNION, Code.INTERSECTION, Code.AND, Code.OR})
@@ -35,7 +36,8 @@ class Symmetry:
         declared = self.group = self._declared()
         for constant in self._constants(roots):
             images = (dict(zip(system.lowering.model_values, each, strict=True)) for each in self.group)
-            self.group = [each for each, to in zip(self.group, images, strict=True) if _image(constant, to) == constant]
+            keeps = (is_same(_image(constant, to), constant) for to in images)
+            self.group = [*compress(self.group, keeps)]
         self.is_reduced = len(self.group) < len(declared)
 
     @property

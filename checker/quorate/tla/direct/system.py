@@ -104,8 +104,9 @@ class System:
         self.view = components(self._named(config.view, Level.STATE)) or [g.true] if config.view else [*self.variables]
         self.symmetry = self._named(config.symmetry, Level.CONSTANT) if config.symmetry else None
         self.assumed = [*map(lowering.of_closure, behaviour.others)] if self.liveness else []
+        is_of_whole_runs = self.liveness and not self.safety and not config.check_deadlock
         for each in behaviour.others:
-            if not self.liveness and not is_liveness(each):
+            if not is_of_whole_runs and not is_liveness(each):
                 message = "this conjunct of the specification is not supported"
                 raise Unsupported(message, each.expr.span, "move it into `Init` or `Next`")
         self.names = [*model.variables, *[LEVEL] * lowering.uses_level]

@@ -270,7 +270,7 @@ STATEMENT(compose)
     Composition c = {{enter_second_action}, n->b, m->top, m->unassigned, rest};
     push_words(m, primed_registers(m), program.width);
     memset(primed_registers(m), 0, program.width * sizeof(Value));
-    m->unassigned = program.variables;
+    m->unassigned = program.variables ? program.variables : UINT32_MAX; /* the program of a constant has none */
     execute(m, n->a, &c.rest);
     m->unassigned = c.unassigned;
     memcpy(primed_registers(m), c.hidden, program.width * sizeof(Value));
