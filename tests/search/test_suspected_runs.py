@@ -884,7 +884,8 @@ instance small
 def test_a_wider_run_is_open_if_the_bounds_cannot_be_lifted():
     branches = "".join(f"    if k == {n + 1}\n        k := {n}\n" for n in range(13))
     assert (
-        answer(replaced(WEARING_OUT, ("liveness", f"state k: 0..13 = 0\naction sort_out\n{branches}liveness"))) is WARNING
+        answer(replaced(WEARING_OUT, ("liveness", f"state k: 0..13 = 0\naction sort_out\n{branches}liveness")))
+        is WARNING
     )
 
 
@@ -901,3 +902,51 @@ def test_a_run_with_too_many_stops_hides_none_with_restarts():
         answer(replaced(WEARING_OUT, ("Server = 1", "Server = 2"), ("fault crash", "fault crash\n    fault stop")))
         is WARNING
     )
+
+
+def test_a_wider_run_is_open_if_the_real_one_needs_more_sends():
+    text = """
+        message Request from Client to Server
+        network reordering
+        shared is_open: Bool = false
+        single role Client
+            action ask
+                require not is_open
+                send Request to Server
+        single role Server
+            durable got: 0..12 = 0
+            durable done: Bool = false
+            on Request
+                require is_open
+                got := min(got + 1, 12)
+            action finish
+                fair
+                require is_open and got < 12
+                done := true
+        action open
+            fair
+            is_open := true
+        liveness L
+            eventually Server.done
+        instance small
+            messages <= 2
+            allow deadlock
+        """
+    advice = result(verdict_of(text, engine_named("interpreter"), threads=1), "L").open_run.message
+    assert answer(replaced(text, ("messages <= 2", f"messages <= {advice.rpartition('messages=')[2]}"))) is VIOLATED
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("more", "formula"),
+    [
+        ("", "eventually always done or n % 1000 >= 100"),
+        ("action flip\n    strongly fair\n    require n % 300 == 299\n    bit := not bit\n", "eventually done"),
+    ],
+)
+def test_some_rounds_do_not_refute_a_loop_with_a_longer_period(more, formula, monkeypatch):
+    monkeypatch.setattr(attempt, "WORK", attempt.WORK // 10)
+    text = "type Count = 0..\nstate n: Count = 0\nstate bit: Bool = false\nstate done: Bool = false\n"
+    text += "action tick\n    fair\n    require not done\n    n := n + 1\n"
+    text += "action end\n    require n == 0\n    done := true\n"
+    assert answer(f"{text}{more}liveness L\n    {formula}\ninstance i\n    Count <= 3\n    allow deadlock") is WARNING

@@ -16,7 +16,7 @@ _MOST_REGISTERS = 4096
 
 
 class Code(Enum):
-    """The operation of a node. `runtime/` describes the operations and statements, under the same names in lower case."""
+    """The operation of a node. `runtime/` describes each, under the same name in lower case."""
 
     LITERAL = auto()  # its value is the `detail`
     VARIABLE, PRIMED, NAME = auto(), auto(), auto()  # registers, by number. One with a part has this value if empty

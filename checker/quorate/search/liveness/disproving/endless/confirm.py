@@ -108,8 +108,8 @@ class _Trial(LoopRuns):
 
     def certain(self, run: RepeatedRun) -> Judgement | None:
         """The judgement of a run that comes back to a state, or is shown to go on forever."""
-        if run.is_closed and self.adapts and run.neglects_only_choices(_loop_start(run)):
-            return self.untried("it is fair only if its steps take turns among their choices", run)
+        if run.is_closed and self.adapts and run.neglects_only_detours(_loop_start(run)):
+            return self.untried("it is fair only with further steps, which can avoid the goal", run)
         if run.is_closed:
             return self.closed(run)
         if len(run.rounds) > LEAST_ROUNDS:
@@ -231,6 +231,8 @@ class _Trial(LoopRuns):
             # Many rounds show a strongly fair step that is neglected, and few show a weakly fair one that begins late.
             windows = [rounds - rounds // 3] if self.adapts else [rounds - rounds // 3, max(3, rounds // 4)]
             if (is_regular and not self.adapts) or not all(self.is_fair_lately(run, each) for each in windows):
+                if self.adapts and (counted > rounds or run.neglects_only_detours(run.rounds[-1 - windows[0]])):
+                    return self.untried(f"its first {rounds} rounds do not show whether it can be fair")
                 raise Stuck
             is_regular = False
         if self.adapts and not is_regular:

@@ -18,7 +18,7 @@ from quorate.search.liveness.disproving.endless.leads import Follower
 from quorate.search.liveness.disproving.endless.near import MOST_WORK, in_more_detail, near_loose_ends, near_start
 from quorate.search.liveness.disproving.endless.system import System
 from quorate.search.liveness.disproving.endless.view import ClauseChoice, ClauseView
-from quorate.search.liveness.disproving.endless.wider_runs import judge_wider_run, targets_of, unreplayed_run
+from quorate.search.liveness.disproving.endless.wider_runs import judge_wider_run, targets_of, unconfirmed_run
 from quorate.search.liveness.disproving.judgement import Confirmed, Judgement, Open
 from quorate.search.liveness.disproving.longer.bounds import Bounds
 from quorate.search.liveness.proving.scope import seen_whole
@@ -119,15 +119,15 @@ class EndlessRuns:
         return None
 
     def _judge_wider_run(self, wider: WiderRun, target: ClauseChoice, attempt: Attempt) -> Judgement:
-        """A run that cannot be replayed at all is open."""
+        """An obstacle to the replay refutes nothing."""
         bounds = self.bounds
         if bounds.obstacle:
-            return unreplayed_run(bounds, wider, target, bounds.obstacle)
+            return unconfirmed_run(bounds, wider, target, bounds.obstacle)
         try:
             sizes = bounds.with_huge_numbers(self._sizes(bounds.orders, SPARE + _PER_STEP * len(wider.run.steps)))
             return judge_wider_run(ClauseView(System(bounds, sizes, meter=attempt.meter), target), wider, attempt)
         except OBSTACLES as obstacle:
-            return unreplayed_run(bounds, wider, target, attempt.reason_of(obstacle))
+            return unconfirmed_run(bounds, wider, target, attempt.reason_of(obstacle))
 
     def follow(
         self,

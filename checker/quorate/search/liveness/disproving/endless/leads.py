@@ -40,10 +40,15 @@ class Follower:
         if whole := self._continued(target, lead):
             self._on_loop()
             stems = (Run(lead.start, lead.steps[: len(lead.steps) * n // _PARTS]) for n in range(_PARTS))
-            for graph in filter(None, chain((self._continued(target, stem) for stem in stems), [whole])):
+            for graph in filter(None, chain((self._continued_if_possible(target, stem) for stem in stems), [whole])):
                 if found := Trials(graph, self._attempt).run(last=True):
                     return found
                 self._spent += _REFUTED
+        return None
+
+    def _continued_if_possible(self, target: ClauseChoice, run: Run) -> OutlineGraph | None:
+        with self._attempt.of_a_search():
+            return self._continued(target, run)
         return None
 
     def _continued(self, target: ClauseChoice, run: Run) -> OutlineGraph | None:

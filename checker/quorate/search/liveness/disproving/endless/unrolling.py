@@ -174,13 +174,11 @@ class RepeatedRun:
             for each in bounds
         )
 
-    def neglects_only_choices(self, start: int) -> bool:
-        """Whether the steps from a state on are unfair only to other choices of their own actions, and each of those
-        choices can avoid the goal. Rounds that take turns among them may then be fair."""
+    def neglects_only_detours(self, start: int) -> bool:
+        """Whether the steps from a state on are unfair only to steps that can avoid the goal. A run that also takes
+        these may then be fair."""
         loop = loop_from_state(self.system, self.execution, start)
-        taken = {step.action for step in loop.steps}
-        others = (step for each in loop.enabled for step in each.steps if step.taken.action in taken)
-        neglected = unserved(self.system, loop)
+        others, neglected = (step for each in loop.enabled for step in each.steps), unserved(self.system, loop)
         return bool(neglected) and neglected <= {step.group for step in self._avoiding_goal(others)}
 
     def _closest(self, edge: ShiftEdge, steps: Sequence[FairStep]) -> FairStep:

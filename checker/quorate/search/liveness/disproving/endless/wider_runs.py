@@ -10,13 +10,12 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from itertools import islice
 
-from quorate.bounds import EndOf
 from quorate.interpret.instance import Instance
-from quorate.interpret.interpreter import CutStep, State, Taken
+from quorate.interpret.interpreter import State, Taken
 from quorate.interpret.runs import Run
 from quorate.language import ir
-from quorate.language.analyses.endless import node_orders
 from quorate.language.analyses.unbounded import given_bounds, unbounded_in
+from quorate.language.passes.limits import counts_action
 from quorate.search.liveness.disproving.endless.attempt import OBSTACLES, Attempt, LooseEnd
 from quorate.search.liveness.disproving.endless.confirm import judge_loop
 from quorate.search.liveness.disproving.endless.graph import OutlineGraph
@@ -45,11 +44,10 @@ def targets_of(wider: WiderRun, property_: ir.Liveness, instance: Instance) -> I
 def judge_wider_run(view: ClauseView, wider: WiderRun, attempt: Attempt) -> Judgement:
     """Judge a run by its counterparts in the system of a view. Raises Stopped and `OBSTACLES`.
 
-    It is refuted only if no bound has stopped a step in the search for them, and if there are none, or if they stop
-    more nodes than the instance allows. The loop of a counterpart can differ from the wider one in its messages and its
-    choices. So it can confirm the run, but its failure refutes nothing.
+    It is refuted only if it has faults that the instance rules out. A counterpart can confirm it. But the real run may
+    have further steps that the wider system cannot see, or other messages and choices, so a failure refutes nothing.
     """
-    replay, bounds, failed = _Replay(view, wider), view.system.bounds, None
+    replay, why = _Replay(view, wider), "no real run with all of its steps was found"
     try:
         for run in islice(replay.counterparts(attempt), _MOST_COUNTERPARTS):
             first, edges = OutlineGraph(view).begin_after(run).stem()
@@ -58,40 +56,37 @@ def judge_wider_run(view: ClauseView, wider: WiderRun, attempt: Attempt) -> Judg
             attempt.loose_ends.append(LooseEnd(view.target, run, view.outline(run.states[-1]).tops))
             if not isinstance(judgement := judge_loop(view, candidate, attempt, exact=False), Refuted):
                 return judgement
-            if failed is None and not bounds.exceeded_stops(run.steps):
-                failed = run
+            why = "no fair way to continue it was found"
     except OBSTACLES as obstacle:
-        if not replay.path:
-            raise
-        return _unfinished_run(view, wider, replay.run, attempt.reason_of(obstacle))
-    if failed is not None:
-        return _unfinished_run(view, wider, failed, "no fair way to continue it was found")
-    return Refuted() if replay.stopped is None else _unfinished_run(view, wider, replay.stopped, "a bound stops it")
+        why = attempt.reason_of(obstacle)
+    return unconfirmed_run(view.system.bounds, wider, view.target, why, replay)
 
 
-def unreplayed_run(bounds: Bounds, wider: WiderRun, target: ClauseChoice, why: str) -> Open:
-    """Return the open run for a wider one of which no step was replayed. It has only an initial state."""
-    start = Run(next(initial_states(bounds.instance, target.world)), ())
-    shown = violated(bounds.instance, target.property_, target.clause, target.names, start, None)
-    reason = f"a wider system has a run that violates it, which was not replayed: {why}"
-    return Open(shown, reason, _larger_bounds(bounds, wider, bounds.doubled))
-
-
-def _unfinished_run(view: ClauseView, wider: WiderRun, beginning: Run, why: str) -> Open:
-    bounds = view.system.bounds
-    orders = {name: 2 * view.system.facts.domains.sizes[name] for name in bounds.orders}
-    larger = _larger_bounds(bounds, wider, orders | bounds.exceeded(beginning.steps))
+def unconfirmed_run(
+    bounds: Bounds, wider: WiderRun, target: ClauseChoice, why: str, replay: _Replay | None = None
+) -> Open | Refuted:
+    """Judge a wider run that no counterpart has confirmed. If none has begun, it shows only an initial state."""
+    actions = [wider.instance.spec.actions[step.action] for step in wider.run.steps]
+    for name, most in bounds.limits.items():
+        if sum(counts_action(name, each) and (each.kind == "stop" or not most) for each in actions) > most:
+            return Refuted()
+    if replay is None or replay.longest is None:
+        start = Run(next(initial_states(bounds.instance, target.world)), ())
+        shown = violated(bounds.instance, target.property_, target.clause, target.names, start, None)
+        reason = f"a wider system has a run that violates it, which was not replayed: {why}"
+        return Open(shown, reason, _larger_bounds(bounds, wider, bounds.doubled))
+    orders = {name: 2 * replay.view.system.facts.domains.sizes[name] for name in bounds.orders}
+    larger = _larger_bounds(bounds, wider, orders | bounds.exceeded(replay.longest.steps))
     reason = f"a run may violate it after these steps, but was not replayed to the end: {why}"
-    return Open(result_with_run(view, beginning), reason, larger)
+    return Open(result_with_run(replay.view, replay.longest), reason, larger)
 
 
 def _larger_bounds(bounds: Bounds, wider: WiderRun, known: dict[str, int]) -> dict[str, int]:
     """The `known` bounds, and others with room for one element in each step of the wider run."""
     steps, given = len(wider.run.steps), given_bounds(bounds.spec, bounds.instance.instance.decl)
     larger = known | {each.name: each.most + steps for each in given}
-    if timeouts := bounds.limits.get("timeouts"):
-        larger["timeouts"] = max(timeouts, steps)
-    return larger or bounds.doubled
+    limits = {"timeouts": bounds.limits.get("timeouts"), "messages": "messages" in bounds.names and bounds.messages}
+    return larger | {name: max(most, steps) for name, most in limits.items() if most} or bounds.doubled
 
 
 class _Replay:
@@ -109,7 +104,9 @@ class _Replay:
             and not unbounded_in(v.type, view.system.bounds.spec)
         ]
         self.path: list[tuple[Taken | None, State]] = []
-        self.stopped: Run | None = None  # the first path on which a bound has stopped the next step
+        self.view = view
+        self.longest: Run | None = None  # the first path that has followed the most steps
+        self._farthest = 0
 
     @property
     def run(self) -> Run:
@@ -129,6 +126,8 @@ class _Replay:
             elif (at, move[1], entry) not in seen and self._agrees(move[1], at):
                 seen.add((at, move[1], entry))
                 self.path.append(move)
+                if len(self.path) > self._farthest:
+                    self.longest, self._farthest = self.run, len(self.path)
                 if len(self.path) < len(self._states):
                     todo.append(self._moves(move[1], at))
                 else:
@@ -148,12 +147,6 @@ class _Replay:
         name, copy = theirs[wanted.action].qualified, _copy_number(theirs, wanted.action)
         actions = [n for n, each in enumerate(bounds.spec.actions) if each.qualified == name and not bounds.excludes(n)]
         steps = [each.taken for action in actions for each in self._system.steps_of_action(state, action)]
-        machine = self._system.interpreter.machine(state)
-        cuts = (
-            each.bound for action in actions for each in machine.labelled(state, action) if isinstance(each, CutStep)
-        )
-        if self.stopped is None and not {*map(EndOf, node_orders(bounds.spec))}.issuperset(cuts):
-            self.stopped = self.run
         steps.sort(key=lambda step: label_of(step)[1] != label_of(wanted)[1])
         steps.sort(key=lambda step: _copy_number(bounds.spec.actions, step.action) != copy)
         yield from ((step, step.state) for step in steps)
