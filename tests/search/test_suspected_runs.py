@@ -96,8 +96,8 @@ def test_numbers_can_grow_at_different_rates(total):
         ("delay > 100", CLEAN),
         ("delay > 1000000000", CLEAN),
         ("delay / 1000 > 1000", CLEAN),
-        ("delay > 1000 * total", CLEAN),
-        ("delay % 1048576 == 0", CLEAN),
+        ("delay > 1000 * total", WARNING),  # no recurrent set shows that these two stay enabled
+        ("delay % 1048576 == 0", WARNING),
         ("delay / 1000000000 > 1000000000", WARNING),
         ("delay == 1048576", VIOLATED),  # it is enabled only once
         ("delay % 3 == 0", VIOLATED),
@@ -475,10 +475,12 @@ def test_a_finite_run_of_the_wider_system_is_replayed():
     assert found.status is Status.VIOLATED and not found.trace.goes_on
 
 
-@pytest.mark.parametrize("guard", ["exists k in seen: k % 20 == 0", "size(seen) > 12"])
-def test_a_set_of_numbers_can_end_a_loop_late(guard):
+@pytest.mark.parametrize(
+    ("guard", "expected"), [("exists k in seen: k % 20 == 0", CLEAN), ("size(seen) > 12", WARNING)]
+)
+def test_a_set_of_numbers_can_end_a_loop_late(guard, expected):
     more = f"state seen: Set[Count] = {{}}\n{rescue(guard)}"
-    assert answer(backoff("delay := delay + 1", "seen := seen union {delay}", more=more)) is CLEAN
+    assert answer(backoff("delay := delay + 1", "seen := seen union {delay}", more=more)) is expected
 
 
 UPLOAD = """
@@ -941,6 +943,8 @@ def test_a_wider_run_is_open_if_the_real_one_needs_more_sends():
     ("more", "formula"),
     [
         ("", "eventually always done or n % 1000 >= 100"),
+        ("action win\n    fair\n    require n >= 20 and n < 600\n    done := true\n", "eventually done"),
+        ("action win\n    fair\n    require n % 1000 >= 20\n    done := true\n", "eventually done"),
         ("action flip\n    strongly fair\n    require n % 300 == 299\n    bit := not bit\n", "eventually done"),
     ],
 )
@@ -950,3 +954,11 @@ def test_some_rounds_do_not_refute_a_loop_with_a_longer_period(more, formula, mo
     text += "action tick\n    fair\n    require not done\n    n := n + 1\n"
     text += "action end\n    require n == 0\n    done := true\n"
     assert answer(f"{text}{more}liveness L\n    {formula}\ninstance i\n    Count <= 3\n    allow deadlock") is WARNING
+
+
+@pytest.mark.parametrize(("guard", "expected"), [("n >= 100 and n < 100000", VIOLATED), ("n >= 100", CLEAN)])
+def test_unfair_rounds_refute_a_loop_only_if_they_last(guard, expected):
+    text = "type Count = 0..\nstate n: Count = 1\nstate done: Bool = false\naction cancel\n    done := true\n"
+    text += f"action tick\n    fair\n    require not done\n    n := n * 2\naction end\n    fair\n    require {guard}\n"
+    text += "    done := true\nliveness L\n    eventually done\ninstance i\n    Count <= 3\n    allow deadlock"
+    assert answer(text) is expected

@@ -42,21 +42,28 @@ def judge_loop(source: ClauseView, candidate: LoopCandidate, attempt: Attempt, *
     Where the loop cannot go on, the system may give up, or go on in another loop. So only both runs refute it, and
     that place is kept for another search. A run that a constraint or a fixed bound has changed refutes nothing.
     """
+    doubt = None
     for adapts in (False, True) if exact else (True,):
         trial = _Trial(source, candidate, attempt, adapts)
         try:
             return trial.judgement()
-        except (Stuck, NotARun):
+        except (Stuck, NotARun) as failure:
             if adapts != exact and trial.latest is not None and (end := trial.latest.loose_end()):
                 attempt.loose_ends.append(end)
             if trial.latest is not None and trial.latest.was_cut:
-                return replace(trial.untried(BLOCKED), larger={})
+                doubt = replace(trial.untried(BLOCKED), larger={})
+            elif isinstance(failure, _UnfairSoFar):
+                doubt = trial.untried("its first rounds are not fair, but others may be")
         except EndsWith as end:
             attempt.notes[f"steps can put off {attempt.name} until {end} ends, which the spec observes"] = None
-            break
+            return Refuted()
         except OBSTACLES as obstacle:
             return trial.untried(attempt.reason_of(obstacle))
-    return Refuted()
+    return doubt or Refuted()
+
+
+class _UnfairSoFar(Stuck):
+    """The rounds of a run are not fair, which refutes nothing: later rounds or further steps may be."""
 
 
 def _loop_start(run: RepeatedRun) -> int:
@@ -84,9 +91,11 @@ class _Trial(LoopRuns):
             run = self.continued(run, ROUNDS + int(counted), EXTRA if self.adapts else NEEDED)
             if found := self.certain(run):
                 return found
-        found = self.uncertain(run)
-        if found.is_likely or run.obstacle or (self.adapts and self.attempt.open is not None):
-            return found
+        if run.obstacle or (self.adapts and self.attempt.open is not None):
+            return self.uncertain(run)
+        with suppress(_UnfairSoFar):
+            if (found := self.uncertain(run)).is_likely:
+                return found
         run = self.continued(run, self.most, EXTRA)
         return self.certain(run) or self.uncertain(run)
 
@@ -231,9 +240,8 @@ class _Trial(LoopRuns):
             # Many rounds show a strongly fair step that is neglected, and few show a weakly fair one that begins late.
             windows = [rounds - rounds // 3] if self.adapts else [rounds - rounds // 3, max(3, rounds // 4)]
             if (is_regular and not self.adapts) or not all(self.is_fair_lately(run, each) for each in windows):
-                if self.adapts and (counted > rounds or run.neglects_only_detours(run.rounds[-1 - windows[0]])):
-                    return self.untried(f"its first {rounds} rounds do not show whether it can be fair")
-                raise Stuck
+                has_detour = self.adapts and run.neglects_only_detours(run.rounds[-1 - windows[0]])
+                raise _UnfairSoFar if has_detour or (counted > rounds and not self.stays_unfair(run)) else Stuck
             is_regular = False
         if self.adapts and not is_regular:
             shown = Excerpt(run, run.rounds[0], run.rounds[min(rounds, ROUNDS)])
@@ -254,6 +262,17 @@ class _Trial(LoopRuns):
             why = "its rounds differ by more than a shift"
         reason = prefix_fact(f"a fair run misses the goal for {rounds} rounds, and may do so forever: ", why)
         return Open(result, reason, {} if run.obstacle == BLOCKED else self.further_bounds(run), is_likely)
+
+    def stays_unfair(self, run: RepeatedRun) -> bool:
+        """Whether its last rounds are shown to repeat forever, and never to be a fair run that misses the goal."""
+        meter = self.attempt.meter
+        try:
+            with suppress(SpecError, TooCostly), meter.at_most(int(EXTRA * meter.left)):
+                if self.has_numbers(run) and self.bounds.whole_orders.isdisjoint(run.moving):
+                    recurrent_start(run)
+        except NotARun:
+            return True
+        return False
 
     def is_fair_lately(self, run: RepeatedRun, rounds: int) -> bool:
         """Whether so many last rounds are fair, violate the property, and use up more, unless they are adapted."""
