@@ -129,6 +129,12 @@ def test_a_pattern_must_fit_an_element_of_an_unlisted_set(tmp_path):
     assert result_of(direct_verdict_of(written(tmp_path, text))) == "perhaps an error"
 
 
+def test_enabled_cannot_choose_the_next_level(tmp_path):
+    text = "VARIABLE x\nInit == x = 0\nNext == x' = 1 /\\ ENABLED (x' = 1 /\\ TLCGet(\"level\")' = 7)"
+    with pytest.raises(Unsupported, match="cannot be primed"):
+        direct_verdict_of(written(tmp_path, text))
+
+
 def test_a_model_can_have_only_assumptions(tmp_path):
     path = written(tmp_path, "CONSTANT N\nASSUME \\A i \\in 1..200000 : i # N")
     (tmp_path / "Main.cfg").write_text("CONSTANT N = 0")

@@ -107,7 +107,7 @@ class Lowering:
             case Op.CALL:
                 return self.call(self.operator(e, env), [self.meaning(each, env) for each in e.args])
             case Op.UNSUPPORTED if isinstance(e.data, UntranslatedLevel):
-                return self.level()
+                return g.node(Code.OPAQUE, self.level())  # no formula can assign it
             case Op.UNSUPPORTED:
                 raise e.data
             case Op.BOUND | Op.LAMBDA:
@@ -352,6 +352,9 @@ class Lowering:
         self._enabling = instance
         action = self.node(e.args[0], env)
         self._enabling = outer
+        if self.uses_level and action.reads & self.graph.primed(self.level()).reads:
+            message = '`TLCGet("level")` cannot be primed within `ENABLED`'
+            raise Unsupported(message, self.graph.span, "count the steps in a variable")
         return self.statements.enabled(action)
 
 

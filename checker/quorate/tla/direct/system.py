@@ -177,8 +177,9 @@ class System:
         formula, parts = self.model.named(word), dict[Occasion, list[Node]]()
         for occasion, part in self._conjuncts(self.lowering.of_closure(formula)):
             parts.setdefault(occasion, []).append(part)
+        is_shared = len(parts) > 1 or any(each.text == word.text for each in self.model.config.invariants)
         for occasion, own in parts.items():
-            name = word.text + occasion.value[1] * (len(parts) > 1)
+            name = word.text + occasion.value[1] * is_shared
             yield Claim(name, word.text, occasion, self.graph.conjunction(own), formula.expr.span)
 
     def _conjuncts(self, n: Node) -> Iterator[tuple[Occasion, Node]]:

@@ -122,7 +122,7 @@ class Evaluator:
         conjuncts = self._specification.init
         try:
             return bool(conjuncts) and all(self._holds(t, frame, [state], None) for t, frame in conjuncts)
-        except Undefined:  # as a test, `x = 1 \/ x = "a"` compares what TLC only assigns
+        except (Undefined, Unsupported):  # a test has no level, and `x = 1 \/ x = "a"` compares what TLC only assigns
             return state in self.initial_states()
 
     def successors(self, state: State) -> Iterator[State]:
