@@ -42,11 +42,12 @@ def judge_loop(source: ClauseView, candidate: LoopCandidate, attempt: Attempt, *
     Where the loop cannot go on, the system may give up, or go on in another loop. So only both runs refute it, and
     that place is kept for another search. A run that a constraint or a fixed bound has changed refutes nothing.
     """
-    doubt = None
+    doubt: Open | None = None
     for adapts in (False, True) if exact else (True,):
         trial = _Trial(source, candidate, attempt, adapts)
         try:
-            return trial.judgement()
+            found = trial.judgement()
+            return doubt if doubt and isinstance(found, Refuted) else found
         except (Stuck, NotARun) as failure:
             if adapts != exact and trial.latest is not None and (end := trial.latest.loose_end()):
                 attempt.loose_ends.append(end)
@@ -56,7 +57,7 @@ def judge_loop(source: ClauseView, candidate: LoopCandidate, attempt: Attempt, *
                 doubt = trial.untried("its first rounds are not fair, but others may be")
         except EndsWith as end:
             attempt.notes[f"steps can put off {attempt.name} until {end} ends, which the spec observes"] = None
-            return Refuted()
+            break
         except OBSTACLES as obstacle:
             return trial.untried(attempt.reason_of(obstacle))
     return doubt or Refuted()
