@@ -94,9 +94,9 @@ def test_numbers_can_grow_at_different_rates(total):
     ("guard", "expected"),
     [
         ("delay > 100", CLEAN),
-        ("delay > 1000000000", WARNING),  # with each warning, the step is not shown to stay enabled
-        ("delay / 1000 > 1000", WARNING),
-        ("delay > 1000 * total", WARNING),
+        ("delay > 1000000000", CLEAN),
+        ("delay / 1000 > 1000", CLEAN),
+        ("delay > 1000 * total", WARNING),  # no recurrent set shows that these two stay enabled
         ("delay % 1048576 == 0", WARNING),
         ("delay / 1000000000 > 1000000000", WARNING),
         ("delay == 1048576", VIOLATED),  # it is enabled only once
@@ -475,11 +475,12 @@ def test_a_finite_run_of_the_wider_system_is_replayed():
     assert found.status is Status.VIOLATED and not found.trace.goes_on
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize("guard", ["exists k in seen: k % 20 == 0", "size(seen) > 12"])
-def test_a_set_of_numbers_can_end_a_loop_late(guard):
+@pytest.mark.parametrize(
+    ("guard", "expected"), [("exists k in seen: k % 20 == 0", CLEAN), ("size(seen) > 12", WARNING)]
+)
+def test_a_set_of_numbers_can_end_a_loop_late(guard, expected):
     more = f"state seen: Set[Count] = {{}}\n{rescue(guard)}"
-    assert answer(backoff("delay := delay + 1", "seen := seen union {delay}", more=more)) is WARNING
+    assert answer(backoff("delay := delay + 1", "seen := seen union {delay}", more=more)) is expected
 
 
 UPLOAD = """
@@ -961,20 +962,3 @@ def test_unfair_rounds_refute_a_loop_only_if_they_last(guard, expected):
     text += f"action tick\n    fair\n    require not done\n    n := n * 2\naction end\n    fair\n    require {guard}\n"
     text += "    done := true\nliveness L\n    eventually done\ninstance i\n    Count <= 3\n    allow deadlock"
     assert answer(text) is expected
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize(
-    ("updates", "fairness", "guard"),
-    [
-        (["delay := delay * 2", "warned := delay > 10000"], "fair", "delay > 3000 and delay < 100000"),
-        (
-            ["delay := delay + 1", "warned := delay > 60", "if delay < 25", "    total := total + 40"],
-            "strongly fair",
-            "delay > 50 and delay < total and delay % 2 == 0",
-        ),
-    ],
-)
-def test_a_fair_step_that_waits_for_a_while_does_not_refute_an_adapted_loop(updates, fairness, guard):
-    more = f"state warned: Bool = false\n{rescue(guard).replace('fair', fairness)}"
-    assert answer(replaced(backoff(*updates, more=more), ("Count <= 8", "Count <= 45"))) is not CLEAN

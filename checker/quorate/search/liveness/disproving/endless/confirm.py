@@ -242,8 +242,7 @@ class _Trial(LoopRuns):
             windows = [rounds - rounds // 3] if self.adapts else [rounds - rounds // 3, max(3, rounds // 4)]
             if (is_regular and not self.adapts) or not all(self.is_fair_lately(run, each) for each in windows):
                 has_detour = self.adapts and run.neglects_only_detours(run.rounds[-1 - windows[0]])
-                has_passed_all = counted <= rounds and (not self.bounds.numbers or (guess and not guess.rounds))
-                raise Stuck if not has_detour and (has_passed_all or self.stays_unfair(run)) else _UnfairSoFar
+                raise _UnfairSoFar if has_detour or (counted > rounds and not self.stays_unfair(run)) else Stuck
             is_regular = False
         if self.adapts and not is_regular:
             shown = Excerpt(run, run.rounds[0], run.rounds[min(rounds, ROUNDS)])

@@ -150,8 +150,7 @@ class RepeatedRun:
 
     def adapt(self, loop: Sequence[ShiftEdge]) -> None:
         """Take one more round that avoids the goal: those steps of the loop that are possible, and then whatever the
-        fair steps need that have waited all this time. One that can only reach the goal waits on, because a later
-        round may disable it. Raises Stuck if the round then has no step."""
+        fair steps need that have waited all this time. Raises Stuck if one of them can only reach the goal."""
         waiting = self._groups(self.states[-1])
         for edge in loop:
             self._note_cuts([edge.step.taken.action])
@@ -162,11 +161,7 @@ class RepeatedRun:
             if (step := self._relief(waiting)) is None:
                 self._require_room_to_skip()
                 self._note_cuts(range(len(self.system.bounds.spec.actions)))
-                if waiting <= self.system.enabled(self.states[-1]).cut:
-                    raise Blocked
-                if len(self.steps) == self.rounds[-1]:
-                    raise Stuck
-                break
+                raise Blocked if waiting <= self.system.enabled(self.states[-1]).cut else Stuck
             waiting = self._still_waiting(waiting, step)
         self.rounds.append(len(self.steps))
 
