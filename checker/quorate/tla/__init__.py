@@ -4,6 +4,6 @@
 of the kernels in `native/`. For an import, `translate/` gives it types and statements, and `write/` prints the spec.
 The elaborator then checks that text like any other.
 
-Nothing of this is trusted. `reference/` evaluates the module on its syntax tree, with its own resolution of names, and
+None of these is trusted. `reference/` evaluates the module on its syntax tree, with its own resolution of names, and
 replays each counterexample. `comparison` tests each translation against it, and `importer` joins the parts.
 """

@@ -20,7 +20,7 @@ from quorate.verdict import Verdict
 
 
 class Boundary(Enum):
-    """What follows the brief stages. The value is whether the instance has many messages."""
+    """The search that follows the brief stages. The value is whether the instance has many messages."""
 
     COMPILER = False
     HEAD_START = True

@@ -4,6 +4,6 @@
 actions. `system` has the parts of a configuration as nodes of that graph. `program` writes them for the evaluator in
 `runtime/`, a model for the kernels of `native/`, and `runtime` loads it. `safety` and `liveness` run these kernels.
 
-Nothing of this is trusted. The reference evaluator repeats each counterexample in `replay`, and tests each "holds" in
+This code is not trusted. The reference evaluator repeats each counterexample in `replay`, and tests each "holds" in
 `sampling`. The entry point is `check`.
 """
