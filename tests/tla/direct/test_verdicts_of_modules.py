@@ -3,6 +3,7 @@
 import pytest
 from quorate.search.problem import Options
 from quorate.support.budget import Budget
+from quorate.support.machine import memory_used
 from quorate.tla.direct import lowering
 from quorate.tla.direct.check import DirectCheck
 from quorate.tla.direct.graph import Code
@@ -99,8 +100,11 @@ def test_a_search_that_is_cut_short_decides_no_liveness(limit, tmp_path):
 
 def test_values_count_towards_the_limit_of_memory(tmp_path):
     text = "VARIABLE x\nInit == x = <<0>>\nNext == x' = [i \\in 1..20000 |-> x[1] + i]"
-    verdict = direct_verdict_of(written(tmp_path, text), Options(threads=1, budget=Budget(None, 2**29)))
-    assert verdict.cut == "memory" and verdict.census.states < 2**29 // 80_000
+    path = written(tmp_path, text)
+    direct_verdict_of(path, Options(states=1))  # compiles the kernel
+    budget = Budget(None, memory_used() + 2**29)  # the limit is for the process, with all that other tests have left
+    verdict = direct_verdict_of(path, Options(threads=1, budget=budget))
+    assert verdict.cut == "memory" and 0 < verdict.census.states < 2**29 // 80_000
 
 
 def test_liveness_is_unknown_if_each_fair_run_leaves_the_constraint(tmp_path):
