@@ -133,7 +133,7 @@ def test_a_loop_must_be_fair_for_a_whole_period(period):
 @pytest.mark.parametrize(
     ("clause", "expected"),
     [
-        ("eventually always done or delay > 20", CLEAN),
+        ("eventually always done or delay > 20", WARNING),
         ("eventually always done or delay < 20", VIOLATED),
         ("eventually always done or delay % 16 != 0", VIOLATED),
         ("delay > 20 leads to done", VIOLATED),
@@ -475,12 +475,10 @@ def test_a_finite_run_of_the_wider_system_is_replayed():
     assert found.status is Status.VIOLATED and not found.trace.goes_on
 
 
-@pytest.mark.parametrize(
-    ("guard", "expected"), [("exists k in seen: k % 20 == 0", CLEAN), ("size(seen) > 12", WARNING)]
-)
-def test_a_set_of_numbers_can_end_a_loop_late(guard, expected):
+@pytest.mark.parametrize("guard", ["exists k in seen: k % 20 == 0", "size(seen) > 12"])
+def test_a_set_of_numbers_can_end_a_loop_late(guard):
     more = f"state seen: Set[Count] = {{}}\n{rescue(guard)}"
-    assert answer(backoff("delay := delay + 1", "seen := seen union {delay}", more=more)) is expected
+    assert answer(backoff("delay := delay + 1", "seen := seen union {delay}", more=more)) is WARNING
 
 
 UPLOAD = """
@@ -962,3 +960,36 @@ def test_unfair_rounds_refute_a_loop_only_if_they_last(guard, expected):
     text += f"action tick\n    fair\n    require not done\n    n := n * 2\naction end\n    fair\n    require {guard}\n"
     text += "    done := true\nliveness L\n    eventually done\ninstance i\n    Count <= 3\n    allow deadlock"
     assert answer(text) is expected
+
+
+@pytest.mark.parametrize(
+    ("updates", "fairness", "guard"),
+    [
+        (["delay := delay * 2", "warned := delay > 10000"], "fair", "delay > 3000 and delay < 100000"),
+        (
+            ["delay := delay + 1", "warned := delay > 60", "if delay < 25", "    total := total + 40"],
+            "strongly fair",
+            "delay > 50 and delay < total and delay % 2 == 0",
+        ),
+    ],
+)
+def test_a_fair_step_that_waits_for_a_while_refutes_no_loop(updates, fairness, guard):
+    more = f"state warned: Bool = false\n{rescue(guard).replace('fair', fairness)}"
+    assert answer(replaced(backoff(*updates, more=more), ("Count <= 8", "Count <= 45"))) is not CLEAN
+
+
+@pytest.mark.parametrize(
+    "formula",
+    [
+        "assuming delay < 30 or delay > 500\n    eventually done",
+        "always eventually done or (delay > 30 and delay < 500)",
+        "not done leads to done or (delay > 30 and delay < 500)",
+    ],
+)
+def test_a_goal_or_an_assumption_that_changes_for_a_while_refutes_no_loop(formula):
+    assert answer(replaced(BACKOFF, ("eventually done", formula))) is not CLEAN
+
+
+@pytest.mark.parametrize("guard", ["not done", "not done and delay <= 20"])
+def test_a_fair_step_that_ends_the_retries_refutes_their_loop(guard):
+    assert answer(replaced(backoff("delay := delay + 1", more=rescue("delay > 20")), ("not done", guard))) is CLEAN

@@ -11,7 +11,7 @@ from quorate.language import ir
 from quorate.language.analyses.endless import endless_orders
 from quorate.search.liveness.advice import advice
 from quorate.search.liveness.disproving.endless.find import EndlessRuns
-from quorate.search.liveness.disproving.judgement import Confirmed, Judgement, Open, Refuted
+from quorate.search.liveness.disproving.judgement import Confirmed, Judgement, Open, Refuted, Suspicion
 from quorate.search.liveness.disproving.longer.bounds import Bounds, bounds_of
 from quorate.search.liveness.disproving.longer.fairness import LongerOrders, doubt_about_ends
 from quorate.search.liveness.fair_steps import FairSteps
@@ -74,7 +74,7 @@ class Confirmation:
         excluded = violation_of(interpreter, property_, clause, run.names).excluded
         shown = labelled(self.steps, run.states, run.loop_from, excluded)
         found = violated(interpreter, property_, clause, run.names, shown, run.loop_from)
-        return Open(found, doubt_about_ends(self.bounds), self.bounds.doubled_orders, is_likely=True)
+        return Open(found, doubt_about_ends(self.bounds), self.bounds.doubled_orders, Suspicion.LIKELY)
 
     def result(self, judgement: Confirmed | Open) -> PropertyResult:
         """Return the result that shows a run."""

@@ -5,6 +5,7 @@ from __future__ import annotations
 import shlex
 from collections.abc import Mapping
 from dataclasses import replace
+from enum import IntEnum
 from typing import TypeAlias
 
 from quorate.support.frozen import frozen
@@ -23,22 +24,29 @@ class Confirmed:
 
 @frozen
 class Refuted:
-    """With larger bounds, the run is not possible, reaches its goal, is not fair, or has faults that the instance rules
-    out. Other runs may still be real."""
+    """With larger bounds, the run is shown to be impossible or not fair, or it has faults that the instance rules out.
+    Other runs may still be real."""
+
+
+class Suspicion(IntEnum):
+    """How much speaks for an open run. Correct specs can have the first two kinds, so those are warnings."""
+
+    REMOTE = 0
+    """The real runs that were tried did not violate the property, but others that repeat the loop may."""
+    POSSIBLE = 1
+    """The run could not be followed to its end. A loop may end after a thousand rounds."""
+    LIKELY = 2
+    """Nothing seems to end the run, so the property is unknown."""
 
 
 @frozen
 class Open:
-    """Neither is shown, for a `reason`. `run` has its real steps. A check with the `larger` bounds sees more of it.
-
-    If it `is_likely` to be real, the property is unknown. Correct specs can have the other open runs, such as a loop
-    that ends after a thousand rounds, so those are warnings.
-    """
+    """Neither is shown, for a `reason`. `run` has its real steps. A check with the `larger` bounds sees more of it."""
 
     run: PropertyResult
     reason: str
     larger: Mapping[str, int]
-    is_likely: bool = False
+    suspicion: Suspicion = Suspicion.POSSIBLE
 
     def result(self, command: str) -> PropertyResult:
         """Return the undecided result that shows the run. `command` repeats the check of the instance."""

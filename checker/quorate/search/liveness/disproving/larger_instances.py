@@ -14,7 +14,7 @@ from quorate.bounds import Limit
 from quorate.language import ir
 from quorate.search.liveness.disproving.confirmation import Confirmation
 from quorate.search.liveness.disproving.endless.find import EndlessRuns
-from quorate.search.liveness.disproving.judgement import BEYOND_INSTANCE, Confirmed, Judgement, Open, Refuted
+from quorate.search.liveness.disproving.judgement import BEYOND_INSTANCE, Confirmed, Judgement, Open, Refuted, Suspicion
 from quorate.search.liveness.disproving.longer.bounds import Bounds
 from quorate.search.liveness.graphs import smallest_graphs
 from quorate.search.liveness.proving.wider import WiderSystem
@@ -91,6 +91,7 @@ def _with_origin(judgement: Judgement, larger: Mapping[str, int]) -> Judgement:
         case Confirmed(violation):
             return Confirmed(replace(violation, message=note_text(violation.message, BEYOND_INSTANCE)))
         case Open():
-            return replace(judgement, larger={**larger, **judgement.larger}, is_likely=False)
+            suspicion = min(judgement.suspicion, Suspicion.POSSIBLE)
+            return replace(judgement, larger={**larger, **judgement.larger}, suspicion=suspicion)
         case _:
             return judgement

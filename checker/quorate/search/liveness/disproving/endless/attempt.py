@@ -9,7 +9,7 @@ from typing import NamedTuple, assert_never
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.runs import Run
 from quorate.search.liveness.disproving.endless.view import ClauseChoice
-from quorate.search.liveness.disproving.judgement import Confirmed, Judgement, Open, Refuted
+from quorate.search.liveness.disproving.judgement import Confirmed, Judgement, Open, Refuted, Suspicion
 from quorate.search.progress import OnProgress, StageMeter
 from quorate.source import SpecError
 from quorate.support.budget import Budget
@@ -35,7 +35,7 @@ class LooseEnd(NamedTuple):
 
 class Attempt:
     """The searches for the property with this `name`. If they decide nothing, its result gets the `notes`, and the
-    first `open` run as a warning."""
+    most suspicious `open` run as a warning."""
 
     def __init__(self, name: str, budget: Budget, progress: OnProgress) -> None:
         self.name, self._budget, self._progress = name, budget, progress
@@ -44,9 +44,15 @@ class Attempt:
         self.loose_ends: list[LooseEnd] = []
         self.renew_budget()
 
+    @property
+    def has_possible_run(self) -> bool:
+        """Whether an open run is more than remote. Further searches then get less work."""
+        return self.open is not None and self.open.suspicion > Suspicion.REMOTE
+
     def renew_budget(self, activity: str = "looking for") -> None:
         stage = f"{activity} runs that violate {self.name} beyond the bounds"
-        self.meter = StageMeter(stage, WORK // _AFTER_OPEN if self.open else WORK, self._budget, self._progress)
+        work = WORK // _AFTER_OPEN if self.has_possible_run else WORK
+        self.meter = StageMeter(stage, work, self._budget, self._progress)
 
     def count_state(self, elements: int = 0) -> None:
         """Count the work for one state with so many elements. Raises Stopped and TooCostly."""
@@ -56,11 +62,13 @@ class Attempt:
     def record(self, judgement: Judgement) -> Confirmed | Open | None:
         """Return the judgement if it decides the result of the property. Keep any other open run."""
         match judgement:
-            case Confirmed() | Open(is_likely=True):
+            case Confirmed() | Open(suspicion=Suspicion.LIKELY):
                 return judgement
             case Open():
-                self.open = self.open or judgement
-                self.meter.limit = min(self.meter.limit, self.meter.spent + WORK // _AFTER_OPEN)
+                if self.open is None or self.open.suspicion < judgement.suspicion:
+                    self.open = judgement
+                if judgement.suspicion is Suspicion.POSSIBLE:
+                    self.meter.limit = min(self.meter.limit, self.meter.spent + WORK // _AFTER_OPEN)
             case Refuted():
                 pass
             case _:

@@ -5,29 +5,30 @@ from __future__ import annotations
 import math
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
-from dataclasses import replace
 
 from quorate.interpret.replay import NotARun
 from quorate.interpret.runs import Run
+from quorate.language.passes.constraints import constraints_of
 from quorate.search.liveness.advice import advice
 from quorate.search.liveness.assumptions import listed
 from quorate.search.liveness.disproving.endless.attempt import OBSTACLES, Attempt
 from quorate.search.liveness.disproving.endless.ends import EndsWith, ignores_earlier_ends, ignores_the_end, may_observe
 from quorate.search.liveness.disproving.endless.forever import Period, measured, period
 from quorate.search.liveness.disproving.endless.graph import SPARE
-from quorate.search.liveness.disproving.endless.growth import recurrent_start
+from quorate.search.liveness.disproving.endless.growth import NeverViolates, recurrent_start
 from quorate.search.liveness.disproving.endless.loops import LoopCandidate
 from quorate.search.liveness.disproving.endless.repeating import BLOCKED, EXTRA, LEAST_ROUNDS, NEEDED, NO_WORK, LoopRuns
 from quorate.search.liveness.disproving.endless.showing import Excerpt, result_with_run
 from quorate.search.liveness.disproving.endless.unrolling import RepeatedRun, Stuck
 from quorate.search.liveness.disproving.endless.view import ClauseView
-from quorate.search.liveness.disproving.judgement import Confirmed, Judgement, Open, Refuted
+from quorate.search.liveness.disproving.judgement import Confirmed, Judgement, Open, Refuted, Suspicion
 from quorate.search.liveness.disproving.longer.fairness import doubt_about_ends
 from quorate.search.liveness.disproving.longer.headroom import headroom
 from quorate.search.liveness.fair_steps import Group
 from quorate.search.liveness.replay import Loop, loop_of
 from quorate.source import SpecError
 from quorate.support.work import TooCostly
+from quorate.verdict import PropertyResult
 from quorate.verdict.notes import Note, NoteKind, note_text, prefix_fact
 
 ROUNDS, MOST_ROUNDS = 12, 80
@@ -39,32 +40,28 @@ _MOST_ADVISED = 1_000_000  # the greatest bound in a command
 def judge_loop(source: ClauseView, candidate: LoopCandidate, attempt: Attempt, *, exact: bool = True) -> Judgement:
     """Judge the run that repeats the loop, if that is `exact`, and else the run that adapts it. Raises Stopped.
 
-    Where the loop cannot go on, the system may give up, or go on in another loop. So only both runs refute it, and
-    that place is kept for another search. A run that a constraint or a fixed bound has changed refutes nothing.
+    Where the loop cannot go on, the system may give up, or go on in another loop. So that place is kept for another
+    search. Finitely many rounds say little about later ones, so a loop that fails is open, unless it is shown to be
+    unfair forever, its longest run `has_ended`, or it `is_artefact`.
     """
-    doubt: Open | None = None
-    for adapts in (False, True) if exact else (True,):
-        trial = _Trial(source, candidate, attempt, adapts)
+    trials = [_Trial(source, candidate, attempt, adapts) for adapts in ((False, True) if exact else (True,))]
+    for trial in trials:
         try:
-            found = trial.judgement()
-            return doubt if doubt and isinstance(found, Refuted) else found
-        except (Stuck, NotARun) as failure:
-            if adapts != exact and trial.latest is not None and (end := trial.latest.loose_end()):
+            return trial.judgement()
+        except (Stuck, NotARun):
+            if trial is trials[0] and trial.latest is not None and (end := trial.latest.loose_end()):
                 attempt.loose_ends.append(end)
-            if trial.latest is not None and trial.latest.was_cut:
-                doubt = replace(trial.untried(BLOCKED), larger={})
-            elif isinstance(failure, _UnfairSoFar):
-                doubt = trial.untried("its first rounds are not fair, but others may be")
         except EndsWith as end:
             attempt.notes[f"steps can put off {attempt.name} until {end} ends, which the spec observes"] = None
-            break
+            if trial is trials[0]:
+                return Refuted()
         except OBSTACLES as obstacle:
             return trial.untried(attempt.reason_of(obstacle))
-    return doubt or Refuted()
-
-
-class _UnfairSoFar(Stuck):
-    """The rounds of a run are not fair, which refutes nothing: later rounds or further steps may be."""
+    longest = max(reversed(trials), key=lambda each: len(each.latest.rounds) if each.latest else 0)
+    with suppress(*OBSTACLES):
+        if (exact and trials[0].is_unfair_forever) or longest.has_ended or all(each.is_artefact for each in trials):
+            return Refuted()
+    return longest.unrepeated()
 
 
 def _loop_start(run: RepeatedRun) -> int:
@@ -82,7 +79,10 @@ def _first_round(run: RepeatedRun, start: int) -> tuple[int, int]:
 
 
 class _Trial(LoopRuns):
-    """Judges the runs. Its methods raise Stuck or NotARun to refute them, EndsWith, and `OBSTACLES`."""
+    """Judges the runs. Its methods raise Stuck or NotARun if they fail, EndsWith, and `OBSTACLES`."""
+
+    is_unfair_forever = False
+    """Whether the rounds are shown to repeat forever, and to neglect a fair step to the goal."""
 
     def judgement(self) -> Judgement:
         run = self.unrolled(ROUNDS, self.source.system.sizes, EXTRA if self.adapts else NEEDED)
@@ -92,13 +92,35 @@ class _Trial(LoopRuns):
             run = self.continued(run, ROUNDS + int(counted), EXTRA if self.adapts else NEEDED)
             if found := self.certain(run):
                 return found
-        if run.obstacle or (self.adapts and self.attempt.open is not None):
+        if run.obstacle or (self.adapts and self.attempt.has_possible_run):
             return self.uncertain(run)
-        with suppress(_UnfairSoFar):
-            if (found := self.uncertain(run)).is_likely:
+        try:
+            if (found := self.uncertain(run)).suspicion is Suspicion.LIKELY:
                 return found
+        except Stuck:
+            if self.counted_rounds(run) < len(run.rounds):  # otherwise later rounds may be fair
+                raise
         run = self.continued(run, self.most, EXTRA)
         return self.certain(run) or self.uncertain(run)
+
+    @property
+    def has_ended(self) -> bool:
+        """Whether the run has come to a state from which the actions of the loop lead no further."""
+        actions = {edge.step.taken.action for edge in self.candidate.loop}
+        return bool(actions) and self.latest is not None and not self.latest.can_go_on_with(actions)
+
+    @property
+    def is_artefact(self) -> bool:
+        """Whether a loop that has failed exists only because the graph has merged states that the spec tells apart.
+
+        It has failed in its first rounds, and the spec has nothing by which later rounds could differ in a way that no
+        outline shows: no numbers, and no bound or constraint that stays.
+        """
+        bounds = self.source.system.bounds
+        if bounds.numbers or bounds.unlifted or any(map(constraints_of, bounds.spec.actions)):
+            return False
+        run = self.latest
+        return run is None or len(run.rounds) <= LEAST_ROUNDS or (self.adapts and run.is_closed)
 
     def has_numbers(self, run: RepeatedRun) -> bool:
         return not self.bounds.numbers.keys().isdisjoint(run.moving)
@@ -118,8 +140,6 @@ class _Trial(LoopRuns):
 
     def certain(self, run: RepeatedRun) -> Judgement | None:
         """The judgement of a run that comes back to a state, or is shown to go on forever."""
-        if run.is_closed and self.adapts and run.neglects_only_detours(_loop_start(run)):
-            return self.untried("it is fair only with further steps, which can avoid the goal", run)
         if run.is_closed:
             return self.closed(run)
         if len(run.rounds) > LEAST_ROUNDS:
@@ -151,7 +171,8 @@ class _Trial(LoopRuns):
             with run.system.uncounted():
                 return self.confirmed(shown, advice(run.system.interpreter, loop, run.view.violation))
         is_near = self.candidate.start.inside or any(edge.grows for edge in self.candidate.loop)
-        return Open(shown.result(), reason, bounds.doubled_orders | self.needed(shown), is_near and not self.adapts)
+        suspicion = Suspicion.LIKELY if is_near and not self.adapts else Suspicion.POSSIBLE
+        return Open(shown.result(), reason, bounds.doubled_orders | self.needed(shown), suspicion)
 
     def with_headroom(self, run: RepeatedRun, orders: Mapping[str, int]) -> RepeatedRun | None:
         """The run with so many unused elements of these orders that more would enable no other fair step."""
@@ -194,8 +215,13 @@ class _Trial(LoopRuns):
         run, start = self.with_headroom(short, whole) if whole else short, None
         if run is None or run.moving != short.moving:
             return None
-        with suppress(SpecError, NotARun), meter.at_most(int(EXTRA * meter.left)):
-            start = recurrent_start(run)
+        try:
+            with suppress(SpecError), meter.at_most(int(EXTRA * meter.left)):
+                start = recurrent_start(run)
+        except NeverViolates as loop:
+            if run.neglects_step_to_goal(loop.start):
+                self.is_unfair_forever = True
+                raise
         if start is None:
             return None
         loop_of(run.system, run.execution, start, run.view.violation, lambda _: False)  # the goal must be pending
@@ -241,8 +267,7 @@ class _Trial(LoopRuns):
             # Many rounds show a strongly fair step that is neglected, and few show a weakly fair one that begins late.
             windows = [rounds - rounds // 3] if self.adapts else [rounds - rounds // 3, max(3, rounds // 4)]
             if (is_regular and not self.adapts) or not all(self.is_fair_lately(run, each) for each in windows):
-                has_detour = self.adapts and run.neglects_only_detours(run.rounds[-1 - windows[0]])
-                raise _UnfairSoFar if has_detour or (counted > rounds and not self.stays_unfair(run)) else Stuck
+                raise Stuck
             is_regular = False
         if self.adapts and not is_regular:
             shown = Excerpt(run, run.rounds[0], run.rounds[min(rounds, ROUNDS)])
@@ -262,18 +287,8 @@ class _Trial(LoopRuns):
         else:
             why = "its rounds differ by more than a shift"
         reason = prefix_fact(f"a fair run misses the goal for {rounds} rounds, and may do so forever: ", why)
-        return Open(result, reason, {} if run.obstacle == BLOCKED else self.further_bounds(run), is_likely)
-
-    def stays_unfair(self, run: RepeatedRun) -> bool:
-        """Whether its last rounds are shown to repeat forever, and never to be a fair run that misses the goal."""
-        meter = self.attempt.meter
-        try:
-            with suppress(SpecError, TooCostly), meter.at_most(int(EXTRA * meter.left)):
-                if self.has_numbers(run) and self.bounds.whole_orders.isdisjoint(run.moving):
-                    recurrent_start(run)
-        except NotARun:
-            return True
-        return False
+        larger = {} if run.obstacle == BLOCKED else self.further_bounds(run)
+        return Open(result, reason, larger, Suspicion.LIKELY if is_likely else Suspicion.POSSIBLE)
 
     def is_fair_lately(self, run: RepeatedRun, rounds: int) -> bool:
         """Whether so many last rounds are fair, violate the property, and use up more, unless they are adapted."""
@@ -298,11 +313,21 @@ class _Trial(LoopRuns):
 
     def untried(self, obstacle: str, run: RepeatedRun | None = None) -> Open:
         """The judgement of a loop that could hardly be repeated. Without a `run`, it shows the way into the loop."""
-        first, stem = self.candidate.start.stem()
-        way_in = Run(first.state, tuple(self.candidate.steps[: len(stem) + 1]))
-        result = result_with_run(self.source, way_in) if run is None else result_with_run(run.view, run.execution)
+        result = self.way_in() if run is None else result_with_run(run.view, run.execution)
         reason = f"a loop after these steps may miss the goal forever, but was not tried to the end: {obstacle}"
         return Open(result, reason, self.bounds.doubled)
+
+    def unrepeated(self) -> Open:
+        """The judgement of a loop whose trials have failed."""
+        reason = "a loop after these steps misses the goal at first; no fair way to repeat it forever was found"
+        run = self.latest
+        larger = self.further_bounds(run) if run and len(run.rounds) > 1 else self.bounds.doubled
+        return Open(self.way_in(), reason, larger, Suspicion.REMOTE)
+
+    def way_in(self) -> PropertyResult:
+        """The stem and the first step of the loop, which are real steps."""
+        first, stem = self.candidate.start.stem()
+        return result_with_run(self.source, Run(first.state, tuple(self.candidate.steps[: len(stem) + 1])))
 
     def fair_loop(self, run: RepeatedRun, start: int, front: Sequence[float] | None) -> Loop:
         """The steps from a state on, after a check that they are fair, and that the run violates the property.

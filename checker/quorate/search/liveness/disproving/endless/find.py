@@ -52,7 +52,7 @@ class EndlessRuns:
         return self._attempts.setdefault(property_.name, Attempt(property_.name, self.budget, self._progress))
 
     def open_run(self, property_: ir.Liveness) -> Open | None:
-        """The first run that the searches for a property have neither confirmed nor refuted."""
+        """A run that the searches for a property have neither confirmed nor refuted."""
         return self.attempt_for(property_).open
 
     def notes(self, property_: ir.Liveness) -> Iterator[str]:
@@ -78,7 +78,8 @@ class EndlessRuns:
             narrow = EndlessRuns(replace(self.bounds, numbers={}), self.budget, self._progress)
             if found := narrow.find(property_, leads, states):
                 return found
-            self.attempt_for(property_).open = self.open_run(property_) or narrow.open_run(property_)
+            if open_run := narrow.open_run(property_):
+                self.attempt_for(property_).record(open_run)
         if not self.can_search(property_):
             return None
         attempt = self.attempt_for(property_)
@@ -91,7 +92,7 @@ class EndlessRuns:
         found = self._follow(property_, leads, self.bounds.instance, states, lambda: None)
         with attempt.of_a_search():
             found = found or in_more_detail(near, attempt) or near_loose_ends(self._system, attempt)
-            for system in self._other_systems() if found is None and attempt.open is None else ():
+            for system in self._other_systems() if found is None and not attempt.has_possible_run else ():
                 if isinstance(near := near_start(system, property_, attempt), Confirmed | Open):
                     return near
         return found

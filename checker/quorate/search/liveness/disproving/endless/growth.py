@@ -26,6 +26,7 @@ from quorate.interpret.execute import Executor
 from quorate.interpret.instance import Instance
 from quorate.interpret.interpreter import Interpreter, Machine, State, Taken, reads
 from quorate.interpret.metered import MeteredEvaluator
+from quorate.interpret.replay import NotARun
 from quorate.interpret.runs import Run
 from quorate.language import ir
 from quorate.language import types as ty
@@ -37,11 +38,19 @@ from quorate.search.liveness.fair_steps import FairSteps, Group
 from quorate.search.liveness.replay import loop_of, violation_of
 
 
+class NeverViolates(NotARun):
+    """The steps from the state `start` on repeat forever, but are not fair or reach the goal."""
+
+    def __init__(self, start: int) -> None:
+        super().__init__("the loop is no violation")
+        self.start = start
+
+
 def recurrent_start(run: RepeatedRun) -> int | None:
     """Return the number of a state from which the rest of a run can repeat forever, fairly and without the goal.
 
-    The spec must not depend on the end of an order in which the run moves on. Raises SpecError and TooCostly, and
-    NotARun if the steps repeat forever, but are not fair.
+    The spec must not depend on the end of an order in which the run moves on. Raises SpecError, TooCostly and
+    NeverViolates.
     """
     system, moving = run.system, run.moving
     sizes = (cast(int, inf) if name in moving else n for name, n in zip(system.facts.orders, system.sizes, strict=True))
@@ -82,7 +91,11 @@ def _is_recurrent(run: RepeatedRun, start: int, endless: Instance, counters: _Co
     ):
         return False
     violation = violation_of(symbolic.interpreter, target.property_, target.clause, target.names)
-    loop_of(symbolic, Run(first, tuple(steps)), 0, replace(violation, premise=None), _is_constant)
+    try:
+        loop_of(symbolic, Run(first, tuple(steps)), 0, replace(violation, premise=None), _is_constant)
+    except NotARun:
+        if unknowns.keeps_apart:
+            raise NeverViolates(start) from None
     return unknowns.keeps_apart
 
 

@@ -38,7 +38,7 @@ class Trials:
             fresh = (each for each in candidates(graph, usable) if each.loop or id(each.start) not in self._tried)
             if (candidate := next(fresh, None)) is None:
                 break
-            if self._attempt.open is not None:
+            if self._attempt.has_possible_run:
                 self._attempt.count_state()  # with a run to show, the search ends at its budget
             if found := self._attempt.record(judge_loop(graph.view, candidate, self._attempt)):
                 return found

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import replace
 from itertools import chain
 from operator import ge
 
-from quorate.bounds import Constraint, EndOf, Limit
+from quorate.bounds import Limit
 from quorate.interpret.interpreter import CutStep, State, Taken
 from quorate.interpret.replay import consumed
 from quorate.interpret.runs import Run
@@ -39,15 +39,14 @@ class Blocked(Exception):
 class RepeatedRun:
     """A run of the system of a view. `rounds` has the number of the state at which each round begins or ends.
 
-    `obstacle` says why it has fewer rounds than were asked for, unless it `is_closed`. If it `was_cut`, a constraint
-    or a fixed bound has stopped a step that an adapted round could have taken.
+    `obstacle` says why it has fewer rounds than were asked for, unless it `is_closed`.
     """
 
     def __init__(self, view: ClauseView, start: Node, source: ClauseView, attempt: Attempt) -> None:
         """Follows the stem of a node, which belongs to the view `source`. Raises Stuck, NoRoom and `OBSTACLES`."""
         self.view, self.system, self._source, self.attempt = view, view.system, source, attempt
         self.steps: list[Taken] = []
-        self.obstacle, self.was_cut = "", False
+        self.obstacle = ""
         self._node, stem = start.stem()
         interpreter, recorded = self.system.interpreter, self._node.state
         is_kept = interpreter.is_initial(recorded) and is_assumed(interpreter, recorded)
@@ -153,33 +152,31 @@ class RepeatedRun:
         fair steps need that have waited all this time. Raises Stuck if one of them can only reach the goal."""
         waiting = self._groups(self.states[-1])
         for edge in loop:
-            self._note_cuts([edge.step.taken.action])
             if steps := self._avoiding_goal(self._steps_for(edge)):
                 waiting = self._still_waiting(waiting, self._closest(edge, steps))
             self._node = edge.target
         while waiting:
             if (step := self._relief(waiting)) is None:
                 self._require_room_to_skip()
-                self._note_cuts(range(len(self.system.bounds.spec.actions)))
                 raise Blocked if waiting <= self.system.enabled(self.states[-1]).cut else Stuck
             waiting = self._still_waiting(waiting, step)
         self.rounds.append(len(self.steps))
 
-    def _note_cuts(self, actions: Iterable[int]) -> None:
-        state, fixed = self.states[-1], self.system.bounds.unlifted
-        steps = (step for action in actions for step in self.system.interpreter.machine(state).labelled(state, action))
-        bounds = (step.bound for step in steps if isinstance(step, CutStep))
-        self.was_cut = self.was_cut or any(
-            isinstance(each, Constraint) or (each.order if isinstance(each, EndOf) else each.name) in fixed
-            for each in bounds
-        )
-
-    def neglects_only_detours(self, start: int) -> bool:
-        """Whether the steps from a state on are unfair only to steps that can avoid the goal. A run that also takes
-        these may then be fair."""
+    def neglects_step_to_goal(self, start: int) -> bool:
+        """Whether the steps from a state on are unfair to a group of steps that all reach the goal."""
         loop = loop_from_state(self.system, self.execution, start)
-        others, neglected = (step for each in loop.enabled for step in each.steps), unserved(self.system, loop)
-        return bool(neglected) and neglected <= {step.group for step in self._avoiding_goal(others)}
+        avoiding = self._avoiding_goal(step for each in loop.enabled for step in each.steps)
+        return not unserved(self.system, loop) <= {step.group for step in avoiding}
+
+    def can_go_on_with(self, actions: Collection[int]) -> bool:
+        """Whether these actions can change the last state twice. A step that is undefined or meets a bound may."""
+
+        def changes(state: State) -> Iterator[State | None]:
+            machine = self.system.interpreter.machine(state)
+            steps = (step for action in actions for step in machine.labelled(state, action))
+            return (after for step in steps if (after := step.state if isinstance(step, Taken) else None) != state)
+
+        return any(after is None or [*changes(after)] for after in changes(self.states[-1]))
 
     def _closest(self, edge: ShiftEdge, steps: Sequence[FairStep]) -> FairStep:
         """The step to a state like the target of an edge, or else one with its choices, apart from elements."""

@@ -22,7 +22,7 @@ from quorate.search.liveness.disproving.endless.graph import OutlineGraph
 from quorate.search.liveness.disproving.endless.loops import LoopCandidate
 from quorate.search.liveness.disproving.endless.showing import result_with_run
 from quorate.search.liveness.disproving.endless.view import ClauseChoice, ClauseView
-from quorate.search.liveness.disproving.judgement import Judgement, Open, Refuted
+from quorate.search.liveness.disproving.judgement import Judgement, Open, Refuted, Suspicion
 from quorate.search.liveness.disproving.longer.bounds import Bounds
 from quorate.search.liveness.disproving.longer.resizing import initial_states, label_of
 from quorate.search.liveness.questions import WiderRun
@@ -54,9 +54,11 @@ def judge_wider_run(view: ClauseView, wider: WiderRun, attempt: Attempt) -> Judg
             stem = sum(step is not None for step, _ in replay.path[: wider.loop_from + 1])
             candidate = LoopCandidate(edges[stem - 1].target if stem else first, edges[stem:])
             attempt.loose_ends.append(LooseEnd(view.target, run, view.outline(run.states[-1]).tops))
-            if not isinstance(judgement := judge_loop(view, candidate, attempt, exact=False), Refuted):
-                return judgement
-            why = "no fair way to continue it was found"
+            match judge_loop(view, candidate, attempt, exact=False):
+                case Refuted() | Open(suspicion=Suspicion.REMOTE):
+                    why = "no fair way to continue it was found"
+                case judgement:
+                    return judgement
     except OBSTACLES as obstacle:
         why = attempt.reason_of(obstacle)
     return unconfirmed_run(view.system.bounds, wider, view.target, why, replay)
