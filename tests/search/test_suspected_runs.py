@@ -993,3 +993,10 @@ def test_a_goal_or_an_assumption_that_changes_for_a_while_refutes_no_loop(formul
 @pytest.mark.parametrize("guard", ["not done", "not done and delay <= 20"])
 def test_a_fair_step_that_ends_the_retries_refutes_their_loop(guard):
     assert answer(replaced(backoff("delay := delay + 1", more=rescue("delay > 20")), ("not done", guard))) is CLEAN
+
+
+@pytest.mark.parametrize(("reset", "expected"), [("", WARNING), ("\n    delay := 1", CLEAN)])
+def test_a_loop_has_not_ended_if_it_can_begin_again_with_its_numbers(reset, expected):
+    ask = f"action ask\n    fair\n    require done\n    done := false{reset}"
+    text = backoff("done := delay > 30 and delay < 500", "delay := delay * 2", more=ask)
+    assert answer(replaced(text, ("eventually done", "not done leads to done"))) is expected

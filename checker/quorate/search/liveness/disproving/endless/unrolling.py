@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Sequence
 from dataclasses import replace
 from itertools import chain
 from operator import ge
@@ -19,6 +19,8 @@ from quorate.search.liveness.disproving.longer.bounds import HUGE_NUMBER
 from quorate.search.liveness.disproving.longer.resizing import initial_states, is_assumed, label_of
 from quorate.search.liveness.fair_steps import FairStep, Group
 from quorate.search.liveness.replay import loop_from_state, unserved
+
+_MOST_AFTER_END = 200  # states
 
 
 class Stuck(Exception):
@@ -169,14 +171,24 @@ class RepeatedRun:
         return not unserved(self.system, loop) <= {step.group for step in avoiding}
 
     def can_go_on_with(self, actions: Collection[int]) -> bool:
-        """Whether these actions can change the last state twice. A step that is undefined or meets a bound may."""
+        """Whether these actions may change the last state twice, or a later one in which no counter is smaller."""
+        states, tops = [self.states[-1]], self.view.outline(self.states[-1]).tops
+        for state in states:  # the list grows
+            self.attempt.count_state()
+            if any(after is None or self._successors(after, actions) for after in self._successors(state, actions)):
+                return True
+            later = dict.fromkeys(step.taken.state for step in self.system.enabled(state).steps)
+            states += [
+                each for each in later if each not in states and all(map(ge, self.view.outline(each).tops, tops))
+            ]
+            if len(states) > _MOST_AFTER_END:
+                return True
+        return False
 
-        def changes(state: State) -> Iterator[State | None]:
-            machine = self.system.interpreter.machine(state)
-            steps = (step for action in actions for step in machine.labelled(state, action))
-            return (after for step in steps if (after := step.state if isinstance(step, Taken) else None) != state)
-
-        return any(after is None or [*changes(after)] for after in changes(self.states[-1]))
+    def _successors(self, state: State, actions: Iterable[int]) -> list[State | None]:
+        """The other states to which these actions lead, and None for each step that is undefined or meets a bound."""
+        steps = (step for action in actions for step in self.system.interpreter.machine(state).labelled(state, action))
+        return [after for step in steps if (after := step.state if isinstance(step, Taken) else None) != state]
 
     def _closest(self, edge: ShiftEdge, steps: Sequence[FairStep]) -> FairStep:
         """The step to a state like the target of an edge, or else one with its choices, apart from elements."""
