@@ -120,7 +120,7 @@ def test_a_seed_repeats_a_hunt_on_any_number_of_threads():
 @pytest.mark.slow
 def test_a_seed_takes_the_same_steps_with_optimised_code(monkeypatch):
     plan, models = replace(WALKS, seed=5, rounds=6, steps=1_500), []
-    before, poll = hunted(plan=plan), rounds._Hunter._poll_optimiser
+    before, poll = hunted(plan=plan), rounds._Hunter.maintain_walker
 
     def at_once(self):
         models.append(self.walker.model._name)
@@ -128,7 +128,7 @@ def test_a_seed_takes_the_same_steps_with_optimised_code(monkeypatch):
         while self.optimiser._compilation is not None:
             poll(self)
 
-    monkeypatch.setattr(rounds._Hunter, "_poll_optimiser", at_once)
+    monkeypatch.setattr(rounds._Hunter, "maintain_walker", at_once)
     monkeypatch.setattr(rounds, "LEAST_PATIENCE", 0)
     monkeypatch.setattr(rounds, "PATIENCE", 0)
     assert replace(hunted(plan=plan, threads=1), seconds=0) == replace(before, seconds=0)

@@ -41,7 +41,7 @@ MAY_IMPORT = {
     "conform": SEMANTICS | {"search"},
     "scenarios": SEMANTICS | {"search", "conform", "prove"},
     "export": SEMANTICS,
-    "tla": SEMANTICS | {"formatting", "search", "native"},
+    "tla": SEMANTICS | {"formatting", "search", "native", "hunt"},
     "debugger": SEMANTICS | {"search", "check", "conform", "report"},
     "formatting": {"source", "language"},
     "highlighting": {"source", "language"},

@@ -27,7 +27,7 @@ class FairWalker(NoveltyWalker):
     ALLOWED = fair_runs.ALLOWED
     FAIRNESS = True
 
-    def stop_on(self, subject: int, only: int | None = None) -> Stop:
+    def stop_on(self, subject: int) -> Stop:
         return Stop.IGNORED
 
 
@@ -48,7 +48,7 @@ class FairWalking(Walking):
         self._choices = [(clause, each) for clause in property_.clauses for each in goals.choices[id(clause)]]
         self._lassos = (CLasso * most)()
         self._leads = (CLasso * LEADS)() if with_leads else None
-        self._undefined = c_uint32()
+        self._undefined, self._program = c_uint32(), walker.program
         targets = (
             CTarget(_finding(each.premise), _finding(each.goal), c.premise is None, c.form == "eventually always")
             for c, each in self._choices
@@ -89,7 +89,7 @@ class FairWalking(Walking):
 
     def _states(self, lasso: CLasso) -> Iterator[State]:
         """The states of a lasso, whose memory is freed at once."""
-        program = self.walker.program
+        program = self._program
         size = 8 * program.layout.state_words
         packed = ctypes.string_at(lasso.states, lasso.length * size)
         self.walker.searches.forget_lasso(byref(lasso))

@@ -170,7 +170,7 @@ def verdict_of(
     liveness: LivenessResults | None = None,
 ) -> Verdict:
     """The verdict for the answer of a hunt. Raises NotARun if the interpreter cannot replay one of its runs."""
-    reach = replace(_extent(answer, options or Options()), seed=plan.seed)
+    reach = replace(extent_of_hunt(answer, options or Options()), seed=plan.seed)
     interpreter = question.interpreter
     return concluded(to_verdict(question, answer, reach, liveness), interpreter.spec, interpreter.instance.decl)
 
@@ -189,7 +189,7 @@ def concluded(verdict: Verdict, spec: ir.Spec, decl: ir.InstanceDecl) -> Verdict
     return verdict
 
 
-def _extent(answer: Answer, options: Options) -> Extent:
+def extent_of_hunt(answer: Answer, options: Options) -> Extent:
     match answer.end:
         case End.COMPLETE:
             return Extent(Assurance.INCONCLUSIVE, "the instance is small enough for `quorate check`, which decides it")

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ctypes
+from abc import abstractmethod
 from collections.abc import Sequence
 from ctypes import byref, c_uint32
 from functools import cached_property
@@ -11,13 +12,21 @@ from pathlib import Path
 from quorate.hunt.features import StateLeaf, leaves
 from quorate.hunt.strategies import ModelFacts, Strategy, facts_of
 from quorate.hunt.structures import CDigit, CLeaf, CStrategy, CView
-from quorate.native.walks.walker import LabelledRun, Walker, Walking, WalkTask
+from quorate.native.walks.walker import LabelledRun, Walker, Walking, Walks, WalkTask
+
+SOURCE = Path(__file__).parent / "runtime" / "hunt.c"
 
 
-class NoveltyWalker(Walker):
-    """A walker that can also follow a strategy."""
+class NoveltyWalks(Walks):
+    """Walks that can also follow a strategy. Their `searches` are compiled from `SOURCE`."""
 
-    RUNTIME = Path(__file__).parent / "runtime" / "hunt.c"
+    @property
+    @abstractmethod
+    def facts(self) -> ModelFacts: ...
+
+    @abstractmethod
+    def leaves(self, ranks: bool = False, lengths: bool = False) -> list[StateLeaf]:
+        """The leaves of a packed state; see features.py."""
 
     def novelty(self, task: WalkTask, strategy: Strategy, best_run: LabelledRun | None = None) -> Walking:
         """A novelty search. Its runs have fewer costly steps than a `best_run` from the first start state."""
@@ -28,7 +37,7 @@ class NoveltyWalker(Walker):
             CView(sum(1 << field for field in view.fields), view.scope) for view in (*strategy.views, *strategy.finer)
         ]
         if (kind := (strategy.ranks, strategy.lengths)) not in self._arrays:
-            self._arrays[kind] = _leaf_array(self._leaves(*kind))
+            self._arrays[kind] = _leaf_array(self.leaves(*kind))
         parts = self._arrays[kind]
         return CStrategy(
             leaves=parts,
@@ -46,15 +55,19 @@ class NoveltyWalker(Walker):
         )
 
     @cached_property
-    def facts(self) -> ModelFacts:
-        return facts_of(self.problem, self.program.layout, self._leaves())
-
-    def _leaves(self, ranks: bool = False, lengths: bool = False) -> list[StateLeaf]:
-        return leaves(self.problem.interpreter.spec, self.program.layout, self.nodes, ranks, lengths)
-
-    @cached_property
     def _arrays(self) -> dict[tuple[bool, bool], ctypes.Array[CLeaf]]:
         return {}
+
+
+class NoveltyWalker(Walker, NoveltyWalks):
+    RUNTIME = SOURCE
+
+    @cached_property
+    def facts(self) -> ModelFacts:
+        return facts_of(self.problem, self.program.layout, self.leaves())
+
+    def leaves(self, ranks: bool = False, lengths: bool = False) -> list[StateLeaf]:
+        return leaves(self.problem.interpreter.spec, self.program.layout, self.nodes, ranks, lengths)
 
 
 def _leaf_array(parts: Sequence[StateLeaf]) -> ctypes.Array[CLeaf]:

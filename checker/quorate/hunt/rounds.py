@@ -8,15 +8,16 @@ archive, and they start afresh, because the time to a bug varies widely between 
 from __future__ import annotations
 
 import random
+from abc import ABC, abstractmethod
 from collections import Counter, deque
 from collections.abc import Callable, Sequence
 from concurrent.futures import FIRST_COMPLETED, Future, ThreadPoolExecutor, wait
 from contextlib import ExitStack, closing
-from dataclasses import dataclass, field, replace
-from operator import add
+from dataclasses import replace
+from itertools import zip_longest
 
 from quorate.bounds import Bound
-from quorate.hunt.novelty import NoveltyWalker
+from quorate.hunt.novelty import NoveltyWalker, NoveltyWalks
 from quorate.hunt.shortening import shortened, tidied
 from quorate.hunt.strategies import PORTFOLIO, Strategy, ViewChoice, draw_strategy
 from quorate.interpret.interpreter import State
@@ -98,74 +99,88 @@ def search(
 
 @frozen
 class _Round:
-    walker: NoveltyWalker
+    walker: NoveltyWalks
     walking: Walking
     strategy: Strategy | None
     future: Future[WalkResult]
 
 
-@dataclass
-class _Hunter:
-    """The state of a hunt."""
+class Hunter(ABC):
+    """The state of a hunt. `starts` has all initial states, or none if they are too many."""
 
-    question: Problem
-    plan: Hunt
-    options: Options
-    report: OnProgress
-    after_round: Callable[[int], bool]
-    clock: Stopwatch = field(default_factory=Stopwatch)
-    number: int = 0
-    """The number of rounds whose results are counted."""
-    pending: deque[_Round] = field(default_factory=deque)
-    """The rounds after these that have started, in order."""
-    found: dict[int, tuple[NoveltyWalker, Strategy | None, LabelledRun]] = field(default_factory=dict)
-    """The first run to each subject, with the walker and the strategy that found it."""
-    compilers: ExitStack = field(default_factory=ExitStack)
-    states: int = 0
-    steps: int = 0
-    depth: int = 0
-    dropped: int = 0
-    bounds: Counter[Bound] = field(default_factory=Counter)
+    walker: NoveltyWalks
+    starts: Sequence[State] | None
 
-    def __post_init__(self) -> None:
-        self.taken = self.discovered = (0,) * len(self.question.interpreter.spec.actions)
-        self.starts = self.question.starts or self.question.interpreter.few_initial(MOST_STARTS)
-        self.threads = self.options.threads or machine.cores()
+    def __init__(
+        self, plan: Hunt, options: Options, report: OnProgress, after_round: Callable[[int], bool] = lambda _: False
+    ) -> None:
+        self.plan, self.options, self.report, self.after_round = plan, options, report, after_round
+        self.clock, self.threads = Stopwatch(), options.threads or machine.cores()
+        self.number = 0
+        """The number of rounds whose results are counted."""
+        self.pending: deque[_Round] = deque()
+        """The rounds after these that have started, in order."""
+        self.found: dict[int, tuple[NoveltyWalks, Strategy | None, LabelledRun]] = {}
+        """The first run to each subject, with the walker and the strategy that found it."""
+        self.states = self.steps = self.depth = self.dropped = 0
+        self.taken = self.discovered = tuple[int, ...]()
+        self.bounds: Counter[Bound] = Counter()
+
+    @abstractmethod
+    def prepare(self) -> None:
+        """Make the `walker`, and `share_memory`."""
+
+    @abstractmethod
+    def some_starts(self, chance: random.Random) -> Sequence[State]:
+        """`SAMPLED_STARTS` of many initial states."""
+
+    @abstractmethod
+    def has_enough(self) -> bool: ...
+
+    @abstractmethod
+    def adapt_walker(self, result: WalkResult) -> End | None:
+        """Called after each round that does not end the hunt. The result is why it ends after all."""
+
+    @abstractmethod
+    def maintain_walker(self) -> None:
+        """Called often."""
+
+    def may_begin_round(self) -> bool:
+        return True
+
+    def stop_rounds(self) -> None:
+        for each in self.pending:
+            each.walking.stop()
+
+    def witnessed(self) -> frozenset[str]:
+        """The `reachable` properties that are found."""
+        return frozenset()
+
+    def is_worth_shortening(self, subject: int) -> bool:
+        return True
+
+    def seed_for(self, subject: int) -> int:
+        """The seed with which the run to a subject is made shorter."""
+        return 0
+
+    def share_memory(self, free: int) -> None:
+        self.threads = max(1, min(self.threads, free // ROUND_MEMORY))
+        self.memory = min(free // self.threads, self.options.budget.memory or ROUND_MEMORY)
 
     def run(self) -> End:
         with ThreadPoolExecutor(self.threads) as self.pool:
             try:
-                self._compile(first_capacity(self.question.interpreter.spec))
+                self.prepare()
                 while (end := self._advance()) is None:
                     pass
             except STOPS as stop:
                 end = End.by(stop)
             finally:
-                for each in self.pending:
-                    each.walking.stop()
+                self.stop_rounds()
         if end in (End.TIME, End.INTERRUPTED):
             for each in self.pending:
                 self._count(each)
-        return End.FOUND if self._has_enough() and end is not End.INTERRUPTED else end
-
-    def _compile(self, capacity: int) -> None:
-        """Go on with lists of this capacity. Rounds that are not counted yet start again."""
-        while self.pending:
-            self.pending.pop().walking.stop()
-        self.walker = NoveltyWalker.compiled(self.question, capacity, self._starts(0))
-        self.compilers.close()
-        self.optimiser = self.compilers.enter_context(closing(Optimiser(self.walker.optimised)))
-        patience = max(LEAST_PATIENCE, PATIENCE * SECONDS_PER_CHARACTER * len(self.walker.program.text))
-        self.optimise_at = self.clock.processor_seconds + patience
-        self.unchanged_since = self.number, self.steps, self.dropped
-        free = self.options.budget.memory_left
-        self.threads = max(1, min(self.threads, free // ROUND_MEMORY))
-        self.memory = min(free // self.threads, self.options.budget.memory or ROUND_MEMORY)
-
-    def _poll_optimiser(self) -> None:
-        """Give later walks the optimised model when it is ready. A seed takes the same steps with both models."""
-        model = self.optimiser.poll(lambda _: self.clock.processor_seconds >= self.optimise_at)
-        self.walker.model = model or self.walker.model
+        return End.FOUND if self.has_enough() and end is not End.INTERRUPTED else end
 
     def _advance(self) -> End | None:
         """Count the next round, or else start rounds and wait a little. The result is why the hunt ends, if it does."""
@@ -177,22 +192,21 @@ class _Hunter:
         if self.options.budget.is_late:
             return End.TIME
         wait(self._running(), EVERY, FIRST_COMPLETED)
-        self._poll_optimiser()
+        self.maintain_walker()
         if self.report is not None:
             counts = [each.walking.counts for each in self.pending]
             states = max([self.states, *(each.states for each in counts)])
             depth = max([self.depth, *(each.depth for each in counts)])
             steps = self.steps + sum(each.steps for each in counts)
-            goals = (goal for i, goal in enumerate(self.question.goals) if i in self.found)
-            witnessed = frozenset(goal.name for goal in goals if goal.kind == "reachable")
-            self.report(WalkProgress(states, steps, depth, 0, self.clock.seconds, witnessed=witnessed))
+            self.report(WalkProgress(states, steps, depth, 0, self.clock.seconds, witnessed=self.witnessed()))
         return None
 
     def _running(self) -> list[Future[WalkResult]]:
         """Give each idle thread a round, unless an earlier round will end the hunt."""
         running = [each.future for each in self.pending if not each.future.done()]
         decided = any(each.future.done() and each.future.result().ending is SearchEnd.FOUND for each in self.pending)
-        while len(running) < self.threads and not decided and self.number + len(self.pending) != self.plan.rounds:
+        may_begin = not decided and self.may_begin_round()
+        while len(running) < self.threads and may_begin and self.number + len(self.pending) != self.plan.rounds:
             walking, used = self._round(self.number + len(self.pending))
             try:
                 self.pending.append(_Round(self.walker, walking, used, self.pool.submit(walking.run)))
@@ -215,7 +229,7 @@ class _Hunter:
         return self.walker.novelty(task, drawn), drawn
 
     def _starts(self, seed: int) -> Sequence[State]:
-        return self.starts or self.question.interpreter.some_initial(SAMPLED_STARTS, random.Random(seed))
+        return self.starts or self.some_starts(random.Random(seed))
 
     def _count(self, done: _Round) -> WalkResult:
         result = done.future.result()
@@ -223,34 +237,22 @@ class _Hunter:
         self.steps += result.steps
         self.dropped += result.dropped
         self.depth = max(self.depth, result.depth)
-        self.taken = tuple(map(add, self.taken, result.taken))
+        self.taken = tuple(map(sum, zip_longest(self.taken, result.taken, fillvalue=0)))
         self.bounds |= Counter(result.bounds)
         self.states = max(self.states, result.states)
-        self.discovered = tuple(map(max, self.discovered, result.discovered))
+        self.discovered = tuple(map(max, zip_longest(self.discovered, result.discovered, fillvalue=0)))
         for subject, labelled in result.found.items():
             self.found.setdefault(subject, (done.walker, done.strategy, labelled))
         return result
 
     def _after(self, result: WalkResult) -> End | None:
-        if self._has_enough():
+        if self.has_enough():
             return End.FOUND
         if result.ending is SearchEnd.COMPLETE and self.starts:
             return End.COMPLETE
         if result.ending is SearchEnd.MEMORY and not result.steps:
             return End.MEMORY
-        capacity = self.walker.program.capacity
-        if (result.ending is SearchEnd.CAPACITY or self._needs_longer_lists()) and capacity < MOST_CAPACITY:
-            self._compile(2 * capacity)
-        return None
-
-    def _needs_longer_lists(self) -> bool:
-        """Whether full lists have often been in the way. Longer ones make all steps slower, so they grow ever later."""
-        number, steps, dropped = self.unchanged_since
-        has_waited = self.number >= WAIT_FACTOR * number + WAIT_ROUNDS
-        return has_waited and STEPS_PER_DROPPED * (self.dropped - dropped) > self.steps - steps
-
-    def _has_enough(self) -> bool:
-        return self.question.last_level(dict.fromkeys(self.found, ())) is not None
+        return self.adapt_walker(result)
 
     def answer(self, end: End) -> Answer:
         stops: list[Cause] = []
@@ -258,11 +260,7 @@ class _Hunter:
         budget = Budget(None if left is None else max(left, LEAST_SHORTENING))
         found = [Found(subject, self._shrunk(subject, budget, stops)) for subject in self.found]
         end = End.INTERRUPTED if "interrupted" in stops else end
-        dropped = f"{self.dropped:,} steps were left out, because a collection or a queue was too large"
-        dropped += f": their capacity grows as needed, up to {MOST_CAPACITY:,} items"
-        notes = [dropped] if self.dropped and end not in (End.FOUND, End.COMPLETE) else []
-        if "time" in stops and end is End.FOUND:
-            notes.append("the time ran out while the run was made shorter")
+        notes = ["the time ran out while the run was made shorter"] * ("time" in stops and end is End.FOUND)
         return Answer(
             end=end,
             states=self.states,
@@ -286,16 +284,84 @@ class _Hunter:
             if stops:
                 raise stop_for(stops[0])
             budget.check_time()
-            self._poll_optimiser()
+            self.maintain_walker()
             if self.report is not None:
                 stage = f"shortening a run of {count(length, 'step')}"
                 now = WalkProgress(self.states, self.steps, self.depth, 0, self.clock.seconds, stage=stage)
-                self.report(replace(now, found=tuple(map(self.question.subjects.index, self.found))))
+                self.report(replace(now, found=tuple(map(self.walker.subjects.index, self.found))))
 
         walker, used, labelled = self.found[subject]
-        matters = subject < 0 or self.question.goals[subject].is_violation or walker.stop_on(subject)
-        seed = self.plan.seed if subject == self.question.target else 0  # each hunt ends in another state of a waypoint
-        if not matters:
+        seed = self.seed_for(subject)
+        if not self.is_worth_shortening(subject):
             return tidied(walker, subject, labelled, seed, stops.append, watch)
         task = WalkTask((labelled.start,), seed, self.plan.steps, self.memory)
         return shortened(walker, subject, labelled, used, task, stops.append, watch)
+
+
+class _Hunter(Hunter):
+    """For a problem, whose model is compiled again with longer lists or with the optimiser."""
+
+    walker: NoveltyWalker
+
+    def __init__(
+        self, question: Problem, plan: Hunt, options: Options, report: OnProgress, after_round: Callable[[int], bool]
+    ) -> None:
+        super().__init__(plan, options, report, after_round)
+        self.question, self.compilers = question, ExitStack()
+        self.starts = question.starts or question.interpreter.few_initial(MOST_STARTS)
+        self.taken = self.discovered = (0,) * len(question.interpreter.spec.actions)
+
+    def prepare(self) -> None:
+        self._compile(first_capacity(self.question.interpreter.spec))
+
+    def some_starts(self, chance: random.Random) -> Sequence[State]:
+        return self.question.interpreter.some_initial(SAMPLED_STARTS, chance)
+
+    def has_enough(self) -> bool:
+        return self.question.last_level(dict.fromkeys(self.found, ())) is not None
+
+    def adapt_walker(self, result: WalkResult) -> None:
+        capacity = self.walker.program.capacity
+        if (result.ending is SearchEnd.CAPACITY or self._needs_longer_lists()) and capacity < MOST_CAPACITY:
+            self._compile(2 * capacity)
+
+    def maintain_walker(self) -> None:
+        """Give later walks the optimised model when it is ready. A seed takes the same steps with both models."""
+        model = self.optimiser.poll(lambda _: self.clock.processor_seconds >= self.optimise_at)
+        self.walker.model = model or self.walker.model
+
+    def witnessed(self) -> frozenset[str]:
+        goals = (goal for i, goal in enumerate(self.question.goals) if i in self.found)
+        return frozenset(goal.name for goal in goals if goal.kind == "reachable")
+
+    def is_worth_shortening(self, subject: int) -> bool:
+        return subject < 0 or self.question.goals[subject].is_violation or bool(self.walker.stop_on(subject))
+
+    def seed_for(self, subject: int) -> int:
+        return self.plan.seed if subject == self.question.target else 0  # each hunt ends in another state of a waypoint
+
+    def answer(self, end: End) -> Answer:
+        found = super().answer(end)
+        if not self.dropped or found.end in (End.FOUND, End.COMPLETE):
+            return found
+        dropped = f"{self.dropped:,} steps were left out, because a collection or a queue was too large"
+        dropped += f": their capacity grows as needed, up to {MOST_CAPACITY:,} items"
+        return replace(found, notes=(dropped, *found.notes))
+
+    def _compile(self, capacity: int) -> None:
+        """Go on with lists of this capacity. Rounds that are not counted yet start again."""
+        self.stop_rounds()
+        self.pending.clear()
+        self.walker = NoveltyWalker.compiled(self.question, capacity, self._starts(0))
+        self.compilers.close()
+        self.optimiser = self.compilers.enter_context(closing(Optimiser(self.walker.optimised)))
+        patience = max(LEAST_PATIENCE, PATIENCE * SECONDS_PER_CHARACTER * len(self.walker.program.text))
+        self.optimise_at = self.clock.processor_seconds + patience
+        self.unchanged_since = self.number, self.steps, self.dropped
+        self.share_memory(self.options.budget.memory_left)
+
+    def _needs_longer_lists(self) -> bool:
+        """Whether full lists have often been in the way. Longer ones make all steps slower, so they grow ever later."""
+        number, steps, dropped = self.unchanged_since
+        has_waited = self.number >= WAIT_FACTOR * number + WAIT_ROUNDS
+        return has_waited and STEPS_PER_DROPPED * (self.dropped - dropped) > self.steps - steps

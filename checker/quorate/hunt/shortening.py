@@ -11,7 +11,7 @@ from dataclasses import dataclass, replace
 from random import Random
 from typing import TypeAlias, TypeVar
 
-from quorate.hunt.novelty import NoveltyWalker
+from quorate.hunt.novelty import NoveltyWalks
 from quorate.hunt.strategies import Strategy, usual_strategy
 from quorate.interpret.interpreter import State
 from quorate.native.engine import EVERY
@@ -41,7 +41,7 @@ _T = TypeVar("_T")
 
 
 def tidied(
-    walker: NoveltyWalker,
+    walker: NoveltyWalks,
     subject: int,
     labelled: LabelledRun,
     seed: int,
@@ -54,7 +54,7 @@ def tidied(
 
 
 def shortened(
-    walker: NoveltyWalker,
+    walker: NoveltyWalks,
     subject: int,
     labelled: LabelledRun,
     successful: Strategy | None,
@@ -110,7 +110,7 @@ class _Work:
 
 
 def _shrunk(
-    walker: NoveltyWalker, subject: int, labelled: LabelledRun, effort: int, seed: int, work: _Work
+    walker: NoveltyWalks, subject: int, labelled: LabelledRun, effort: int, seed: int, work: _Work
 ) -> tuple[LabelledRun, tuple[State, ...]]:
     shrinking = walker.shrinking(subject, labelled, effort, seed, work.offers_left)
     states = work.done(shrinking, shrinking.states)

@@ -13,7 +13,6 @@ from random import Random
 from typing import TypeAlias
 
 from quorate.hunt.features import Aspect, StateLeaf
-from quorate.language import ir
 from quorate.language.analyses.expressions import Analysis
 from quorate.native.compiler.lower.functions.gates import is_disruptive
 from quorate.native.compiler.state_packing import Layout
@@ -94,7 +93,8 @@ class ModelFacts:
     """The aspect of each field."""
     watched: frozenset[int]
     """The fields that goals read."""
-    actions: Sequence[ir.ActionDecl]
+    are_rare: Sequence[bool]
+    """For each action, whether walks should seldom take it."""
 
     def fields(self, aspects: Aspect) -> frozenset[int]:
         return frozenset(field for field, aspect in self.aspects.items() if aspect in aspects)
@@ -111,7 +111,8 @@ def facts_of(problem: Problem, layout: Layout, leaves: Iterable[StateLeaf]) -> M
     analysis, aspects = Analysis(spec), {leaf.field: leaf.aspect for leaf in leaves}
     read = {name for goal in problem.goals for clause in goal.clauses for name in analysis.reads(clause)}
     watched = {number for number, field in enumerate(layout.fields) if field.name in read}
-    return ModelFacts(aspects, frozenset(watched & aspects.keys()), spec.actions)
+    are_rare = [is_disruptive(action) or action.kind == "lose" for action in spec.actions]
+    return ModelFacts(aspects, frozenset(watched & aspects.keys()), are_rare)
 
 
 ViewChoice: TypeAlias = Callable[[ModelFacts, Random], tuple[FeatureView, ...]]
@@ -186,7 +187,7 @@ def draw_strategy(choose_views: ViewChoice, facts: ModelFacts, chance: Random) -
         FeatureView(ViewScope.WHOLE, everything),
     )
     finer = tuple(view for view in dict.fromkeys(ladder) if view not in views)
-    weights = tuple(_RARE_WEIGHT if is_disruptive(a) or a.kind == "lose" else _USUAL_WEIGHT for a in facts.actions)
+    weights = tuple(_RARE_WEIGHT if is_rare else _USUAL_WEIGHT for is_rare in facts.are_rare)
     return Strategy(
         views,
         finer,

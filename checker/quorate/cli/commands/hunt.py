@@ -13,6 +13,7 @@ from quorate.support.budget import Budget
 
 if TYPE_CHECKING:
     from quorate.cli.exploration import Exploration
+    from quorate.tla.direct.check import DirectCheck
     from quorate.verdict import Verdict
 
 
@@ -50,4 +51,10 @@ def command(
             return hunt_along(spec, decl, run.route, plan, options, progress, run.witness)
         return hunt(spec, decl, plan, options, progress, run.witness)
 
-    return run.each(explore, timeout=timeout or TIMEOUT, memory=memory)
+    def directly(module: DirectCheck, budget: Budget, progress: Any) -> Verdict:
+        options = Options(
+            budget=budget, stop_at_first=not go_on, deadlock=run.deadlock, threads=threads, arguments=run.arguments
+        )
+        return module.hunt(plan, options, progress)
+
+    return run.each(explore, directly=directly, timeout=timeout or TIMEOUT, memory=memory)

@@ -100,7 +100,7 @@ static inline void found_step(Worker *w, uint32_t finding, const State *s, uint3
 }
 
 /* The properties of a step and of the state after it. Without `before`, there is no step. */
-static void evaluate(Worker *w, uint64_t touched, const uint64_t *before, const uint64_t *after)
+static void check_properties(Worker *w, uint64_t touched, const uint64_t *before, const uint64_t *after)
 {
     w->hit_count = 0;
     touched &= w->goals | (w->wanted[ERROR] ? PARTIAL_GOALS : 0);
@@ -116,7 +116,7 @@ static void evaluate(Worker *w, uint64_t touched, const uint64_t *before, const 
 static void stay(Worker *w)
 {
     if (!finish(w) || !STILL) return;
-    evaluate(w, STILL, w->state, w->state);
+    check_properties(w, STILL, w->state, w->state);
     if (w->hit_count) take(w, STILL, (const State *)w->state);
 }
 
@@ -135,8 +135,8 @@ static bool act(Worker *w, uint32_t action)
     return w->least != NO_RANK;
 }
 
-static void check_start(Worker *w) { evaluate(w, ALL_TOUCHED, NULL, w->state); }
-static void check(Worker *w) { evaluate(w, w->touched, w->state, w->next); }
+static void check_start(Worker *w) { check_properties(w, ALL_TOUCHED, NULL, w->state); }
+static void check(Worker *w) { check_properties(w, w->touched, w->state, w->next); }
 
 static void check_cut(Worker *w)
 {

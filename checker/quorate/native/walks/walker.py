@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import ctypes
-from collections.abc import Callable, Mapping, Sequence
+from abc import ABC, abstractmethod
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import suppress
 from ctypes import POINTER, byref, c_uint8, c_uint32, c_uint64
 from itertools import islice
@@ -105,8 +106,53 @@ def _packed(program: Program, state: State) -> bytes:
     return packed_form(program, state).ljust(8 * program.layout.state_words, b"\0")
 
 
-class Walker:
-    """A problem in compiled code. Its methods prepare searches, which the caller runs."""
+class Walks(ABC):
+    """A `model` with the kernel for walks. Its methods prepare `searches`, which the caller runs.
+
+    `subjects` has the subject of each finding, `roles` the number of nodes of each role, and `actions` their number.
+    """
+
+    DESCRIPTOR: ClassVar[str] = "walker"
+
+    model: ctypes.CDLL
+    searches: ctypes.CDLL
+    subjects: Sequence[int]
+    roles: Sequence[int]
+    actions: int
+    bounds: Sequence[Bound]
+
+    @abstractmethod
+    def packed(self, state: State) -> bytes:
+        """All words of a state."""
+
+    @abstractmethod
+    def unpacked_run(self, subject: int, packed: Iterable[bytes]) -> tuple[State, ...]:
+        """The states of a walk, and then the step that a constraint cuts, if only that one shows the subject."""
+
+    @abstractmethod
+    def stop_on(self, subject: int) -> Stop:
+        """Whether finding a subject ends a search."""
+
+    def sweep(self, task: WalkTask) -> Walking:
+        """A breadth-first search."""
+        return Walking(self, task, self.searches.sweep)
+
+    def sample(self, task: WalkTask, walks: int) -> Walking:
+        """Walks without memory. The limit on steps is that of each walk."""
+        return Walking(self, task, self.searches.sample, c_uint64(min(walks, _UNLIMITED)))
+
+    def shrinking(
+        self, subject: int, labelled: LabelledRun, effort: int, seed: int = 0, offers: int = _UNLIMITED
+    ) -> Shrinking:
+        """The search for a shorter run to a subject. It ends after `effort` steps without success; 0 keeps the run.
+
+        It also ends when the model has made so many `offers` of steps.
+        """
+        return Shrinking(self, subject, labelled, effort, seed, offers)
+
+
+class Walker(Walks):
+    """A problem in compiled code."""
 
     RUNTIME: ClassVar[Path] = SOURCES / "walks" / "walks.c"
     ALLOWED: ClassVar[Allowlist] = ALLOWED
@@ -133,34 +179,29 @@ class Walker:
         assert program.nodes is not None
         self.problem, self.program, self.nodes = problem, program, program.nodes
         self.model, self.searches = model, searches
-        self.subjects = problem.subjects
+        self.subjects, self.actions, self.bounds = (
+            problem.subjects,
+            len(problem.interpreter.spec.actions),
+            program.bounds,
+        )
+        self.roles = [len(numbers) for numbers in self.nodes.of.values()]
 
     @property
     def optimised(self) -> Work:
         """The work for a `model` that takes longer to compile, and takes the same steps in less time."""
         return Work(self.program.text, (), "-O2", WALKER)
 
-    def sweep(self, task: WalkTask) -> Walking:
-        """A breadth-first search."""
-        return Walking(self, task, self.searches.sweep)
+    def packed(self, state: State) -> bytes:
+        return _packed(self.program, state)
 
-    def sample(self, task: WalkTask, walks: int) -> Walking:
-        """Walks without memory. The limit on steps is that of each walk."""
-        return Walking(self, task, self.searches.sample, c_uint64(min(walks, _UNLIMITED)))
+    def unpacked_run(self, subject: int, packed: Iterable[bytes]) -> tuple[State, ...]:
+        problem, run = self.problem, tuple(state_of(self.program, each) for each in packed)
+        if problem.interpreter.beyond is None or problem.shows(subject, run):
+            return run
+        cut = problem.interpreter.expand(run[-1]).beyond
+        return (*run, *islice((after for after in cut if problem.step_shows(subject, run[-1], after)), 1))
 
-    def shrinking(
-        self, subject: int, labelled: LabelledRun, effort: int, seed: int = 0, offers: int = _UNLIMITED
-    ) -> Shrinking:
-        """The search for a shorter run to a subject. It ends after `effort` steps without success; 0 keeps the run.
-
-        It also ends when the model has made so many `offers` of steps.
-        """
-        return Shrinking(self, subject, labelled, effort, seed, offers)
-
-    def stop_on(self, subject: int, only: int | None = None) -> Stop:
-        """Whether finding a subject ends a search, which may be for `only` one."""
-        if only is not None:
-            return Stop.ALONE if subject == only else Stop.IGNORED
+    def stop_on(self, subject: int) -> Stop:
         if self.problem.ignores(subject) or (subject == DEADLOCK and not self.problem.deadlock):
             return Stop.IGNORED
         if subject in self.problem.stop_on:
@@ -172,29 +213,30 @@ class Walker:
 class Walking:
     """One search. Other threads can `stop` it and read its `counts` while it runs."""
 
-    def __init__(self, walker: Walker, task: WalkTask, function: Callable[..., int], *arguments: object) -> None:
+    def __init__(self, walker: Walks, task: WalkTask, function: Callable[..., int], *arguments: object) -> None:
         self.walker, self._task, self._function, self._arguments = walker, task, function, arguments
         self._stop = c_uint8()
         self.stopped: Cause | None = None
-        roles = [len(numbers) for numbers in walker.nodes.of.values()]
+        roles, alone = walker.roles, {task.only: Stop.ALONE}
+        stops = (walker.stop_on(x) if task.only is None else alone.get(x, Stop.IGNORED) for x in walker.subjects)
         self._c_task = CTask(
-            model=ctypes.addressof(c_uint32.in_dll(walker.model, "walker")),
-            starts=b"".join(_packed(walker.program, state) for state in task.starts),
+            model=ctypes.addressof(c_uint32.in_dll(walker.model, walker.DESCRIPTOR)),
+            starts=b"".join(map(walker.packed, task.starts)),
             roles=(c_uint32 * len(roles))(*roles),
-            stop_on=bytes(walker.stop_on(subject, task.only) for subject in walker.subjects),
+            stop_on=bytes(stops),
             stop=ctypes.pointer(self._stop),
             seed=task.seed,
             steps=min(task.steps, _UNLIMITED),
             bytes=min(task.memory, _UNLIMITED),
             start_count=len(task.starts),
-            nodes=walker.nodes.count,
+            nodes=sum(roles),
             role_count=len(roles),
         )
-        self._actions = len(walker.problem.interpreter.spec.actions)
+        self._actions = walker.actions
         self.counts = CCounts(
             taken=(c_uint64 * (self._actions + 1))(),
             discovered=(c_uint64 * (self._actions + 1))(),
-            bounds=(c_uint64 * (len(walker.program.bounds) + 1))(),
+            bounds=(c_uint64 * (len(walker.bounds) + 1))(),
             runs=(CRun * len(walker.subjects))(),
         )
 
@@ -217,7 +259,7 @@ class Walking:
             *(counts.steps, counts.states, counts.walks, counts.depth, counts.dropped),
             taken=tuple(counts.taken[: self._actions]),
             discovered=tuple(counts.discovered[: self._actions]),
-            bounds={bound: counts.bounds[i] for i, bound in enumerate(self.walker.program.bounds) if counts.bounds[i]},
+            bounds={bound: counts.bounds[i] for i, bound in enumerate(self.walker.bounds) if counts.bounds[i]},
             found=found,
         )
 
@@ -225,10 +267,8 @@ class Walking:
 class Shrinking(Walking):
     """The search for a shorter run. If it is stopped, the result is the shortest one so far."""
 
-    def __init__(
-        self, walker: Walker, subject: int, labelled: LabelledRun, effort: int, seed: int, offers: int
-    ) -> None:
-        start = _packed(walker.program, labelled.start)
+    def __init__(self, walker: Walks, subject: int, labelled: LabelledRun, effort: int, seed: int, offers: int) -> None:
+        start = walker.packed(labelled.start)
         self._start, self._size, self._run = labelled.start, len(start), labelled.for_c()
         self._subject = subject
         self._states = ctypes.create_string_buffer(start, self._size * (self._run.length + 1))
@@ -250,13 +290,5 @@ class Shrinking(Walking):
         if ending is not SearchEnd.FOUND:
             raise NotARun("the steps of a walk cannot be repeated")
         packed, size = self._states.raw, self._size
-        run = (state_of(self.walker.program, packed[i * size : (i + 1) * size]) for i in range(self._run.length + 1))
-        return _with_cut_step(self.walker.problem, self._subject, tuple(run))
-
-
-def _with_cut_step(problem: Problem, subject: int, run: tuple[State, ...]) -> tuple[State, ...]:
-    """The run of a walk, and then the step that a constraint cuts, if only that one shows the subject."""
-    if problem.interpreter.beyond is None or problem.shows(subject, run):
-        return run
-    cut = problem.interpreter.expand(run[-1]).beyond
-    return (*run, *islice((after for after in cut if problem.step_shows(subject, run[-1], after)), 1))
+        run = (packed[i * size : (i + 1) * size] for i in range(self._run.length + 1))
+        return self.walker.unpacked_run(self._subject, run)

@@ -32,6 +32,23 @@ class Actions:
         label = Label("Next", relation.expr.span, ())
         self.statement = self._branches(relation.expr, lowering.env_of(relation), label, (), is_whole=True)
 
+    def by_label(self) -> list[Node]:
+        """For each label, the statement with only its branches."""
+        found = self._split(self.statement)
+        return [found[number] for number in self.labels.values()]
+
+    def _split(self, n: Node) -> dict[int, Node]:
+        g = self._graph
+        if n.code is Code.LABEL:
+            return {n.detail: n}
+        inner = [*map(self._split, n.parts)] if n.code in (Code.ANY, Code.PICK, Code.ALL) else []
+        found: dict[int, list[Node]] = {}
+        for at, branches in enumerate(inner):
+            for label, branch in branches.items():
+                whole = branch if n.code is Code.ANY else g.node(n.code, *n.parts[:at], branch, *n.parts[at + 1 :])
+                found.setdefault(label, []).append(whole)
+        return {label: each[0] if len(each) == 1 else g.node(Code.ANY, *each) for label, each in found.items()}
+
     def _branches(self, e: Expr, env: Env, label: Label, arguments: tuple[Node, ...], *, is_whole: bool) -> Node:
         lowering, g = self._lowering, self._graph
         match e.op:

@@ -9,10 +9,12 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from ctypes import c_bool, c_size_t, c_uint32, c_uint64, c_void_p
 from enum import Enum, IntEnum, IntFlag
+from functools import cached_property
+from itertools import chain
 from pathlib import Path
 from typing import NamedTuple
 
-from quorate.native.build import BREADTH_FIRST, FAIR_RUNS
+from quorate.native.build import BREADTH_FIRST, FAIR_RUNS, WALKER
 from quorate.native.kernels import compiling, including, own_copy
 from quorate.native.library import Library, Search, in_thread
 from quorate.source import Span
@@ -33,6 +35,7 @@ class Kernel(Enum):
     PLAIN = BREADTH_FIRST, ()
     VIEW = BREADTH_FIRST, ("VIEW_AT=2",)
     FAIR = FAIR_RUNS, ("FAIRNESS",)
+    WALKS = WALKER, ("WALKS",)
 
 
 class _Form(IntEnum):
@@ -100,17 +103,34 @@ class Runtime:
         self.has_view, self._remarks = kernel is Kernel.VIEW, remarks
         self._atoms: list[Value] = [*lowering.model_values, *order.words]
         self._words = {atom: word for word, atom in enumerate(self._atoms, _FIRST_ATOM)}
-        self._values: dict[int, Value] = {}
-        self._program: Program | None = None
-        self._group: object = None  # the library reads it
+        self._state_words = 64 if kernel is Kernel.WALKS else 4  # as in sizes.h
+        self._tables: object = None  # the library reads them
         library.module_open.restype = library.module_load.restype = library.module_is_too_large.restype = c_bool
         library.module_header.restype, library.module_bytes.restype = ctypes.POINTER(c_uint32), c_uint64
-        strings = array("I", [number for each in order.words for number in (len(each), *map(ord, each))])
         self._types = bytes([0, *map(_type_of, lowering.model_values)])  # the library reads them
-        memory, types = c_uint64(budget.memory_left), self._types if any(self._types) else None
-        if not library.module_open(memory, len(lowering.model_values), types, strings.tobytes(), len(strings)):
+        self._open()
+
+    def _open(self) -> None:
+        self._values: dict[int, Value] = {}
+        self._program: Program | None = None
+        strings = array("I", [n for each in self._atoms if isinstance(each, str) for n in (len(each), *map(ord, each))])
+        memory, types = c_uint64(self._budget.memory_left), self._types if any(self._types) else None
+        if not self._c.module_open(memory, len(self._types) - 1, types, strings.tobytes(), len(strings)):
             raise Stopped("memory")
-        self.library = Library(library, "sized_kernel")
+
+    def reopen(self) -> None:
+        """Forgets the program and all values. No search may be running."""
+        self._remarks.add(self)
+        self._c.module_close()
+        self._open()
+
+    @property
+    def functions(self) -> ctypes.CDLL:
+        return self._c
+
+    @cached_property
+    def library(self) -> Library:
+        return Library(self._c, "sized_kernel")
 
     # --- programs -----------------------------------------------------------------------------------
 
@@ -133,8 +153,20 @@ class Runtime:
     def permute(self, group: Sequence[Sequence[ModelValue]]) -> None:
         """Makes the views of the loaded model canonical. Each row has the images of all model values."""
         rows = array("I", [word for row in group for word in (0, *map(self._words.__getitem__, row))])
-        self._group = rows
+        self._tables = rows
         self._c.module_set_group(c_void_p(rows.buffer_info()[0]), self._stored(_Form.SEQUENCE, range(len(group))))
+
+    def set_outlines(
+        self, nodes: Sequence[Value], parts: Iterable[tuple[Sequence[int], Sequence[Value | None]]]
+    ) -> None:
+        """Each part has the numbers and the values of a `Part` in outlines.h."""
+        rows = [[*numbers, *(0 if x is None else self._word_of(x) for x in values)] for numbers, values in parts]
+        self._tables = words = array("I", map(self._word_of, nodes)).tobytes(), array("I", chain(*rows)).tobytes()
+        self._c.module_set_outlines(words[0], len(nodes), words[1], len(rows))
+
+    def set_stopped(self, is_stopped: bool) -> None:
+        """While it is stopped, each long evaluation fails."""
+        self._c.module_stop(c_bool(is_stopped))
 
     def remarks(self) -> Iterator[tuple[Node, Remark]]:
         for number, n in enumerate(self._program.nodes if self._program else ()):
@@ -180,8 +212,8 @@ class Runtime:
         return found[::-1]
 
     def packed(self, values: Iterable[Value]) -> bytes:
-        """The state with these values of the variables, and with its view."""
-        state = (c_uint64 * 4)()
+        """The state with these values of the variables, and with its view or its outlines."""
+        state = (c_uint64 * self._state_words)()
         self._checked(self._c.module_pack(array("I", map(self._word_of, values)).tobytes(), state))
         return bytes(state)
 
@@ -194,10 +226,10 @@ class Runtime:
 
         def stop(why: Cause) -> None:
             stops.append(why)
-            self._c.module_stop(c_bool(True))
+            self.set_stopped(True)
 
         word = in_thread(query, watch, EVERY, stop)
-        self._c.module_stop(c_bool(False))
+        self.set_stopped(False)
         if stops:
             raise stop_for(stops[0])
         return self._checked(word)

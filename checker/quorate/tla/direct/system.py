@@ -73,6 +73,7 @@ class Roots(NamedTuple):
     step_goals: Sequence[Node] = ()
     view: Sequence[Node] = ()
     fairness: Sequence[Node] = ()
+    actions: Sequence[Node] = ()
 
 
 class System:
@@ -126,15 +127,23 @@ class System:
 
     def roots(self) -> Roots:
         """The model without goals, view and fairness."""
-        g, initial, step = self.graph, [*self._initial], [self.actions.statement]
+        g, initial = self.graph, [*self._initial]
         if self.lowering.uses_level:
-            level = self.variables[-1]
-            initial.append(g.node(Code.ASSIGN, level, g.literal(1)))
-            step.insert(0, g.node(Code.ASSIGN, g.primed(level), g.node(Code.PLUS, level, g.literal(1))))
+            initial.append(g.node(Code.ASSIGN, self.variables[-1], g.literal(1)))
         of_states = [each.formula for each in self.constraints if not each.is_of_steps]
         of_steps = [each.formula if each.is_of_steps else g.primed(each.formula) for each in self.constraints]
-        all_of = self.lowering.statements.all_of
-        return Roots(all_of(initial), all_of(step), g.literal(0), of_states, of_steps)
+        step = self._with_level(self.actions.statement)
+        return Roots(self.lowering.statements.all_of(initial), step, g.literal(0), of_states, of_steps)
+
+    def steps_by_label(self) -> list[Node]:
+        return [*map(self._with_level, self.actions.by_label())]
+
+    def _with_level(self, step: Node) -> Node:
+        if not self.lowering.uses_level:
+            return step
+        g, level = self.graph, self.variables[-1]
+        counted = g.node(Code.ASSIGN, g.primed(level), g.node(Code.PLUS, level, g.literal(1)))
+        return self.lowering.statements.all_of([counted, step])
 
     def root_node(self, roots: Roots) -> Node:
         g = self.graph

@@ -1,6 +1,6 @@
 /* A model (model.h) that evaluates the program of any module of TLA+, and its functions for runtime.py.
  *
- * It has static variables, so a library serves one module at a time. It is compiled with VIEW_AT or FAIRNESS if needed.
+ * It has static variables, so a library serves one module at a time. It is compiled with VIEW_AT, FAIRNESS or WALKS.
  */
 #ifndef TLA_EVALUATOR_H
 #define TLA_EVALUATOR_H
@@ -9,9 +9,16 @@
 #include "memos.h"
 #include "states.h"
 
-extern const Kernel kernel;
+/* The descriptor of the kernel, and a copy with the sizes of the program. */
+#ifdef WALKS
+#include "walks.h"
 
-Kernel sized_kernel; /* with the findings of the program */
+extern const Walker walker;
+Walker sized_walker;
+#else
+extern const Kernel kernel;
+Kernel sized_kernel;
+#endif
 
 /* The numbers that describe a node, before those of its parts and keys. As in program.py. */
 typedef struct {
@@ -110,9 +117,23 @@ bool module_load(const int32_t *code, size_t words, const uint32_t *sizes, void 
 void module_set_roots(uint32_t findings)
 {
     memcpy(&roots, program.nodes->parts, sizeof roots);
+#ifdef WALKS
+    sized_walker = walker;
+    sized_walker.findings = findings;
+    sized_walker.actions = roots.actions->count;
+#else
     sized_kernel = kernel;
     sized_kernel.shape.findings = findings;
+#endif
 }
+
+#ifdef WALKS
+/* The lists must stay until the module is closed. */
+void module_set_outlines(const Value *nodes, uint32_t node_count, const Part *parts, uint32_t part_count)
+{
+    outlines = (__typeof__(outlines)){nodes, parts, node_count, part_count};
+}
+#endif
 
 /* `rows` must stay until the next program. `all` is the list 0, 1, 2 and so on. */
 void module_set_group(const Value *rows, Value all)
@@ -121,8 +142,11 @@ void module_set_group(const Value *rows, Value all)
     group.all = all;
 }
 
+#ifndef WALKS
 /* Call this before a search runs, and with NULL after it. */
 void module_follow(Search *search) { limits.search = search; }
+#endif
+
 void module_stop(bool is_stopped) { __atomic_store_n(&limits.is_stopped, is_stopped, __ATOMIC_RELAXED); }
 uint64_t module_bytes(void) { return __atomic_load_n(&heap.bytes, __ATOMIC_RELAXED); }
 bool module_is_too_large(void) { return program.is_too_large; }
@@ -173,10 +197,13 @@ static void pack_variables(Machine *m, void *task)
 #ifdef VIEW_AT
     compute_view(m, &(Task){.state = q->packed, .view = q->packed});
 #endif
+#ifdef WALKS
+    write_outlines(m, q->words, NULL, q->packed);
+#endif
     q->result = TRUE_VALUE;
 }
 
-/* Writes the state with these values of the variables, and its view. */
+/* Writes the state with these values of the variables, and its view or its outlines. */
 Value module_pack(const Value *values, State *s) { return answer_query(pack_variables, (Query){.words = values, .packed = s}); }
 
 static void describe_step(Machine *m, const Rest *rest)

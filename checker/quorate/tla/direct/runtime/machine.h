@@ -7,7 +7,13 @@
 #define TLA_MACHINE_H
 
 #include "heap.h"
+#include "model_thread.h"
+
+#ifdef WALKS
+#include "walker.h"
+#else
 #include "search.h"
+#endif
 
 #include <setjmp.h>
 
@@ -16,6 +22,7 @@
 #define MOST_CALL_BYTES (STACK_BYTES / 2)
 #define REVIEW_EVERY (1 << 18) /* units of work */
 #define INTERVALS 64
+#define MOST_CHOICES 4
 
 /* As in runtime.py. */
 typedef enum { NO_FAILURE, UNDEFINED, TOO_LARGE, TOO_DEEP, NO_MEMORY, STOPPED } Failure;
@@ -65,6 +72,7 @@ struct Machine {
     const Node *label; /* of the step that is being taken */
     bool is_describing;
     Value arguments;   /* of that step, if the machine `is_describing` */
+    Value choices[MOST_CHOICES]; /* in a walk, those of its first arguments that are bound names */
     struct Images *images;
     int64_t bytes; /* of its memos and images */
     Value intervals[2][INTERVALS];
@@ -83,7 +91,9 @@ static struct {
 
 /* What can end an evaluation from outside. */
 static struct {
+#ifndef WALKS
     Search *search;
+#endif
     uint64_t bytes;
     bool is_stopped;
 } limits;
@@ -110,15 +120,16 @@ HOT void require(Machine *m, bool condition)
 
 static __attribute__((noinline)) void review_limits(Machine *m)
 {
-    Search *search = limits.search;
     uint64_t bytes = __atomic_load_n(&heap.bytes, __ATOMIC_RELAXED);
     m->next_review = m->work + REVIEW_EVERY;
-    if (search) {
-        poll_limits(search);
-        bytes += __atomic_load_n(&search->bytes, __ATOMIC_RELAXED);
+#ifndef WALKS
+    if (limits.search) {
+        poll_limits(limits.search);
+        if (__atomic_load_n(&limits.search->stopped, __ATOMIC_RELAXED)) fail_with(m, STOPPED);
+        bytes += __atomic_load_n(&limits.search->bytes, __ATOMIC_RELAXED);
     }
+#endif
     if (__atomic_load_n(&limits.is_stopped, __ATOMIC_RELAXED)) fail_with(m, STOPPED);
-    if (search && __atomic_load_n(&search->stopped, __ATOMIC_RELAXED)) fail_with(m, STOPPED);
     if (bytes > limits.bytes) fail_with(m, NO_MEMORY);
 }
 

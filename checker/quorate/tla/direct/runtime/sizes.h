@@ -2,14 +2,18 @@
 #ifndef TLA_SIZES_H
 #define TLA_SIZES_H
 
+#ifdef WALKS
+#define STATE_BYTES 512 /* with the words of outlines.h */
+#else
 #define STATE_BYTES 32
+#endif
 #ifdef VIEW_AT
 #define BUNDLES (2 * VIEW_AT)
 #else
 #define BUNDLES 8
 #endif
 #define ACTIONS MAX_ACTIONS
-#define FINDINGS 0 /* see `sized_kernel` */
+#define FINDINGS FIRST_GOAL /* see `module_set_roots` */
 #define BOUNDS 64
 #define STILL 0
 

@@ -302,6 +302,12 @@ OPERATION(enabled)
 STATEMENT(label)
 {
     m->label = n;
+#ifdef WALKS
+    for (uint32_t i = 0; i < MOST_CHOICES; i++) {
+        uint32_t reg = i < n->b->count ? n->b->parts[i]->reg : 0;
+        m->choices[i] = reg < program.changing ? m->registers[reg] : NO_VALUE;
+    }
+#endif
     if (m->is_describing) m->arguments = attempt_up_to(m, evaluate_part, n->b, TOO_DEEP);
     execute(m, n->a, rest);
 }

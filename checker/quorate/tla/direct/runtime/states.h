@@ -10,7 +10,11 @@
 #include "statements.h"
 #include "threads.h"
 
-/* The roots of a program, as in program.py. Each of the last seven is a list. */
+#ifdef WALKS
+#include "outlines.h"
+#endif
+
+/* The roots of a program, as in program.py. Each of the last eight is a list. */
 static struct {
     const Node *initial, *next;
     const Node *step_class; /* a number, which the graph of fair runs has in place of the action */
@@ -18,6 +22,7 @@ static struct {
     const Node *initial_goals, *state_goals, *step_goals; /* the `detail` of a goal is its finding */
     const Node *view;
     const Node *fairness; /* each has the parts "is enabled" and "is taken", and whether it is strong as its `detail` */
+    const Node *actions;  /* for walks, the parts of `next` with one label each */
 } roots;
 
 typedef Value __attribute__((may_alias)) Bundle;
@@ -65,11 +70,15 @@ typedef struct {
     uint8_t *fairness; /* for each condition: 1 if it is enabled, 2 once it is taken; NULL if the kernel does not ask */
 } Task;
 
-/* Whether a failure is an error of the module. Any other one ends the search. */
+/* Whether a failure is an error of the module. Any other one ends a search, and makes a walk drop the step. */
 static bool is_error(Worker *w, Failure failure)
 {
+#ifdef WALKS
+    if (failure >= NO_MEMORY) overflow(w);
+#else
     if (failure == NO_MEMORY) halt(w->search, STOPPED_MEMORY);
     if (failure == STOPPED) halt(w->search, STOPPED_INTERRUPTED);
+#endif
     if (failure == TOO_LARGE) __atomic_store_n(&program.is_too_large, true, __ATOMIC_RELAXED);
     return failure && failure < NO_MEMORY;
 }
@@ -107,11 +116,20 @@ static inline void check_step(Worker *w, uint64_t touched UNUSED, const State *s
     check_goals((Task){.worker = w, .state = s, .next = next, .action = action, .goals = roots.step_goals});
 }
 
+HOT void check_cut_step(const Task *t, uint32_t action, const State *next)
+{
+    check_step(t->worker, ALL_TOUCHED, t->state, action, next);
+    check_goals((Task){.worker = t->worker, .state = t->state, .next = next, .action = action, .is_cut = true,
+                       .goals = roots.state_goals});
+}
+
+#ifndef WALKS
 /* `expand` has checked these steps already. */
 static inline void check_beyond(Worker *w UNUSED, const State *s UNUSED) {}
 
 /* The steps from a state may be incomplete once the search is stopped. */
 static inline bool terminal(Worker *w, const State *s UNUSED) { return __atomic_load_n(&w->search->stopped, __ATOMIC_RELAXED); }
+#endif
 
 #ifdef VIEW_AT
 static void compute_view(Machine *m, void *task)
@@ -184,14 +202,17 @@ static void finish_step(Machine *m, const Rest *rest)
     State next = *t->state;
     pack(m, values, now, program.variables, (Bundle *)next.w);
     if (bound < 0) {
+#ifdef WALKS
+        write_outlines(m, values, now, &next);
+#endif
         emit_step(m, t, action, &next);
         return;
     }
 #ifndef FAIRNESS
     cut(t->worker, (uint32_t)bound);
-    check_step(t->worker, ALL_TOUCHED, t->state, action, &next);
-    check_goals((Task){.worker = t->worker, .state = t->state, .next = &next, .action = action, .is_cut = true,
-                       .goals = roots.state_goals});
+#endif
+#if !defined FAIRNESS && !defined WALKS
+    check_cut_step(t, action, &next);
 #endif
 }
 

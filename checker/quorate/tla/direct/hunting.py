@@ -1,0 +1,158 @@
+"""The evaluator as a model for the rounds of `hunt`.
+
+The heap keeps each value that a walk has passed. So it is emptied between rounds when it has grown. The labels of a run
+do not depend on the heap, and stay valid.
+"""
+
+from __future__ import annotations
+
+import ctypes
+from collections.abc import Iterable, Sequence
+from functools import cached_property
+from random import Random
+
+from quorate.bounds import Constraint
+from quorate.hunt.features import StateLeaf
+from quorate.hunt.novelty import SOURCE, NoveltyWalks
+from quorate.hunt.rounds import MOST_STARTS, SAMPLED_STARTS, Hunt, Hunter
+from quorate.hunt.strategies import ModelFacts
+from quorate.native import kernels
+from quorate.native.build import build
+from quorate.native.kernels import compiling
+from quorate.native.library import Search, Stop
+from quorate.native.walks.walker import WalkResult
+from quorate.search.answer import DEADLOCK, ERROR, Answer, End
+from quorate.search.problem import Options
+from quorate.search.progress import OnProgress
+from quorate.support.budget import Budget
+from quorate.tla.direct.features import MOST_KEYS, Features
+from quorate.tla.direct.graph import all_reads
+from quorate.tla.direct.runtime import Runtime
+from quorate.tla.direct.safety import Goal, with_goals
+from quorate.tla.direct.system import System
+from quorate.tla.direct.traces import Row
+
+HEAP_BYTES = 256 << 20
+"""The growth of the heap after which it is emptied. Less would make the memos start again more often."""
+
+_KEPT_STARTS = 5 * MOST_STARTS
+
+
+def sampled_states(runtime: Runtime, search: Search, seed: int) -> list[Row]:
+    """The states of a search, or some of them if they are very many."""
+    numbers = range(search.counts().states)
+    chosen = numbers if len(numbers) <= _KEPT_STARTS else Random(seed).sample(numbers, _KEPT_STARTS)
+    return [runtime.variables(search.state(number)) for number in chosen]
+
+
+def compiled_searches(budget: Budget) -> ctypes.CDLL:
+    """Raises Unavailable and Stopped."""
+    with compiling():
+        return build(kernels.runtime(SOURCE), budget)
+
+
+class ModuleWalks(NoveltyWalks):
+    """Walks from the `starts`. The `goals` are the subjects from 0 on, and `deadlock` says whether that is one too."""
+
+    DESCRIPTOR = "sized_walker"
+
+    def __init__(
+        self,
+        system: System,
+        runtime: Runtime,
+        searches: ctypes.CDLL,
+        starts: Sequence[Row],
+        goals: Sequence[Goal],
+        deadlock: Stop,
+    ) -> None:
+        self.runtime, self.model, self.searches, self.starts = runtime, runtime.functions, searches, starts
+        self._system, self._goals = system, goals
+        self._stops = {DEADLOCK: deadlock, ERROR: Stop.ALONE} | {n: each.stop for n, each in enumerate(goals)}
+        self._features = Features(starts[0][: len(system.model.variables)], system.model.order)
+        self.subjects, self.actions = [*self._stops], len(system.actions.labels)
+        self.roles = [*map(len, self._features.roles)]
+        self.bounds = [Constraint(each.name) for each in system.constraints]
+        self.load()
+
+    def load(self) -> None:
+        """Loads the model into an empty runtime."""
+        system, features = self._system, self._features
+        roots = with_goals(system, system.roots(), self._goals)._replace(actions=system.steps_by_label())
+        self.runtime.load_model(system.root_node(roots), system.variables, len(self.subjects))
+        parts = (
+            ((x.variable, field, type(x.initial) is int), (x.own, *x.keys, *[None] * (MOST_KEYS - len(x.keys))))
+            for x, field in zip(features.parts, features.fields, strict=True)
+        )
+        self.runtime.set_outlines(features.nodes, parts)
+        self._packed: dict[int, bytes] = {}
+        self.bytes_at_first = self.runtime.bytes_used
+
+    def packed(self, state: Row) -> bytes:
+        if id(state) not in self._packed:  # it is one of the starts
+            self._packed[id(state)] = self.runtime.packed(state)
+        return self._packed[id(state)]
+
+    def unpacked_run(self, subject: int, packed: Iterable[bytes]) -> tuple[Row, ...]:
+        """It lacks a step that a constraint cuts, which `Replay.with_cut_step` finds."""
+        return (*map(self.runtime.variables, packed),)
+
+    def stop_on(self, subject: int) -> Stop:
+        return self._stops[subject]
+
+    @cached_property
+    def facts(self) -> ModelFacts:
+        read, variables = all_reads(each.test for each in self._goals), self._system.variables
+        pairs = zip(self._features.parts, self._features.fields, strict=True)
+        watched = frozenset(field for part, field in pairs if variables[part.variable].reads & read)
+        return ModelFacts({leaf.field: leaf.aspect for leaf in self.leaves()}, watched, [False] * self.actions)
+
+    def leaves(self, ranks: bool = False, lengths: bool = False) -> list[StateLeaf]:
+        return [*self._features.leaves(ranks, lengths)]
+
+
+class ModuleHunter(Hunter):
+    walker: ModuleWalks
+
+    def __init__(self, walker: ModuleWalks, plan: Hunt, options: Options, progress: OnProgress) -> None:
+        super().__init__(plan, options, progress)
+        self.walker, self.starts = walker, walker.starts if len(walker.starts) <= MOST_STARTS else None
+        self.taken = self.discovered = (0,) * walker.actions
+        self._has_ended = False
+
+    def prepare(self) -> None:
+        free = self.options.budget.memory_left
+        self.share_memory(free // 2)
+        self._growth = min(HEAP_BYTES, free // 8)
+
+    def some_starts(self, chance: Random) -> Sequence[Row]:
+        return chance.sample(self.walker.starts, SAMPLED_STARTS)
+
+    def has_enough(self) -> bool:
+        stop_on = self.walker.stop_on
+        together = [each in self.found for each in self.walker.subjects if stop_on(each) is Stop.TOGETHER]
+        return Stop.ALONE in map(stop_on, self.found) or bool(together and all(together))
+
+    def adapt_walker(self, result: WalkResult) -> End | None:
+        return End.MEMORY if result.dropped else None
+
+    def may_begin_round(self) -> bool:
+        return self.walker.runtime.bytes_used <= self.walker.bytes_at_first + self._growth
+
+    def maintain_walker(self) -> None:
+        if not self._has_ended and not self.pending and not self.may_begin_round():
+            self._empty_heap()
+
+    def stop_rounds(self) -> None:
+        super().stop_rounds()
+        self._has_ended = True
+        self.walker.runtime.set_stopped(True)
+
+    def answer(self, end: End) -> Answer:
+        self.walker.runtime.set_stopped(False)
+        if self.found:
+            self._empty_heap()
+        return super().answer(end)
+
+    def _empty_heap(self) -> None:
+        self.walker.runtime.reopen()
+        self.walker.load()

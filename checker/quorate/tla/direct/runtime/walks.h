@@ -1,0 +1,78 @@
+/* The functions of model.h that only the kernel for walks needs. */
+#ifndef TLA_WALKS_H
+#define TLA_WALKS_H
+
+#include "outlines.h"
+#include "states.h"
+
+#define TALLIES 64
+
+/* Steps with the same arguments are told apart by their order, which the `tallies` count. */
+typedef struct {
+    Task task;
+    uint32_t tallies[TALLIES];
+} Offers;
+
+/* Adds a value to the nodes of a step, if it is one. Returns whether the walk admits it. */
+HOT bool joins_party(const Worker *w, Value v, uint64_t *party)
+{
+    uint32_t node = node_number(v);
+    if (node && *party < UINT16_MAX) *party = *party * (outlines.node_count + 1) + node;
+    return !node || admits(w, node - 1);
+}
+
+/* The nodes of a step are among its arguments, or are named in a message there. */
+static void offer_step(Machine *m, const Rest *rest)
+{
+    Offers *offers = (Offers *)rest;
+    Worker *w = offers->task.worker;
+    uint64_t key = 0, party = 0;
+    bool is_admitted = true;
+    for (const Value *choice = m->choices; choice < m->choices + MOST_CHOICES; choice++) {
+        key = mix(key, outline_of(m, *choice, NO_VALUE, OUTLINE_DEPTH));
+        is_admitted &= joins_party(w, *choice, &party);
+        if (form_of(*choice) != FUNCTION && form_of(*choice) != SEQUENCE) continue;
+        FOR_EACH_ITEM(item, *choice) is_admitted &= is_small_number(*item) || joins_party(w, *item, &party);
+    }
+    key += offers->tallies[mix(key, party) % TALLIES]++;
+    spend(m, 16);
+    if (!is_admitted) return;
+    offer(w, key, party, raises_number(m, primed_registers(m), state_registers(m)));
+    if (accepts(w)) finish_step(m, rest);
+}
+
+static void take_action_steps(Machine *m, void *task)
+{
+    Task *t = task;
+    load_state_registers(m, t->state, NULL);
+    execute(m, roots.actions->parts[t->action], &t->rest);
+}
+
+static inline void expand_action(Worker *w, uint32_t action, const State *s)
+{
+    if (action >= roots.actions->count) return;
+    Offers offers = {.task = {{offer_step}, .worker = w, .state = s, .action = action}};
+    if (is_error(w, run_job(true, take_action_steps, &offers))) undefined(w, ERROR, action);
+}
+
+static void finish_cut_step(Machine *m, const Rest *rest)
+{
+    const Task *t = (const Task *)rest;
+    const Value *now = state_registers(m), *values = primed_registers(m);
+    check_new_values(m, values, now);
+    if (first_cut(m, roots.step_constraints) < 0 || same_words(values, now, program.variables)) return;
+    State next = *t->state;
+    pack(m, values, now, program.variables, (Bundle *)next.w);
+    check_cut_step(t, 0, &next);
+}
+
+static inline void check_beyond(Worker *w, const State *s)
+{
+    Task t = {{finish_cut_step}, .worker = w, .state = s};
+    if (is_error(w, run_job(true, take_module_steps, &t))) undefined(w, ERROR, 0);
+}
+
+static inline bool is_fault(uint32_t action UNUSED) { return false; }
+static inline bool terminal(Worker *w UNUSED, const State *s UNUSED) { return false; }
+
+#endif

@@ -1,0 +1,316 @@
+"""The searches for the verdict about a module: for safety, for fair runs, and a hunt."""
+
+from __future__ import annotations
+
+import sys
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from contextlib import AbstractContextManager
+from dataclasses import replace
+from typing import TYPE_CHECKING
+
+from quorate.bounds import Bound, Constraint
+from quorate.interpret.replay import place
+from quorate.native.library import Search, Stop
+from quorate.search.answer import Answer, End
+from quorate.search.check import Extent, extent
+from quorate.search.problem import Options
+from quorate.search.progress import OnProgress, Progress, in_stage
+from quorate.search.reporting.forecast import Forecast
+from quorate.source import Span
+from quorate.support.budget import STOPS, cause_of
+from quorate.tla.direct.liveness import FairRuns, UndefinedInGraph
+from quorate.tla.direct.replay import DEADLOCK_RESULT, Replay, open_result
+from quorate.tla.direct.runtime import Kernel, NoValue, Remark, Remarks, Runtime, opened
+from quorate.tla.direct.safety import DEADLOCK, ERROR, FIRST_GOAL, Goal, run_to, searched, with_goals
+from quorate.tla.direct.sampling import Sampler
+from quorate.tla.direct.symmetry import Symmetry
+from quorate.tla.direct.system import Claim, Occasion, System
+from quorate.tla.direct.traces import Row, Traces
+from quorate.tla.errors import Undefined
+from quorate.tla.loading import LoadedModule
+from quorate.verdict import ActionCount, Assurance, Census, Clause, PropertyResult, Status, Verdict, cut_text
+
+if TYPE_CHECKING:
+    from quorate.hunt.rounds import Hunt
+
+_WORK_AT_LIMIT = 100_000  # for the reference, which lists huge sets lazily
+_COVERED = Assurance.EXHAUSTIVE, Assurance.BOUNDED
+_DEADLOCK_ADVICE = "if the deadlock is an intended end, add `CHECK_DEADLOCK FALSE` to the configuration"
+
+
+class Searches:
+    """The searches for one verdict. They add their `remarks`, and recommend the command `hunt` if they are too long."""
+
+    def __init__(self, system: System, module: LoadedModule, remarks: Remarks, hunt: str) -> None:
+        self._system, self._reference, self._remarks, self._hunt = system, module.reference, remarks, hunt
+        self._config = system.model.config
+        self._premises = [*dict.fromkeys(system.premises())]
+
+    def decide(self, verdict: Verdict, options: Options, progress: OnProgress) -> Verdict:
+        wanted = [each for each in self._system.liveness if open_result(each) in verdict.properties]
+        decided, end = self._safety(verdict, options, progress)
+        if wanted and (end is not End.COMPLETE or any(each.is_error for each in decided.properties)):
+            why = "not checked: the search did not cover all states"
+            decided = _with_results(decided, [replace(open_result(each), message=why) for each in wanted])
+            decided = replace(decided, error_free=None)
+        elif wanted:
+            try:
+                decided = self._liveness(decided, wanted, options, in_stage(progress, "fair runs"))
+            except UndefinedInGraph as failure:
+                decided, _ = self._safety(verdict, replace(options, symmetry=False), progress, failure.goals)
+                if not decided.cut and not any(each.is_error for each in decided.properties):
+                    raise NoValue from None
+        return _concluded(decided)
+
+    def _opened(self, kernel: Kernel, options: Options) -> AbstractContextManager[Runtime]:
+        system = self._system
+        return opened(kernel, system.lowering, system.model.order, options.budget, self._remarks)
+
+    def _replay(self, runtime: Runtime) -> Replay:
+        return Replay(self._system, self._reference, Traces(self._system, runtime))
+
+    def _sampler(self, runtime: Runtime) -> Sampler:
+        return Sampler(
+            self._system, self._reference, self._replay(runtime), may_clash=bool(self._remarks.places[Remark.CLASH])
+        )
+
+    # --- safety -------------------------------------------------------------------------------------
+
+    def _safety(
+        self,
+        verdict: Verdict,
+        options: Options,
+        progress: OnProgress,
+        more: Sequence[Goal] = (),
+        on_end: Callable[[Runtime, Search], None] = lambda *_: None,
+    ) -> tuple[Verdict, End]:
+        system, g = self._system, self._system.graph
+        goals, deadlock = self._goals(verdict, options)
+        goals += (*(Goal(Occasion.IN_STATES, each.occurs) for each in self._premises), *more)
+        is_symmetric = system.symmetry is not None and options.symmetry is not False
+        has_view = is_symmetric or self._config.view is not None or system.lowering.uses_level
+        roots = with_goals(system, system.roots(), goals)._replace(view=system.view * has_view)
+        stops = [deadlock, Stop.ALONE, *(each.stop for each in goals)]
+        forecast = Forecast(options, self._hunt)
+
+        def report(now: Progress) -> None:
+            warning = forecast.warning_after(now)
+            if progress is not None:
+                progress(replace(now, warning=warning))
+
+        with self._opened(Kernel.VIEW if has_view else Kernel.PLAIN, options) as runtime:
+            system.lowering.statements.finish()
+            symmetric = system.root_node(roots._replace(initial=g.true, initial_goals=()))
+            symmetry = Symmetry(system, runtime, [symmetric]) if is_symmetric else None
+            runtime.load_model(system.root_node(roots), system.variables, len(stops))
+            if symmetry:
+                runtime.permute(symmetry.group)
+            with searched(runtime, stops, options, report) as (search, end):
+                self._remarks.add(runtime)
+                on_end(runtime, search)
+                answer = self._answer_of(search, end)
+                verdict = self._with_findings(verdict, runtime, search, answer, extent(answer, options))
+                verdict = replace(verdict, notes=(*verdict.notes, *filter(None, [forecast.note(answer)])))
+                return self._with_reductions(verdict, runtime, symmetry), end
+
+    def _goals(self, verdict: Verdict, options: Options) -> tuple[list[Goal], Stop]:
+        """The violations of safety, and whether a deadlock ends the search."""
+        system = self._system
+        stop = Stop.ALONE if options.stop_at_first else Stop.NEVER if system.liveness else Stop.TOGETHER
+        goals = [Goal(each.occasion, system.graph.negation(each.formula), stop) for each in system.safety]
+        return goals, stop if DEADLOCK_RESULT in verdict.properties else Stop.IGNORED
+
+    def _with_findings(
+        self, verdict: Verdict, runtime: Runtime, search: Search, answer: Answer, reach: Extent
+    ) -> Verdict:
+        system, replay = self._system, self._replay(runtime)
+        if (packed := run_to(search, ERROR)) and not any(packed[0]):
+            with self._reference.limited(_WORK_AT_LIMIT if runtime.is_too_large else sys.maxsize):
+                raise replay.initial_error()
+
+        runs = {
+            number: [*map(runtime.variables, packed)]
+            for number in range(FIRST_GOAL + len(system.safety))
+            if (packed := run_to(search, number))
+        }
+        results = self._results_of(runs, verdict, replay)
+        reach = _up_to_error(reach, results)
+        if reach.assurance in _COVERED:
+            if not results and not answer.states:
+                span, hint = (
+                    system.model.behaviour().inits[0].expr.span,
+                    "check `Init`, the constants and the constraints",
+                )
+                raise Undefined("the model has no initial state", span, hint)
+            origins = {claim.origin for number, claim in enumerate(system.safety, FIRST_GOAL) if number in runs}
+            self._sampler(runtime).check_search(runtime, search, [x for x in system.safety if x.origin not in origins])
+        vacuous = self._vacuous(search) if reach.assurance is Assurance.EXHAUSTIVE else ()
+        return _with_reach(verdict, results, reach, self._census(answer, vacuous))
+
+    def _results_of(self, runs: Mapping[int, Sequence[Row]], verdict: Verdict, replay: Replay) -> list[PropertyResult]:
+        """The results for the runs to some findings."""
+        results = [replay.violation(x, runs[n]) for n, x in enumerate(self._system.safety, FIRST_GOAL) if n in runs]
+        results += (
+            [replay.deadlock(runs[DEADLOCK])] if DEADLOCK in runs and DEADLOCK_RESULT in verdict.properties else []
+        )
+        return [*results, replay.error(runs[ERROR])] if ERROR in runs else results
+
+    def _answer_of(self, search: Search, end: End) -> Answer:
+        counts, (taken, discovered, cuts) = search.counts(), search.by_action()
+        bounds: dict[Bound, int] = {}
+        for each, count in zip(self._system.constraints, cuts, strict=False):
+            bounds[Constraint(each.name)] = bounds.get(Constraint(each.name), 0) + count
+        sizes = counts.states, counts.transitions, counts.depth, counts.states - counts.expanded
+        return Answer(end, *sizes, (*taken,), (*discovered,), bounds, (), counts.seconds)
+
+    def _census(self, answer: Answer, vacuous: Iterable[Span] = ()) -> Census:
+        system, actions = self._system, dict[tuple[str, Span | None], ActionCount]()
+        for (name, span, _), number in system.actions.labels.items():
+            old = actions.get((name, span), ActionCount(name, 0, 0, place(span) if span else None))
+            actions[name, span] = replace(
+                old, taken=old.taken + answer.taken[number], discovered=old.discovered + answer.discovered[number]
+            )
+        bounds = ((str(bound), count) for bound, count in answer.bounds.items() if count)
+        clauses = (Clause(system.model.modules.code(span), (), place(span)) for span in vacuous)
+        sizes = answer.states, answer.transitions, answer.depth, answer.frontier
+        return Census(*sizes, (*actions.values(),), (*bounds,), (*clauses,))
+
+    def _vacuous(self, search: Search) -> Iterator[Span]:
+        """The implications whose premise is true for none of their uses."""
+        first = FIRST_GOAL + len(self._system.safety)
+        occurring = {each.span for number, each in enumerate(self._premises, first) if search.finding(number)}
+        return iter(dict.fromkeys(each.span for each in self._premises if each.span not in occurring))
+
+    def _with_reductions(self, verdict: Verdict, runtime: Runtime, symmetry: Symmetry | None) -> Verdict:
+        """The verdict with the view and the symmetry that it assumes."""
+        config, notes = self._config, list[str]()
+        assumed = [f"VIEW {config.view.text}"] if config.view else []
+        if symmetry and config.symmetry and (moved := symmetry.moved):
+            sets = [
+                x.name.text for x in config.settings if isinstance(x.value, frozenset) and x.value and x.value <= moved
+            ]
+            verdict = replace(verdict, census=replace(verdict.census, symmetry=(*sets,) or (config.symmetry.text,)))
+            if ties := symmetry.doubts():
+                assumed.append(f"SYMMETRY {config.symmetry.text}")
+                where = min((each.span.place for each in ties if each.span), default="one place")
+                notes.append(
+                    f"the result at {where} may distinguish symmetric values; `--no-symmetry` checks all states"
+                )
+        if symmetry and config.symmetry and symmetry.is_reduced:
+            notes.append(
+                f"a constant distinguishes values that `{config.symmetry.text}` permutes, so these are not merged"
+            )
+        return replace(verdict, view=", ".join(assumed), assumes_view=bool(assumed), notes=(*verdict.notes, *notes))
+
+    # --- hunts --------------------------------------------------------------------------------------
+
+    def hunt(self, verdict: Verdict, plan: Hunt, options: Options, progress: OnProgress) -> Verdict:
+        """A search without steps lists and checks the initial states."""
+        from quorate.hunt.hunt import extent_of_hunt
+        from quorate.tla.direct.hunting import ModuleHunter, ModuleWalks, compiled_searches, sampled_states
+
+        system, starts = self._system, list[Row]()
+
+        def keep_starts(runtime: Runtime, search: Search) -> None:
+            starts.extend(sampled_states(runtime, search, plan.seed))
+
+        without_steps = replace(options, depth=0, symmetry=False, threads=1)
+        first, _ = self._safety(verdict, without_steps, in_stage(progress, "initial states"), on_end=keep_starts)
+        if first.assurance not in _COVERED or not starts:
+            return _concluded(first)
+        goals, deadlock = self._goals(verdict, options)
+        initial = [each for each in first.properties if each.status is Status.VIOLATED]
+        with self._opened(Kernel.WALKS, options) as runtime:
+            walks = ModuleWalks(system, runtime, compiled_searches(options.budget), starts, goals, deadlock)
+            hunter = ModuleHunter(walks, plan, options, progress)
+            answer, replay = hunter.answer(hunter.run()), self._replay(runtime)
+            runs: dict[int, Sequence[Row]] = {walks.subjects.index(each.subject): each.run for each in answer.found}
+            runs |= {n: replay.with_cut_step(x, runs[n]) for n, x in enumerate(system.safety, FIRST_GOAL) if n in runs}
+            results = [*initial, *self._results_of(runs, verdict, replay)]
+            self._remarks.add(runtime)
+        verdict = _with_reach(
+            verdict, results, _up_to_error(extent_of_hunt(answer, options), results), self._census(answer)
+        )
+        notes = dict.fromkeys((*verdict.notes, *answer.notes))
+        return _concluded(replace(verdict, engine=answer.engine, seed=plan.seed, notes=(*notes,)))
+
+    # --- liveness -----------------------------------------------------------------------------------
+
+    def _liveness(self, verdict: Verdict, claims: Sequence[Claim], options: Options, progress: OnProgress) -> Verdict:
+        """The search for fair runs uses no view and no symmetry, which can hide them."""
+        system, results = self._system, {each: open_result(each) for each in claims}
+        try:
+            with self._opened(Kernel.FAIR, options) as runtime:
+                runs = FairRuns(system, runtime, claims)
+                try:
+                    runs.search(options, progress)
+                except STOPS as stop:
+                    verdict = replace(verdict, cut=cause_of(stop))
+                runtime.load_model(system.root_node(system.roots()), system.variables, FIRST_GOAL)
+                replay = self._replay(runtime)
+                results |= {claim: replay.endless_violation(claim, lasso) for claim, lasso in runs.violations.items()}
+                if not verdict.cut:
+                    held = [each for each in claims if each not in runs.violations]
+                    self._sampler(runtime).check_fair_runs(runs.behaviour, held)
+                    results |= {each: _of_all_runs(each, runs, verdict.census) for each in held}
+        except STOPS as stop:
+            verdict = replace(verdict, cut=cause_of(stop))
+        found = [
+            replace(x, message=x.message or cut_text(verdict.cut)) if x.status is Status.UNKNOWN else x
+            for x in results.values()
+        ]
+        if open_ := [each for each in found if each.status is Status.UNKNOWN or each.is_error]:
+            reason = "; ".join(f"{each.name} is not decided: {each.message}" for each in open_)
+            verdict = replace(verdict, assurance=Assurance.INCONCLUSIVE, reason=reason, error_free=None)
+        return _with_results(verdict, found)
+
+
+def _of_all_runs(claim: Claim, runs: FairRuns, census: Census) -> PropertyResult:
+    """The result for a property that no fair run within the constraints violates."""
+    is_cut = bool(census.bounds)
+    if is_cut and runs.behaviour is None:
+        return replace(open_result(claim), message="every fair run leaves the constraints")
+    vacuous = "vacuous: its premise is never true" if claim in runs.unbegun else ""
+    vacuous = "vacuous: the specification has no behaviour" if runs.behaviour is None else vacuous
+    message = "; ".join(filter(None, (vacuous, "only within the constraints" * is_cut)))
+    return replace(
+        open_result(claim), status=Status.HOLDS, message=message, vacuous=bool(vacuous), only_within_bounds=is_cut
+    )
+
+
+def _up_to_error(reach: Extent, results: Sequence[PropertyResult]) -> Extent:
+    error = next((each for each in results if each.is_error), None)
+    return reach if error is None else Extent(Assurance.INCONCLUSIVE, error.message, cut=reach.cut)
+
+
+def _with_reach(verdict: Verdict, results: Sequence[PropertyResult], reach: Extent, census: Census) -> Verdict:
+    """The verdict with the results of a search for safety."""
+    unseen = (_unseen(each, reach) for each in verdict.properties if each.kind != Occasion.IN_RUNS.kind)
+    notes = [_DEADLOCK_ADVICE] * any(each.kind == DEADLOCK_RESULT.kind for each in results)
+    return replace(
+        _with_results(_with_results(verdict, [*unseen]), results),
+        assurance=reach.assurance,
+        reason=reach.reason,
+        depth_bound=reach.depth,
+        cut=reach.cut,
+        census=census,
+        notes=(*verdict.notes, *notes),
+        error_free=reach.assurance if reach.assurance in _COVERED else None,
+    )
+
+
+def _unseen(result: PropertyResult, reach: Extent) -> PropertyResult:
+    return (
+        replace(result, status=Status.HOLDS) if reach.assurance in _COVERED else replace(result, message=reach.unseen)
+    )
+
+
+def _with_results(verdict: Verdict, results: Sequence[PropertyResult]) -> Verdict:
+    """The verdict with these results in place of those for the same properties, and with the first error."""
+    new = {(each.name, each.kind): each for each in reversed(results)}
+    kept = [new.pop((each.name, each.kind), each) for each in verdict.properties]
+    return replace(verdict, properties=(*kept, *new.values()))
+
+
+def _concluded(verdict: Verdict) -> Verdict:
+    return replace(verdict, assurance=Assurance.VIOLATED, reason="") if verdict.violations else verdict
