@@ -96,8 +96,8 @@ def test_numbers_can_grow_at_different_rates(total):
         ("delay > 100", CLEAN),
         ("delay > 1000000000", CLEAN),
         ("delay / 1000 > 1000", CLEAN),
-        ("delay > 1000 * total", WARNING),  # no recurrent set shows that these two stay enabled
-        ("delay % 1048576 == 0", WARNING),
+        ("delay > 1000 * total", CLEAN),
+        ("delay % 1048576 == 0", CLEAN),
         ("delay / 1000000000 > 1000000000", WARNING),
         ("delay == 1048576", VIOLATED),  # it is enabled only once
         ("delay % 3 == 0", VIOLATED),
@@ -1000,3 +1000,55 @@ def test_a_loop_has_not_ended_if_it_can_begin_again_with_its_numbers(reset, expe
     ask = f"action ask\n    fair\n    require done\n    done := false{reset}"
     text = backoff("done := delay > 30 and delay < 500", "delay := delay * 2", more=ask)
     assert answer(replaced(text, ("eventually done", "not done leads to done"))) is expected
+
+
+WINDOW = """
+type Count = 0..
+state n: Count = 1
+state late: Bool = false
+state done: Bool = false
+action tick
+    fair
+    require not done and n < 3000
+    n := n + 10
+action finish
+    fair
+    require not done and n > 1000 and n < 1500
+    done := true
+action cancel
+    done := true
+liveness L
+    eventually done
+instance small
+    Count <= 100
+    allow deadlock
+"""
+
+
+@pytest.mark.parametrize(
+    "edits",
+    [
+        (),
+        (("n + 10", "n * 2"), ("3000", "1000000000000"), ("n > 1000 ", "n > 100000000 "), ("1500", "10000000000")),
+    ],
+)
+def test_a_loop_can_stop_without_its_goal_after_a_fair_step_has_waited(edits):
+    assert answer(replaced(WINDOW, *edits)) is VIOLATED
+
+
+def is_at(position):
+    steps = ["n" + ".prev" * count for count in range(position + 1)]
+    return "(" + " and ".join([*(f"{each} != zero" for each in steps[:-1]), f"{steps[-1]} == zero"]) + ")"
+
+
+@pytest.mark.parametrize("more", [f"require not {is_at(6)}", f"late := late or {is_at(4)}"])
+def test_a_loop_in_an_order_can_differ_in_its_first_rounds(more):
+    edits = (
+        ("type Count = 0..", "order Count from zero"),
+        ("Count = 1", "Count = zero"),
+        (" and n < 3000\n    n := n + 10", f"\n    {more}\n    n := n.next"),
+        ("not done and n > 1000 and n < 1500", " or ".join(map(is_at, (3, 4, 5)))),
+        ("action cancel", "action cancel\n    require n == zero and not late"),
+        ("Count <= 100", "Count = 3"),
+    )
+    assert answer(replaced(WINDOW, *edits)) is VIOLATED

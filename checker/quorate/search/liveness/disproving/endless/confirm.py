@@ -5,10 +5,10 @@ from __future__ import annotations
 import math
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
+from dataclasses import replace
 
 from quorate.interpret.replay import NotARun
 from quorate.interpret.runs import Run
-from quorate.language.passes.constraints import constraints_of
 from quorate.search.liveness.advice import advice
 from quorate.search.liveness.assumptions import listed
 from quorate.search.liveness.disproving.endless.attempt import OBSTACLES, Attempt
@@ -41,27 +41,22 @@ def judge_loop(source: ClauseView, candidate: LoopCandidate, attempt: Attempt, *
     """Judge the run that repeats the loop, if that is `exact`, and else the run that adapts it. Raises Stopped.
 
     Where the loop cannot go on, the system may give up, or go on in another loop. So that place is kept for another
-    search. Finitely many rounds say little about later ones, so a loop that fails is open, unless it is shown to be
-    unfair forever, its longest run `has_ended`, or it `is_artefact`.
+    search. These runs give up as soon as a round looks wrong, so only a `_PlainTrial` can refute the loop.
     """
-    trials = [_Trial(source, candidate, attempt, adapts) for adapts in ((False, True) if exact else (True,))]
-    for trial in trials:
+    for adapts in (False, True) if exact else (True,):
+        trial = _Trial(source, candidate, attempt, adapts)
         try:
             return trial.judgement()
         except (Stuck, NotARun):
-            if trial is trials[0] and trial.latest is not None and (end := trial.latest.loose_end()):
+            if adapts != exact and trial.latest is not None and (end := trial.latest.loose_end()):
                 attempt.loose_ends.append(end)
         except EndsWith as end:
             attempt.notes[f"steps can put off {attempt.name} until {end} ends, which the spec observes"] = None
-            if trial is trials[0]:
+            if adapts != exact:
                 return Refuted()
         except OBSTACLES as obstacle:
             return trial.untried(attempt.reason_of(obstacle))
-    longest = max(reversed(trials), key=lambda each: len(each.latest.rounds) if each.latest else 0)
-    with suppress(*OBSTACLES):
-        if (exact and trials[0].is_unfair_forever) or longest.has_ended or all(each.is_artefact for each in trials):
-            return Refuted()
-    return longest.unrepeated()
+    return _PlainTrial(source, candidate, attempt, adapts=True).last_judgement() if exact else trial.unrepeated()
 
 
 def _loop_start(run: RepeatedRun) -> int:
@@ -81,9 +76,6 @@ def _first_round(run: RepeatedRun, start: int) -> tuple[int, int]:
 class _Trial(LoopRuns):
     """Judges the runs. Its methods raise Stuck or NotARun if they fail, EndsWith, and `OBSTACLES`."""
 
-    is_unfair_forever = False
-    """Whether the rounds are shown to repeat forever, and to neglect a fair step to the goal."""
-
     def judgement(self) -> Judgement:
         run = self.unrolled(ROUNDS, self.source.system.sizes, EXTRA if self.adapts else NEEDED)
         if found := self.certain(run):
@@ -102,25 +94,6 @@ class _Trial(LoopRuns):
                 raise
         run = self.continued(run, self.most, EXTRA)
         return self.certain(run) or self.uncertain(run)
-
-    @property
-    def has_ended(self) -> bool:
-        """Whether the run has come to a state from which the actions of the loop lead no further."""
-        actions = {edge.step.taken.action for edge in self.candidate.loop}
-        return bool(actions) and self.latest is not None and not self.latest.can_go_on_with(actions)
-
-    @property
-    def is_artefact(self) -> bool:
-        """Whether a loop that has failed exists only because the graph has merged states that the spec tells apart.
-
-        It has failed in its first rounds, and the spec has nothing by which later rounds could differ in a way that no
-        outline shows: no numbers, and no bound or constraint that stays.
-        """
-        bounds = self.source.system.bounds
-        if bounds.numbers or bounds.unlifted or any(map(constraints_of, bounds.spec.actions)):
-            return False
-        run = self.latest
-        return run is None or len(run.rounds) <= LEAST_ROUNDS or (self.adapts and run.is_closed)
 
     def has_numbers(self, run: RepeatedRun) -> bool:
         return not self.bounds.numbers.keys().isdisjoint(run.moving)
@@ -220,7 +193,6 @@ class _Trial(LoopRuns):
                 start = recurrent_start(run)
         except NeverViolates as loop:
             if run.neglects_step_to_goal(loop.start):
-                self.is_unfair_forever = True
                 raise
         if start is None:
             return None
@@ -346,3 +318,32 @@ class _Trial(LoopRuns):
 
         with self.attempt.meter.in_one_piece():  # or the work for the run would be lost
             return loop_of(system, run.execution, start, run.view.violation, is_due)
+
+
+class _PlainTrial(_Trial):
+    """Judges the run that takes the actions of the loop again and again, whatever states they lead to."""
+
+    def add_round(self, run: RepeatedRun) -> None:
+        run.repeat_actions(self.candidate.loop)
+
+    def last_judgement(self) -> Judgement:
+        """Finitely many rounds say little about later ones. So the run is refuted only if all of it is known: it stops,
+        comes back to a state, or stays in a recurrent set."""
+        with suppress(Stuck, *OBSTACLES):
+            try:
+                found = self.judgement()
+                return replace(found, suspicion=Suspicion.REMOTE) if isinstance(found, Open) else found
+            except NeverViolates:
+                return Refuted()
+            except EndsWith:  # a run that uses up such an order is no violation, but is shown if it looks like one
+                if self.latest is not None and not self.is_fair_lately(self.latest, LEAST_ROUNDS - 1):
+                    return Refuted()
+            except NotARun:
+                if self.latest is not None and self.latest.is_closed and not self.may_begin_again(self.latest):
+                    return Refuted()
+        return self.unrepeated()
+
+    def may_begin_again(self, run: RepeatedRun) -> bool:
+        """Whether a loop that has stopped may go on later with its numbers, as after the next premise."""
+        actions = {edge.step.taken.action for edge in self.candidate.loop}
+        return bool(self.bounds.numbers) and _loop_start(run) == len(run.steps) and run.can_go_on_with(actions)

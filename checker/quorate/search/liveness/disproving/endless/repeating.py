@@ -81,12 +81,15 @@ class LoopRuns:
     def system_of(self) -> Callable[[tuple[int, ...]], System]:
         return cache(partial(self.source.system.with_sizes, bounds=self.bounds, meter=self.attempt.meter))
 
+    def add_round(self, run: RepeatedRun) -> None:
+        (run.adapt if self.adapts else run.repeat)(self.candidate.loop)
+
     def add_rounds(self, run: RepeatedRun, rounds: int, end: float) -> None:
         try:
             while len(run.rounds) <= rounds and not run.is_closed:
                 if self.attempt.meter.spent > end and len(run.rounds) > LEAST_ROUNDS:
                     return run.end_early(NO_WORK)
-                (run.adapt if self.adapts else run.repeat)(self.candidate.loop)
+                self.add_round(run)
         except Blocked:
             run.end_early(BLOCKED)
         except OBSTACLES as obstacle:

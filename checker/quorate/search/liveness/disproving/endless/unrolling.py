@@ -149,6 +149,17 @@ class RepeatedRun:
 
     # --- rounds that differ from the loop -----------------------------------------------------------
 
+    def repeat_actions(self, loop: Sequence[ShiftEdge]) -> None:
+        """Take one more round with those steps of the loop that are possible, also if they reach the goal."""
+        for edge in loop:
+            if steps := self._steps_for(edge):
+                self._take(self._closest(edge, steps))
+            elif None in self._successors(self.states[-1], [edge.step.taken.action]):
+                self._require_room_to_skip()
+                raise Blocked
+            self._node = edge.target
+        self.rounds.append(len(self.steps))
+
     def adapt(self, loop: Sequence[ShiftEdge]) -> None:
         """Take one more round that avoids the goal: those steps of the loop that are possible, and then whatever the
         fair steps need that have waited all this time. Raises Stuck if one of them can only reach the goal."""
