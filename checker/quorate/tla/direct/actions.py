@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from typing import NamedTuple
 
 from quorate.source import Span
@@ -41,7 +42,7 @@ class Actions:
         g = self._graph
         if n.code is Code.LABEL:
             return {n.detail: n}
-        inner = [*map(self._split, n.parts)] if n.code in (Code.ANY, Code.PICK, Code.ALL) else []
+        inner = [*map(self._split, n.parts)] if n.code in (Code.ANY, Code.PICK, Code.BIND, Code.ALL) else []
         found: dict[int, list[Node]] = {}
         for at, branches in enumerate(inner):
             for label, branch in branches.items():
@@ -68,7 +69,9 @@ class Actions:
                 (binder,), (name,) = e.binds, lowering.names_for(e, env, 1, all_reads(arguments))
                 label, inner = label._replace(parameters=(*label.parameters, binder.name)), {**env, binder: name}
                 body = self._branches(e.args[1], inner, label, (*arguments, name), is_whole=False)
-                return g.node(Code.PICK, name, lowering.domain(binder, e.args[0], env), body)
+                pick = g.node(Code.PICK, name, lowering.domain(binder, e.args[0], env), body)
+                later = (lowering.domain(each.binds[0], each.args[0], env) for each in _further_bounds(e))
+                return lowering.after_sets(later, pick, Code.BIND)
             case Op.AND if len(e.args) == 1:
                 return self._branches(e.args[0], env, label, arguments, is_whole=is_whole)
             case Op.AND if is_whole and (choice := next(filter(_is_choice, e.args), None)):
@@ -88,6 +91,14 @@ class Actions:
 
     def _of(self, e: Expr, env: Env) -> Node:
         return self._lowering.statements.statement(self._lowering.node(e, env), Mode.STEP)
+
+
+def _further_bounds(e: Expr) -> Iterator[Expr]:
+    """The quantifiers for the other names of `\\E a \\in S, b \\in T`."""
+    inner = e.args[-1]
+    while inner.op is e.op and e.span and inner.span is e.span:
+        yield inner
+        inner = inner.args[-1]
 
 
 def _is_action(definition: Definition) -> bool:

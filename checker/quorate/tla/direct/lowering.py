@@ -233,10 +233,17 @@ class Lowering:
             bounds, body = [*bounds, (body.binds[0], body.args[0])], body.args[-1]
         names = self.names_for(e, env, len(bounds))
         found = self.node(body, {**env, **{binder: name for (binder, _), name in zip(bounds, names, strict=True)}})
-        for name, (binder, among) in zip(names, bounds, strict=True):  # as in TLC, the first name changes fastest
-            found = g.node(_BINDERS.get(e.op, Code.IMAGE), name, self.domain(binder, among, env), found)
+        sets = [self.domain(binder, among, env) for binder, among in bounds]
+        for name, among in zip(names, sets, strict=True):  # as in TLC, the first name changes fastest
+            found = g.node(_BINDERS.get(e.op, Code.IMAGE), name, among, found)
             found = g.node(Code.FLATTEN, found) if e.op is Op.IMAGE and name is not names[0] else found
-        return found
+        return found if found.is_temporal else self.after_sets(sets[:-1], found, Code.LET)
+
+    def after_sets(self, sets: Iterable[Node], result: Node, binder: Code) -> Node:
+        """TLC computes all sets of a quantifier first. So an error in one counts even if another one is empty."""
+        for each in (x for x in sets if x.reads and x.parts):
+            result = self.graph.node(binder, *self.graph.names(1, result.reads), each, result)
+        return result
 
     def _with_operator(self, e: Expr, env: Env) -> Node:
         is_fold = e.op is Op.FOLD

@@ -25,7 +25,7 @@ _MOST_INITIAL, _MOST_STEPS, _WALKS, _LONGEST = 20, 10, 20, 40
 
 
 class Sampler:
-    """Its methods raise Difference. If a comparison `may_clash`, the user has a warning for the reference's errors."""
+    """Its methods raise Difference, and the reference's errors. If a comparison `may_clash`, a warning has those."""
 
     def __init__(self, system: System, reference: Evaluator, replay: Replay, *, may_clash: bool) -> None:
         self._system, self._reference, self._replay, self._may_clash = system, reference, replay, may_clash
@@ -37,10 +37,9 @@ class Sampler:
         try:
             with self._reference.limited(_WORK), suppress(TooLarge, Unsupported, PerhapsUndefined):
                 yield
-        except Undefined as error:
+        except Undefined:  # in a part that the search has not needed, but TLC may
             if not self._may_clash:
-                where = f" at {error.span.place}" if error.span else ""
-                raise Difference(f"the search has missed an error{where}: {error.message}") from error
+                raise
 
     def check_search(self, runtime: Runtime, search: Search, claims: Sequence[Claim]) -> None:
         """Compares some initial states, and a state of each level that the search has expanded. The claims hold."""

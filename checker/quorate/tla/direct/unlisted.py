@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+
 from quorate.tla.direct.graph import INFINITE, Code, Graph, Kind, Node
 
 _DESCRIBED = INFINITE | {Code.SUBSETS, Code.PRODUCT, Code.FUNCTIONS, Code.RANGE}
@@ -27,6 +29,9 @@ def _inner_sets(n: Node) -> tuple[Node, ...]:
     return ()
 
 
+_OF_OPERANDS = _DESCRIBED | {Code.UNION, Code.WITH, Code.WITHOUT, Code.DIFFERENCE, Code.TUPLES}
+
+
 class Unlisted:
     """Makes the nodes for operations on sets."""
 
@@ -41,6 +46,22 @@ class Unlisted:
             own = {n.code} & _DESCRIBED
             self._forms[n] = frozenset(own).union(*map(self.forms, n.parts if own else _inner_sets(n)))
         return self._forms[n]
+
+    def _operands(self, n: Node) -> Iterator[Node]:
+        """The values that TLC computes to describe a set, even if no element is tested."""
+        if not self.forms(n):
+            yield n
+        else:
+            for each in n.parts if n.code in _OF_OPERANDS else n.parts[1:2] if n.code is Code.FILTER else ():
+                yield from self._operands(each)
+
+    def _after_operands(self, described: Node, result: Node) -> Node:
+        """The `result`, which is undefined if an operand of the set is."""
+        g, operands = self._graph, [x for x in dict.fromkeys(self._operands(described)) if x.parts]
+        constants = [each for each in operands if not each.reads]
+        for each in [x for x in operands if x.reads] + [g.node(Code.TUPLE, *constants)] * bool(constants):
+            result = g.node(Code.LET, *g.names(1, result.reads), each, result)
+        return result
 
     def union(self, a: Node, b: Node) -> Node:
         if b.code is Code.SET and len(b.parts) == 1:
@@ -68,7 +89,7 @@ class Unlisted:
         g = self._graph
         (name,) = g.names(1, other.reads)
         test = g.node(Code.IN, name, other)
-        return g.node(Code.FILTER, name, whole, test if is_kept else g.negation(test))
+        return self._after_operands(other, g.node(Code.FILTER, name, whole, test if is_kept else g.negation(test)))
 
     def relation(self, n: Node) -> Node:
         """A node for `IN` or `SUBSET_EQ` that lists no more than it must."""
@@ -76,13 +97,12 @@ class Unlisted:
         if not self.forms(among):
             return n
         g.span = n.span
-        if n.code is Code.SUBSET_EQ:
-            (name,) = g.names(1, among.reads)
-            return g.node(Code.FORALL, name, left, self._membership(name, among, is_strict=True))
-        if left.code is Code.NAME or among.code is Code.RANGE:
+        if n.code is Code.IN and among.code is Code.RANGE:
             return self._membership(left, among, is_strict=True)
-        (name,) = g.names(1, among.reads)
-        return g.node(Code.LET, name, left, self._membership(name, among, is_strict=True))
+        if n.code is Code.IN and left.code is Code.NAME:
+            return self._after_operands(among, self._membership(left, among, is_strict=True))
+        (name,), binder = g.names(1, among.reads), Code.LET if n.code is Code.IN else Code.FORALL
+        return self._after_operands(among, g.node(binder, name, left, self._membership(name, among, is_strict=True)))
 
     def _membership(self, v: Node, among: Node, *, is_strict: bool) -> Node:
         """A value of another kind is undefined if the test `is_strict`, and otherwise gets a remark.

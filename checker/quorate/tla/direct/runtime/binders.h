@@ -93,8 +93,6 @@ HOT bool seeks_tie(const Node *n, Value set)
     return kind_of(items[0]) != NUMBER_KIND || kind_of(items[length_of(set) - 1]) != NUMBER_KIND;
 }
 
-static Value evaluate_part(Machine *m, const Node *n) { return evaluate(m, n); }
-
 BINDER(choose)
 {
     Value chosen = NO_VALUE;

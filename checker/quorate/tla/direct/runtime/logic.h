@@ -64,14 +64,14 @@ OPERATION(equal)
 OPERATION(same)
 {
     Value a = evaluate(m, n->a);
-    return truth(a == evaluate(m, n->b));
+    return truth(are_same(m, n, a, evaluate(m, n->b)));
 }
 
 /* Like `same`, but false if the primed variable `a` has no value, because it can then get any. */
 OPERATION(kept)
 {
     Value a = m->registers[n->a->reg];
-    return truth(a && a == evaluate(m, n->b));
+    return truth(a && are_same(m, n, a, evaluate(m, n->b)));
 }
 
 /* The test of a kind before a membership. Another kind is undefined, or only gets a remark. */

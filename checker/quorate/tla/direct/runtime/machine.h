@@ -231,6 +231,8 @@ static __attribute__((noinline)) Value attempt_up_to(Machine *m, Operation *oper
     return NO_VALUE;
 }
 
+static Value evaluate_part(Machine *m, const Node *n) { return evaluate(m, n); }
+
 /* If attempts within a recursion caught TOO_DEEP, each of its levels would start it again. */
 static inline Value attempt(Machine *m, Operation *operation, const Node *n) { return attempt_up_to(m, operation, n, TOO_LARGE); }
 

@@ -153,6 +153,14 @@ HOT void note_clash(Machine *m, const Node *n)
     if (m->has_clashed) remark_clash(m, n);
 }
 
+/* For `UNCHANGED`. TLC compares the values only in some cases, so a clash only gets a remark. */
+HOT bool are_same(Machine *m, const Node *n, Value a, Value b)
+{
+    compare(m, a, b);
+    note_clash(m, n);
+    return a == b;
+}
+
 /* At a node with `detail`, a clash only gets a remark. */
 HOT bool are_equal(Machine *m, const Node *n, Value a, Value b)
 {

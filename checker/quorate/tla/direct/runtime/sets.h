@@ -157,7 +157,8 @@ OPERATION(product)
 
 OPERATION(functions)
 {
-    Value domain = evaluate_set(m, n->a), range = length_of(domain) ? evaluate_set(m, n->b) : NO_VALUE;
+    Value domain = evaluate_set(m, n->a), range = length_of(domain) ? evaluate_set(m, n->b) : attempt(m, evaluate_part, n->b);
+    require(m, range ? form_of(range) == SET : m->failure == TOO_LARGE);
     Value *sets = reserve_words(m, length_of(domain));
     FOR_EACH_ITEM(key, domain) push_word(m, range);
     return pop_product(m, domain, sets);

@@ -210,7 +210,7 @@ STATEMENT(keep)
     uint32_t i = 0, before = m->unassigned, count = 0;
     for (; i < n->key_count; i++) {
         uint32_t k = n->keys[i];
-        if (!now[k] || (next[k] && next[k] != now[k])) break;
+        if (!now[k] || (next[k] && !are_same(m, n, next[k], now[k]))) break;
         assigned |= (uint64_t)!next[k] << i;
         count += !next[k];
         next[k] = now[k];

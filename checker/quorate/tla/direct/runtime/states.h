@@ -197,6 +197,9 @@ static void finish_step(Machine *m, const Rest *rest)
     int32_t bound = first_cut(m, roots.step_constraints);
     if (same_words(values, now, program.variables)) {
         emit_still(t->worker, action);
+#if !defined FAIRNESS && !defined WALKS
+        check_step(t->worker, ALL_TOUCHED, t->state, action, t->state); /* a subscript can be undefined */
+#endif
         return;
     }
     State next = *t->state;
