@@ -1052,3 +1052,61 @@ def test_a_loop_in_an_order_can_differ_in_its_first_rounds(more):
         ("Count <= 100", "Count = 3"),
     )
     assert answer(replaced(WINDOW, *edits)) is VIOLATED
+
+
+QUOTA = """
+order Block from zero
+type Count = 0..
+state at: Block = zero
+state n: Count = 0
+state done: Bool = false
+action copy
+    fair
+    require not done and n < 20
+    if exists b in Block: b > at
+        at := at.next
+        n := n + 1
+    else
+        done := true
+liveness L
+    eventually done
+instance small
+    Block = 3
+    Count <= 3
+    allow deadlock
+"""
+
+
+@pytest.mark.parametrize("edits", [(), (("0..\n", "0..20\n"), ("    Count <= 3\n", ""))])
+def test_a_loop_can_stop_before_an_order_ends_that_the_spec_observes(edits):
+    assert answer(replaced(QUOTA, *edits)) is not CLEAN
+
+
+def test_a_premise_can_begin_within_a_late_loop():
+    text = """
+        order Id from zero
+        state now: Id = zero
+        state seen: Set[Id] = {}
+        state phase: 0..4 = 0
+        state off: Bool = false
+        action cancel
+            require seen == {}
+            off := true
+        action work
+            fair
+            require phase < 4 and not off
+            phase := phase + 1
+        action retry
+            fair
+            require phase == 4 and not off
+            phase := 0
+            if size(seen) < 60
+                seen := seen union {now}
+                now := now.next
+        liveness L
+            phase == (if size(seen) < 60 then 0 else 3) leads to off or (phase == 4 and size(seen) % 10 == 9)
+        instance small
+            Id = 3
+            allow deadlock
+        """
+    assert answer(text) is not CLEAN

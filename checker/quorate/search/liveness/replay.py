@@ -100,7 +100,7 @@ def loop_of(
     since = len(states)
     while since > 0 and not violation.goal(states[since - 1]):
         since -= 1
-    begins = since == 0 if violation.premise is None else any(map(violation.premise, states[since : loop_from + 1]))
+    begins = since == 0 if violation.premise is None else any(map(violation.premise, states[since:]))
     if since > loop_from or not begins or not any(map(violation.again, states[loop_from:])):
         raise NotARun("the reported run does not violate the property")
     loop = loop_from_state(fair_steps, run, loop_from)

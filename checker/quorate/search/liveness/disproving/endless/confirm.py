@@ -43,6 +43,7 @@ def judge_loop(source: ClauseView, candidate: LoopCandidate, attempt: Attempt, *
     Where the loop cannot go on, the system may give up, or go on in another loop. So that place is kept for another
     search. These runs give up as soon as a round looks wrong, so only a `_PlainTrial` can refute the loop.
     """
+    observed: EndsWith | None = None
     for adapts in (False, True) if exact else (True,):
         trial = _Trial(source, candidate, attempt, adapts)
         try:
@@ -50,13 +51,17 @@ def judge_loop(source: ClauseView, candidate: LoopCandidate, attempt: Attempt, *
         except (Stuck, NotARun):
             if adapts != exact and trial.latest is not None and (end := trial.latest.loose_end()):
                 attempt.loose_ends.append(end)
-        except EndsWith as end:
-            attempt.notes[f"steps can put off {attempt.name} until {end} ends, which the spec observes"] = None
-            if adapts != exact:
-                return Refuted()
+        except EndsWith as order:
+            observed = order
+            break
         except OBSTACLES as obstacle:
             return trial.untried(attempt.reason_of(obstacle))
-    return _PlainTrial(source, candidate, attempt, adapts=True).last_judgement() if exact else trial.unrepeated()
+    if not exact or attempt.open is not None:  # a run is shown anyway
+        return trial.unrepeated()
+    found = _PlainTrial(source, candidate, attempt, adapts=True).last_judgement()
+    if observed is not None and isinstance(found, Refuted):
+        attempt.notes[f"steps can put off {attempt.name} until {observed} ends, which the spec observes"] = None
+    return found
 
 
 def _loop_start(run: RepeatedRun) -> int:
@@ -326,18 +331,24 @@ class _PlainTrial(_Trial):
     def add_round(self, run: RepeatedRun) -> None:
         run.repeat_actions(self.candidate.loop)
 
+    def certain(self, run: RepeatedRun) -> Judgement | None:
+        """A run that uses up an order whose end the spec observes is no violation. But it must get that far."""
+        try:
+            return super().certain(run)
+        except EndsWith:
+            if not self.has_numbers(run) and period(run) is not None:
+                raise
+        return None
+
     def last_judgement(self) -> Judgement:
         """Finitely many rounds say little about later ones. So the run is refuted only if all of it is known: it stops,
-        comes back to a state, or stays in a recurrent set."""
+        comes back to a state, stays in a recurrent set, or uses up an order that ends."""
         with suppress(Stuck, *OBSTACLES):
             try:
                 found = self.judgement()
                 return replace(found, suspicion=Suspicion.REMOTE) if isinstance(found, Open) else found
-            except NeverViolates:
+            except (NeverViolates, EndsWith):
                 return Refuted()
-            except EndsWith:  # a run that uses up such an order is no violation, but is shown if it looks like one
-                if self.latest is not None and not self.is_fair_lately(self.latest, LEAST_ROUNDS - 1):
-                    return Refuted()
             except NotARun:
                 if self.latest is not None and self.latest.is_closed and not self.may_begin_again(self.latest):
                     return Refuted()
@@ -346,4 +357,5 @@ class _PlainTrial(_Trial):
     def may_begin_again(self, run: RepeatedRun) -> bool:
         """Whether a loop that has stopped may go on later with its numbers, as after the next premise."""
         actions = {edge.step.taken.action for edge in self.candidate.loop}
-        return bool(self.bounds.numbers) and _loop_start(run) == len(run.steps) and run.can_go_on_with(actions)
+        has_stopped = _loop_start(run) == len(run.steps)
+        return bool(actions and self.bounds.numbers) and has_stopped and run.can_go_on_with(actions)
