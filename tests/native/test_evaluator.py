@@ -95,6 +95,12 @@ def test_a_long_search_starts_again_in_generated_code(impatient: None) -> None:
     assert (found.engine, found.states, found.is_evaluated, found.notes) == ("native", 40_000, False, ())
 
 
+def test_a_long_search_with_huge_states_stays_in_the_evaluator(impatient: None) -> None:
+    table = "state table: Map[1..3000, 0..255] = [i in 1..3000 -> 0]\naction clear\n    table[x + 1] := 0\n"
+    found = answer(GRID + table, engine("auto"), threads=1)
+    assert (found.end, found.states, found.is_evaluated) == (End.COMPLETE, 40_000, True)
+
+
 def test_the_first_attempt_counts_the_work_that_it_does() -> None:
     found = answer(GRID + "invariant Near\n    forall a, b, c, d in 1..x: a + b + c + d < 12\n", engine("auto"))
     assert (found.engine, found.end) == ("interpreter", End.FOUND)

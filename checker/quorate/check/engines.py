@@ -23,6 +23,7 @@ from quorate.search.liveness.questions import FairRuns
 from quorate.search.problem import Options, Problem
 from quorate.search.progress import OnProgress
 from quorate.source import Diagnostic, SpecError
+from quorate.support import machine
 from quorate.support.budget import STOPS, Stopwatch
 from quorate.support.frozen import frozen
 from quorate.support.work import Meter, TooCostly
@@ -210,11 +211,13 @@ def _trial(problem: Problem, options: Options, _: OnProgress, *, on_disk: bool =
 
 def _evaluated(problem: Problem, options: Options, progress: OnProgress, *, brief: bool = False) -> Answer:
     from quorate.native.evaluator.engine import explore
+    from quorate.native.evaluator.hand_over import is_worth_compiling
     from quorate.native.evaluator.library import GaveUp
 
     unreduced = SMALL if brief and _TRIAL.suits(problem, options) else 0
+    hands_over = brief and is_worth_compiling(problem.interpreter.instance, options.threads or machine.cores())
     try:
-        return explore(problem, options, progress, brief=brief, unreduced=unreduced)
+        return explore(problem, options, progress, brief=hands_over, unreduced=unreduced)
     except GaveUp as reason:
         raise (TooCostly() if brief else reason) from None
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from quorate.interpret.instance import Instance
 from quorate.native.compiler import shapes as sh
+from quorate.native.compiler.lower.encoding import encoding_of
 from quorate.native.evaluator.library import Allowance
 from quorate.native.kernels import FIRST_CAPACITY
 
@@ -15,6 +16,17 @@ PATIENCE, MOST_PATIENCE = 0.2, 2.0
 
 NARROW = 16
 """Generated code for lists whose items have more bits is slow to compile and to run, so the patience grows."""
+
+HUGE_STATE = 2_000
+"""The bytes from which generated code takes longer to copy, hash and store a state than the evaluator for a step."""
+
+
+def is_worth_compiling(instance: Instance, threads: int) -> bool:
+    """Whether generated code on so many threads may be faster than the evaluator, which has one."""
+    try:
+        return 8 * encoding_of(instance, FIRST_CAPACITY).layout.state_words < HUGE_STATE * threads
+    except sh.Unsupported:
+        return True
 
 
 def allowance(instance: Instance, words: int) -> Allowance:
