@@ -1,4 +1,4 @@
-"""Edits that make mutants of a model of TLA+: of its guards, its invariants and its fairness conditions."""
+"""Edits that make mutants of a model of TLA+: of its guards, invariants, fairness conditions and types."""
 
 from __future__ import annotations
 
@@ -84,6 +84,14 @@ class Edits:
                 if text_of(node).startswith("SF"):
                     yield self._edit(module, node, lambda old: "W" + old[1:])
 
+    def types(self) -> Iterator[Edit]:
+        """Forgets a field or an index, as in `node[s] = "leader"` for `node[s].role = "leader"`."""
+        invariants = self._used(each.text for each in self._configuration.invariants)
+        for module, body in (*self._behaviour(), *invariants):
+            for node in (each for each in _nodes(body) if each.type in ("record_value", "function_evaluation")):
+                whole = text_of(node.named_children[0])
+                yield self._edit(module, node, lambda old, whole=whole: whole.ljust(len(old)))
+
     def _behaviour(self) -> Iterator[tuple[Module, Node]]:
         return self._used(each.text for each in (self._configuration.specification, self._configuration.next) if each)
 
@@ -108,7 +116,7 @@ class Edits:
         return Edit(Path(source.name).relative_to(self._home), source.text, start, end, change(source.text[start:end]))
 
 
-KINDS = (Edits.guards, Edits.invariants, Edits.fairness)
+KINDS = (Edits.guards, Edits.invariants, Edits.fairness, Edits.types)
 
 
 def _nodes(node: Node) -> Iterator[Node]:
