@@ -79,9 +79,9 @@ def library(name: str) -> str:
     ).stdout.strip()
 
 
-def sanitized(cache: Path, script: str, *arguments: str) -> subprocess.CompletedProcess[str]:
+def sanitized(cache: Path, script: str, *arguments: str, flags: str = "") -> subprocess.CompletedProcess[str]:
     environment = os.environ | {
-        "CC": f"{compiler} {FLAGS}",
+        "CC": f"{compiler} {FLAGS} {flags}",
         "LD_PRELOAD": f"{library('libasan.so')} {library('libubsan.so')}",
         "ASAN_OPTIONS": "detect_leaks=0",  # of Python itself
         "QUORATE_CACHE": str(cache),

@@ -16,13 +16,21 @@ pytestmark = pytest.mark.compiler
 
 _ALL_MODELS = """
 import os, sys, tempfile
+from contextlib import suppress
 from pathlib import Path
+from quorate.hunt.rounds import Hunt
+from quorate.search.engine import Unavailable
+from quorate.search.problem import Options
+from quorate.tla.direct.check import DirectCheck
+from quorate.tla.loading import Request
 from tests.tla.importing import direct_verdict_of, models, result_of, written
 
 del os.environ["LD_PRELOAD"]
 for model in (*models(), *models("direct/constructs.txt")):
     with tempfile.TemporaryDirectory() as directory:
         assert result_of(direct_verdict_of(written(Path(directory), model.text))) == model.result, model.name
+        with suppress(Unavailable):
+            DirectCheck(Request(written(Path(directory), model.text))).hunt(Hunt(0, 2, 200), Options(threads=1))
 print("clean")
 """
 _THREADS = """
@@ -54,7 +62,8 @@ def test_it_compiles_without_warnings(kernel):
 
 @pytest.mark.slow
 def test_it_uses_only_its_own_memory(tmp_path):
-    done = sanitized(tmp_path, _ALL_MODELS)
+    """This also tests the code without vector instructions. The sanitizer does not see masked loads anyway."""
+    done = sanitized(tmp_path, _ALL_MODELS, flags="-U__AVX2__")
     assert (done.returncode, done.stdout) == (0, "clean\n"), done.stderr
 
 

@@ -162,3 +162,39 @@ def test_the_reference_notices_a_wrong_operator(guard, checked, message, tmp_pat
     text = f"VARIABLE x\nSpec == x = 0 /\\ [][{guard} /\\ x' = x + 1]_x\n{checked}\n-- SPECIFICATION Spec"
     with pytest.raises(Difference, match=message):
         direct_verdict_of(written(tmp_path, text))
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        'Next == x\' = "a" /\\ UNCHANGED x',
+        'Next == x\' = "a"\nP == [][UNCHANGED x \\/ TRUE]_x\n-- PROPERTY P',
+        'Next == x\' = "a"\nSpec == Init /\\ [][Next]_x /\\ WF_x(Next)\nP == <>TRUE\n-- SPECIFICATION Spec PROPERTY P',
+    ],
+)
+def test_unchanged_warns_about_values_of_different_kinds(text, tmp_path):
+    check = DirectCheck(Request(written(tmp_path, f"VARIABLE x\nInit == x = 0\n{text}")))
+    check.verdict(Options(threads=1))
+    assert {each.code for each in check.warnings} == {"Q1113"}
+
+
+def test_an_undefined_subscript_is_an_error_also_in_a_step_that_changes_nothing(tmp_path):
+    text = "VARIABLE x\nInit == x = 0\nNext == x' = x\nP == [][x' # x]_(1 \\div x)\n-- PROPERTY P"
+    assert direct_verdict_of(written(tmp_path, text)).violations[0].is_error
+
+
+@pytest.mark.parametrize(
+    ("value", "among", "warns"),
+    [
+        ("2 :> 0", "Seq({0})", True),
+        ("[a |-> 0]", r"{0} \X {0}", True),
+        ("<<0>>", "[a : {0}, b : {0}]", True),
+        ("<<>>", "[a : {0}, b : {0}]", False),
+        ("[c |-> 0]", "[a : {0}, b : {0}]", False),
+        ("<<0>>", r"{0} \X {0}", False),
+    ],
+)
+def test_a_function_of_another_form_than_a_set_gets_a_warning(value, among, warns, tmp_path):
+    text = f"VARIABLE x\nInit == x = ({value})\nNext == x' = x\nInv == x \\notin {among}\n-- INVARIANT Inv"
+    check = DirectCheck(Request(written(tmp_path, text)))
+    assert not check.verdict(Options(threads=1)).violations and bool(check.warnings) == warns

@@ -24,12 +24,12 @@ from quorate.native.walks.walker import WalkResult
 from quorate.search.answer import DEADLOCK, ERROR, Answer, End
 from quorate.search.problem import Options
 from quorate.search.progress import OnProgress
-from quorate.support.budget import Budget
+from quorate.support.budget import Budget, Stopped
 from quorate.tla.direct.features import MOST_KEYS, Features
 from quorate.tla.direct.graph import all_reads
 from quorate.tla.direct.runtime import Runtime
-from quorate.tla.direct.safety import Goal, with_goals
-from quorate.tla.direct.system import System
+from quorate.tla.direct.safety import FIRST_GOAL, Goal, with_goals
+from quorate.tla.direct.system import Occasion, System
 from quorate.tla.direct.traces import Row
 
 HEAP_BYTES = 256 << 20
@@ -93,8 +93,18 @@ class ModuleWalks(NoveltyWalks):
         return self._packed[id(state)]
 
     def unpacked_run(self, subject: int, packed: Iterable[bytes]) -> tuple[Row, ...]:
-        """It lacks a step that a constraint cuts, which `Replay.with_cut_step` finds."""
-        return (*map(self.runtime.variables, packed),)
+        run = (*map(self.runtime.variables, packed),)
+        if subject == DEADLOCK or self._shows(subject, run):
+            return run
+        longer = ((*run, step.values) for step in self.runtime.successors(run[-1]))
+        return next((each for each in longer if self._shows(subject, each)), run)
+
+    def _shows(self, subject: int, run: Sequence[Row]) -> bool:
+        """Whether the end of a run meets the goal of a subject, or leaves some goal undefined for an `ERROR`."""
+        numbers = range(len(self._goals)) if subject == ERROR else [subject]
+        ends = ((number, run[-2 if self._goals[number].occasion is Occasion.IN_STEPS else -1 :]) for number in numbers)
+        results = [self.runtime.meets_goal(FIRST_GOAL + number, end) for number, end in ends]
+        return None in results if subject == ERROR else any(results)
 
     def stop_on(self, subject: int) -> Stop:
         return self._stops[subject]
@@ -139,7 +149,10 @@ class ModuleHunter(Hunter):
         return self.walker.runtime.bytes_used <= self.walker.bytes_at_first + self._growth
 
     def maintain_walker(self) -> None:
-        if not self._has_ended and not self.pending and not self.may_begin_round():
+        """A run is shortened only until the heap has grown, since it cannot be emptied then."""
+        if self._has_ended and not self.may_begin_round():
+            raise Stopped("memory")
+        if not self.pending and not self.may_begin_round():
             self._empty_heap()
 
     def stop_rounds(self) -> None:

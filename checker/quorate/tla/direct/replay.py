@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from contextlib import suppress
 from dataclasses import replace
 from itertools import pairwise
 
@@ -72,16 +71,6 @@ class Replay:
         if result is None:
             raise Difference(f"a counterexample of the search does not violate `{claim.name}` in the module")
         return replace(result, trace=self._traces.trace(run))
-
-    def with_cut_step(self, claim: Claim, run: Sequence[Row]) -> Sequence[Row]:
-        """The run of a walk, and then the step that a constraint cuts, if only that one violates the claim."""
-        with suppress(Undefined):
-            if (len(run) > 1 or claim.occasion is not Occasion.IN_STEPS) and self.violated_part(claim, run):
-                return run
-            for after in self.successors(run[-1]):
-                if not self.is_within_constraints(after, run[-1]) and self.violated_part(claim, [run[-1], after]):
-                    return [*run, after]
-        return run
 
     def deadlock(self, run: Sequence[Row]) -> PropertyResult:
         try:

@@ -23,6 +23,7 @@ from quorate.support.waiting import EVERY, on_wait
 from quorate.tla.direct.graph import Node
 from quorate.tla.direct.lowering import Lowering
 from quorate.tla.direct.program import Program
+from quorate.tla.errors import TooLarge
 from quorate.tla.values import Function, ModelValue, Order, Value, entries
 
 SOURCE = Path(__file__).parent / "runtime" / "evaluator.h"
@@ -47,6 +48,7 @@ class _Form(IntEnum):
 
 
 _NO_MEMORY = 4  # as in machine.h
+_MOST_PARTS = 20_000_000  # the heap shares equal parts of a value, but Python visits each of them
 
 
 class Remark(IntFlag):
@@ -112,6 +114,7 @@ class Runtime:
 
     def _open(self) -> None:
         self._values: dict[int, Value] = {}
+        self._sizes: dict[int, int] = {}
         self._program: Program | None = None
         strings = array("I", [n for each in self._atoms if isinstance(each, str) for n in (len(each), *map(ord, each))])
         memory, types = c_uint64(self._budget.memory_left), self._types if any(self._types) else None
@@ -211,6 +214,14 @@ class Runtime:
             found.append(Successor(label - _ZERO, (*shown,), (*map(self._value_of, values),)))
         return found[::-1]
 
+    def meets_goal(self, finding: int, states: Iterable[Iterable[Value]]) -> bool | None:
+        """Whether the goal with a finding is true in one state, or for a step between two. None if it is undefined."""
+        words = array("I", map(self._word_of, chain(*states)))
+        try:
+            return self._interruptible(lambda: self._c.module_test_goal(finding, words.tobytes(), len(words))) > _FALSE
+        except NoValue:
+            return None
+
     def packed(self, values: Iterable[Value]) -> bytes:
         """The state with these values of the variables, and with its view or its outlines."""
         state = (c_uint64 * self._state_words)()
@@ -276,7 +287,11 @@ class Runtime:
         if word < _FIRST_STORED:
             return word - _ZERO if word >= _FIRST_NUMBER else word > _FALSE
         if word not in self._values:
-            self._values[word] = self._compound(_Form(self._c.module_header(word)[0] & 7), self._items(word))
+            form, items = _Form(self._c.module_header(word)[0] & 7), self._items(word)
+            self._values[word] = self._compound(form, items)
+            self._sizes[word] = 1 + sum(self._sizes.get(each, 1) for each in items) if form < _Form.TEXT else 1
+            if self._sizes[word] > _MOST_PARTS:
+                raise TooLarge(f"a value has more than {_MOST_PARTS:,} parts", None, "limit it with a `CONSTRAINT`")
         return self._values[word]
 
     def _compound(self, form: _Form, items: list[int]) -> Value:

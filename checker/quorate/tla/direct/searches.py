@@ -224,14 +224,14 @@ class Searches:
             walks = ModuleWalks(system, runtime, compiled_searches(options.budget), starts, goals, deadlock)
             hunter = ModuleHunter(walks, plan, options, progress)
             answer, replay = hunter.answer(hunter.run()), self._replay(runtime)
-            runs: dict[int, Sequence[Row]] = {walks.subjects.index(each.subject): each.run for each in answer.found}
-            runs |= {n: replay.with_cut_step(x, runs[n]) for n, x in enumerate(system.safety, FIRST_GOAL) if n in runs}
+            runs = {walks.subjects.index(each.subject): each.run for each in answer.found}
             results = [*initial, *self._results_of(runs, verdict, replay)]
             self._remarks.add(runtime)
         verdict = _with_reach(
             verdict, results, _up_to_error(extent_of_hunt(answer, options), results), self._census(answer)
         )
-        notes = dict.fromkeys((*verdict.notes, *answer.notes))
+        sample = f"the walks begin in {len(starts):,} of the {first.census.states:,} initial states"
+        notes = dict.fromkeys((*verdict.notes, *answer.notes, *[sample] * (len(starts) < first.census.states)))
         return _concluded(replace(verdict, engine=answer.engine, seed=plan.seed, notes=(*notes,)))
 
     # --- liveness -----------------------------------------------------------------------------------

@@ -127,6 +127,11 @@ class Unlisted:
         def of_kind(kind: Kind, *tests: Node) -> Node:
             return g.node(Code.AND, g.node(Code.OF_KIND if is_strict else Code.PERHAPS_OF_KIND, v, detail=kind), *tests)
 
+        def doubted(test: Node) -> Node:
+            """If it is false, TLC stops. The test of a kind that a function never has gives the remark."""
+            return g.node(Code.OR, test, g.node(Code.PERHAPS_OF_KIND, v, detail=Kind.STRING))
+
+        is_sequence = g.node(Code.IS_SEQUENCE, v)
         match among.code:
             case Code.STRINGS:
                 return of_kind(Kind.STRING)
@@ -139,9 +144,7 @@ class Unlisted:
             case Code.SUBSETS:
                 return of_kind(Kind.SET, self._each_in(Code.FORALL, v, parts[0]))
             case Code.SEQUENCES:
-                return of_kind(
-                    Kind.FUNCTION, g.node(Code.IS_SEQUENCE, v), self._each_in(Code.FORALL_VALUES, v, parts[0])
-                )
+                return of_kind(Kind.FUNCTION, doubted(is_sequence), self._each_in(Code.FORALL_VALUES, v, parts[0]))
             case Code.FUNCTIONS if parts[0].code in INFINITE - {Code.SEQUENCES}:
                 return of_kind(Kind.FUNCTION, g.false)
             case Code.FUNCTIONS:
@@ -153,10 +156,13 @@ class Unlisted:
                     self._part_in(g.node(Code.APPLY, v, key), each)
                     for key, each in zip(parts[0].parts, parts[1:], strict=True)
                 )
-                return of_kind(Kind.FUNCTION, self._has_domain(v, parts[0]), *fields)
+                is_record = g.node(Code.OR, g.negation(is_sequence), g.node(Code.EQUAL, v, g.literal(()), detail=1))
+                has_form = doubted(is_record if isinstance(parts[0].parts[0].detail, str) else is_sequence)
+                fits = g.node(Code.OR, self._has_domain(v, parts[0]), g.node(Code.AND, has_form, g.false))
+                return of_kind(Kind.FUNCTION, fits, *fields)
             case Code.TUPLES:
                 has_length = g.node(Code.EQUAL, g.node(Code.LENGTH, v), g.literal(among.detail))
-                fits = g.node(Code.AND, g.node(Code.IS_SEQUENCE, v), has_length)
+                fits = g.node(Code.AND, is_sequence, has_length)
                 return g.node(Code.AND, within(parts[0]), g.node(Code.CASE, fits, g.true, g.node(Code.UNDEFINED)))
             case Code.DIFFERENCE | Code.WITHOUT:
                 other = parts[1] if among.code is Code.DIFFERENCE else g.node(Code.SET, parts[1])

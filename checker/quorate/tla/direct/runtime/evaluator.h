@@ -206,6 +206,25 @@ static void pack_variables(Machine *m, void *task)
 /* Writes the state with these values of the variables, and its view or its outlines. */
 Value module_pack(const Value *values, State *s) { return answer_query(pack_variables, (Query){.words = values, .packed = s}); }
 
+static void test_one_goal(Machine *m, void *task)
+{
+    Query *q = task;
+    load_state_registers(m, NULL, NULL);
+    memcpy(state_registers(m), q->words, program.variables * sizeof(Value));
+    memcpy(primed_registers(m), q->words + program.variables, (q->count - program.variables) * sizeof(Value));
+    q->result = truth(test(m, q->node));
+}
+
+/* Tests the goal with a finding. There are the `values` of one state, or of two for a step. */
+Value module_test_goal(uint32_t finding, const Value *values, uint32_t count)
+{
+    const Node *goals = count > program.variables ? roots.step_goals : roots.state_goals;
+    for (uint32_t i = 0; i < goals->count; i++)
+        if ((uint32_t)goals->parts[i]->detail == finding)
+            return answer_query(test_one_goal, (Query){.node = goals->parts[i]->a, .words = values, .count = count});
+    return FALSE_VALUE;
+}
+
 static void describe_step(Machine *m, const Rest *rest)
 {
     Query *q = (Query *)rest;

@@ -48,11 +48,19 @@ static void take_action_steps(Machine *m, void *task)
     execute(m, roots.actions->parts[t->action], &t->rest);
 }
 
+static void test_step(Machine *m, const Rest *rest UNUSED)
+{
+    check_new_values(m, primed_registers(m), state_registers(m));
+    first_cut(m, roots.step_constraints);
+}
+
+/* An action can fail in a branch that the whole relation does not reach, so that one decides. */
 static inline void expand_action(Worker *w, uint32_t action, const State *s)
 {
     if (action >= roots.actions->count) return;
     Offers offers = {.task = {{offer_step}, .worker = w, .state = s, .action = action}};
-    if (is_error(w, run_job(true, take_action_steps, &offers))) undefined(w, ERROR, action);
+    if (!is_error(w, run_job(true, take_action_steps, &offers))) return;
+    if (is_error(w, run_job(true, take_module_steps, &(Task){{test_step}, .state = s}))) undefined(w, ERROR, action);
 }
 
 static void finish_cut_step(Machine *m, const Rest *rest)
