@@ -13,6 +13,7 @@ from quorate.search.liveness.disproving.endless import attempt, find
 from quorate.search.liveness.disproving.endless.find import EndlessRuns
 from quorate.search.liveness.graphs import graphs_of
 from quorate.search.problem import Options
+from quorate.support.budget import Stopped
 from quorate.support.work import TooCostly
 from quorate.verdict import Outcome, Status
 
@@ -96,8 +97,8 @@ def test_numbers_can_grow_at_different_rates(total):
         ("delay > 100", CLEAN),
         ("delay > 1000000000", CLEAN),
         ("delay / 1000 > 1000", CLEAN),
-        ("delay > 1000 * total", CLEAN),
-        ("delay % 1048576 == 0", CLEAN),
+        ("delay > 1000 * total", WARNING),  # no recurrent set shows that these two stay enabled
+        ("delay % 1048576 == 0", WARNING),
         ("delay / 1000000000 > 1000000000", WARNING),
         ("delay == 1048576", VIOLATED),  # it is enabled only once
         ("delay % 3 == 0", VIOLATED),
@@ -1110,3 +1111,16 @@ def test_a_premise_can_begin_within_a_late_loop():
             allow deadlock
         """
     assert answer(text) is not CLEAN
+
+
+def test_a_loop_is_not_refuted_by_other_choices():
+    step = "pick k in {0, 1}\n    if k == 1\n        late := n >= 3000\n        n := n * 2\n    else\n"
+    step += "        require n >= 3000 and not late\n        n := n / 2"
+    edits = (" and n < 3000", ""), ("n := n + 10", step), ("1500", "1000000000"), ("Count <= 100", "Count <= 4")
+    assert answer(replaced(WINDOW, *edits)) is VIOLATED
+
+
+def test_an_open_run_is_shown_when_the_time_is_up():
+    with patch("quorate.search.liveness.check._Checker.abstract_failure", side_effect=Stopped("time")):
+        found = result(verdict_of(CONSTRAINED, engine_named("interpreter"), threads=1), "L")
+    assert found.status is Status.UNKNOWN and found.open_run is not None

@@ -133,6 +133,9 @@ def _on_graph(graph: Graph, wider: WiderSystem, options: Options) -> LivenessRes
         cut, states = "states", many.seen
     except STOPS as stop:
         cut, states = cause_of(stop), stop.states if isinstance(stop, Unfinished) else states
+    for property_ in (each for each in small.liveness if each.name not in {result.name for result in found}):
+        if cut and (open_run := confirmation.endless.open_run(property_)):
+            found.append(replace(unknown(property_, cut_text(cut)), open_run=confirmation.result(open_run)))
     return replace(_cut_short(small, cut, found), vacuous=tuple(vacuous), notes=remarks, states=states)
 
 

@@ -347,11 +347,11 @@ class _PlainTrial(_Trial):
             try:
                 found = self.judgement()
                 return replace(found, suspicion=Suspicion.REMOTE) if isinstance(found, Open) else found
-            except (NeverViolates, EndsWith):
-                return Refuted()
-            except NotARun:
-                if self.latest is not None and self.latest.is_closed and not self.may_begin_again(self.latest):
-                    return Refuted()
+            except (NotARun, EndsWith) as failure:
+                if (run := self.latest) is not None and not run.has_guessed:
+                    is_endless = isinstance(failure, NeverViolates | EndsWith)
+                    if is_endless or (run.is_closed and not self.may_begin_again(run)):
+                        return Refuted()
         return self.unrepeated()
 
     def may_begin_again(self, run: RepeatedRun) -> bool:

@@ -41,14 +41,15 @@ class Blocked(Exception):
 class RepeatedRun:
     """A run of the system of a view. `rounds` has the number of the state at which each round begins or ends.
 
-    `obstacle` says why it has fewer rounds than were asked for, unless it `is_closed`.
+    `obstacle` says why it has fewer rounds than were asked for, unless it `is_closed`. If it `has_guessed`,
+    a step of the loop has had several counterparts.
     """
 
     def __init__(self, view: ClauseView, start: Node, source: ClauseView, attempt: Attempt) -> None:
         """Follows the stem of a node, which belongs to the view `source`. Raises Stuck, NoRoom and `OBSTACLES`."""
         self.view, self.system, self._source, self.attempt = view, view.system, source, attempt
         self.steps: list[Taken] = []
-        self.obstacle = ""
+        self.obstacle, self.has_guessed = "", False
         self._node, stem = start.stem()
         interpreter, recorded = self.system.interpreter, self._node.state
         is_kept = interpreter.is_initial(recorded) and is_assumed(interpreter, recorded)
@@ -150,10 +151,15 @@ class RepeatedRun:
     # --- rounds that differ from the loop -----------------------------------------------------------
 
     def repeat_actions(self, loop: Sequence[ShiftEdge]) -> None:
-        """Take one more round with those steps of the loop that are possible, also if they reach the goal."""
+        """Take one more round with those steps of the loop that are possible with their choices, apart from elements,
+        also if they reach the goal."""
         for edge in loop:
-            if steps := self._steps_for(edge):
-                self._take(self._closest(edge, steps))
+            wanted = self._source.system.facts.of_choices(edge.step.taken).shape
+            if steps := [s for s in self._steps_for(edge) if self.system.facts.of_choices(s.taken).shape == wanted]:
+                same = [each for each in steps if label_of(each.taken) == label_of(edge.step.taken)]
+                likely = [*filter(None, [self._like(edge, [*same, *steps])]), *same] or steps
+                self.has_guessed |= len({each.taken.state for each in likely}) > 1
+                self._take(likely[0])
             elif None in self._successors(self.states[-1], [edge.step.taken.action]):
                 self._require_room_to_skip()
                 raise Blocked
