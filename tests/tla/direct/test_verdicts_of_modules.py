@@ -4,7 +4,7 @@ import pytest
 from quorate.search.problem import Options
 from quorate.support.budget import Budget
 from quorate.support.machine import memory_used
-from quorate.tla.direct import lowering
+from quorate.tla.direct import lowering, searches
 from quorate.tla.direct.check import DirectCheck
 from quorate.tla.direct.graph import Code
 from quorate.tla.errors import Difference, Undefined, Unsupported
@@ -198,3 +198,10 @@ def test_a_function_of_another_form_than_a_set_gets_a_warning(value, among, warn
     text = f"VARIABLE x\nInit == x = ({value})\nNext == x' = x\nInv == x \\notin {among}\n-- INVARIANT Inv"
     check = DirectCheck(Request(written(tmp_path, text)))
     assert not check.verdict(Options(threads=1)).violations and bool(check.warnings) == warns
+
+
+def test_an_ignored_deadlock_is_not_read(tmp_path, monkeypatch):
+    read, run_to = [], searches.run_to
+    monkeypatch.setattr(searches, "run_to", lambda search, finding: read.append(finding) or run_to(search, finding))
+    direct_verdict_of(written(tmp_path, "VARIABLE x\nInit == x = 0\nNext == x = 0 /\\ x' = 1"))
+    assert read and searches.DEADLOCK not in read

@@ -37,6 +37,7 @@ _BINDERS = {
 }  # fmt: skip
 _LOGIC = frozenset({Code.AND, Code.OR, Code.FORALL, Code.EXISTS, Code.EQUAL, Code.IN, Code.SUBSET_EQ, Code.BOX})
 """The nodes that an action treats in another way than a value."""
+_ACTIONS = _LOGIC | {Code.SAME, Code.CASE, Code.ANGLE, Code.COMPOSITION}
 
 
 class Operator(NamedTuple):
@@ -299,8 +300,15 @@ class Lowering:
             raise Unsupported("a recursive temporal formula is not supported", g.span, "write it with `\\A` or `\\E`")
         operators = [*_operators([operator, *arguments])]
         may_prime = any(each.definition.facts.primes_names for each in operators)
-        fixed = [None if definition.is_entry or self._is_passed_by_value(x, may_prime) else x for x in arguments]
         instances = self._recursions.setdefault(definition, {})
+        outer = [key for key, each in instances.items() if each.body is None]
+
+        def is_fixed(argument: Meaning) -> bool:
+            """A formula keeps its branches, unless the recursion builds it."""
+            is_given = not outer or any(argument in key for key in outer)
+            return (is_given and _has_branches(argument)) or not self._is_passed_by_value(argument, may_prime)
+
+        fixed = [x if not definition.is_entry and is_fixed(x) else None for x in arguments]
         if (key := (operator, self._enabling, *fixed)) not in instances:
             self._check_nesting(definition)
             outside = self.reads([operator, *filter(None, fixed)])
@@ -324,12 +332,7 @@ class Lowering:
             return False
         if argument.code in (Code.VARIABLE, Code.PRIMED):  # the operator may give it its value
             return False
-        is_action = argument.reads & PRIMES and argument.code in _LOGIC | {
-            Code.SAME,
-            Code.CASE,
-            Code.ANGLE,
-            Code.COMPOSITION,
-        }
+        is_action = argument.reads & PRIMES and argument.code in _ACTIONS
         return not is_action and not self.unlisted.forms(argument) & INFINITE
 
     def _mentioned(self, operators: Iterable[Operator]) -> int:
@@ -363,6 +366,28 @@ class Lowering:
             message = '`TLCGet("level")` cannot be primed within `ENABLED`'
             raise Unsupported(message, self.graph.span, "count the steps in a variable")
         return self.statements.enabled(action)
+
+
+def _has_branches(n: Meaning) -> bool:
+    """Whether it is a formula in which an action follows more than its value needs."""
+    if not isinstance(n, Node):
+        return False
+    todo, seen = [n], set[Node]()
+    while todo:
+        seen.add(each := todo.pop())
+        match each.code:
+            case Code.OR | Code.EXISTS:
+                return True
+            case Code.AND | Code.FORALL | Code.LET | Code.CASE | Code.CALL:
+                todo += (part for part in _results_of(each) if part not in seen)
+    return False
+
+
+def _results_of(n: Node) -> Sequence[Node]:
+    """The parts that an action treats as actions."""
+    if n.code is Code.CALL:
+        return [*filter(None, [n.detail.body])]
+    return n.parts if n.code is Code.AND else (*n.parts[1::2], n.parts[-1]) if n.code is Code.CASE else n.parts[2:]
 
 
 def _operators(meanings: Iterable[Meaning]) -> Iterable[Operator]:

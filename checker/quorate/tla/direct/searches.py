@@ -128,9 +128,10 @@ class Searches:
             with self._reference.limited(_WORK_AT_LIMIT if runtime.is_too_large else sys.maxsize):
                 raise replay.initial_error()
 
-        runs = {
+        last = FIRST_GOAL + len(system.safety)
+        runs = {  # the search keeps no run to a deadlock that it ignores
             number: [*map(runtime.variables, packed)]
-            for number in range(FIRST_GOAL + len(system.safety))
+            for number in range(DEADLOCK if DEADLOCK_RESULT in verdict.properties else ERROR, last)
             if (packed := run_to(search, number))
         }
         results = self._results_of(runs, verdict, replay)

@@ -97,6 +97,8 @@ class Unlisted:
         if not self.forms(among):
             return n
         g.span = n.span
+        if n.code is Code.SUBSET_EQ and left.code is among.code is Code.SUBSETS:
+            return g.node(Code.SUBSET_EQ, *left.parts, *among.parts)
         if n.code is Code.IN and among.code is Code.RANGE:
             return self._membership(left, among, is_strict=True)
         if n.code is Code.IN and left.code is Code.NAME:

@@ -101,7 +101,7 @@ def _is_element(items: AnySet, value: Any) -> bool:
 def _are_elements(m: Machine, part: AnySet, whole: AnySet) -> bool:
     """`\\subseteq`. TLC can meet a comparable value that is missing before the others."""
     clash = None
-    for each in m.each(part):
+    for each in m.sorted(part) if isinstance(part, frozenset) else m.counted(part):
         if not contains(whole, each) and not (clash := _clash_with(whole, each)):
             return False
     if clash:
