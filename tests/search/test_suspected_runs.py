@@ -1124,3 +1124,26 @@ def test_an_open_run_is_shown_when_the_time_is_up():
     with patch("quorate.search.liveness.check._Checker.abstract_failure", side_effect=Stopped("time")):
         found = result(verdict_of(CONSTRAINED, engine_named("interpreter"), threads=1), "L")
     assert found.status is Status.UNKNOWN and found.open_run is not None
+
+
+def test_a_slow_step_does_not_make_an_order_finite():
+    text = """
+        order Ballot from zero
+        state ballot: Ballot = zero
+        state done: Bool = false
+        action campaign
+            fair
+            require not done
+            pick higher in Ballot where higher > ballot
+            ballot := higher
+        timeout decide
+            fair
+            done := true
+        liveness L
+            assuming slow timeouts
+            eventually done
+        instance small
+            Ballot = 3
+            allow deadlock
+        """
+    assert answer(text) is not CLEAN

@@ -9,6 +9,7 @@ from dataclasses import replace
 
 from quorate.interpret.replay import NotARun
 from quorate.interpret.runs import Run
+from quorate.language import ir
 from quorate.search.liveness.advice import advice
 from quorate.search.liveness.assumptions import listed
 from quorate.search.liveness.disproving.endless.attempt import OBSTACLES, Attempt
@@ -332,11 +333,13 @@ class _PlainTrial(_Trial):
         run.repeat_actions(self.candidate.loop)
 
     def certain(self, run: RepeatedRun) -> Judgement | None:
-        """A run that uses up an order whose end the spec observes is no violation. But it must get that far."""
+        """A run that uses up an order whose end the spec observes is no violation. But it must get that far, and
+        the guard of a slow step, which waits for all others, is not the spec's own test for the end."""
         try:
             return super().certain(run)
         except EndsWith:
-            if not self.has_numbers(run) and period(run) is not None:
+            has_slow_steps = any(each.origin is ir.Origin.SLOWING for each in self.bounds.spec.variables)
+            if not has_slow_steps and not self.has_numbers(run) and period(run) is not None:
                 raise
         return None
 
