@@ -1147,3 +1147,37 @@ def test_a_slow_step_does_not_make_an_order_finite():
             allow deadlock
         """
     assert answer(text) is not CLEAN
+
+
+def test_a_stop_that_an_adapted_round_adds_refutes_no_loop():
+    text = """
+        type N = 0..
+        sort W
+        constant boss: W
+        shared x: N = 0
+        shared p: 0..9 = 0
+
+        action tick
+            fair
+            require not exists w in W: w.done
+            x := x + 1
+            if x * x == 400
+                p := 1
+            if x * x == 529
+                p := 2
+        role W
+            fault stop
+            durable done: Bool = false
+            action finish
+                fair
+                require self == boss or (p == 1)
+                done := true
+        liveness L
+            eventually exists w in W: w.done
+        instance i
+            W = 2
+            N <= 3
+            crashes <= 1
+            allow deadlock
+        """
+    assert answer(text) is VIOLATED

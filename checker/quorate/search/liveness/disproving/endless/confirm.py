@@ -48,7 +48,9 @@ def judge_loop(source: ClauseView, candidate: LoopCandidate, attempt: Attempt, *
     for adapts in (False, True) if exact else (True,):
         trial = _Trial(source, candidate, attempt, adapts)
         try:
-            return trial.judgement()
+            found = trial.judgement()
+            if not (exact and adapts and isinstance(found, Refuted)):  # it may have faults that the loop has not
+                return found
         except (Stuck, NotARun):
             if adapts != exact and trial.latest is not None and (end := trial.latest.loose_end()):
                 attempt.loose_ends.append(end)
