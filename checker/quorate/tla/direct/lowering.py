@@ -62,7 +62,7 @@ class Lowering:
         self.uses_level = self.composes = False
         self._enabling: Instantiation | None = None  # within its `ENABLED`, its variables have their own registers
         self._expanded: dict[object, Node] = {}
-        self._recursions: dict[Definition, dict[object, Recursion]] = {}
+        self._recursions: dict[Definition, dict[tuple[object, ...], Recursion]] = {}
 
     def env_of(self, closure: Closure) -> Env:
         found = ((name, closure.env[name]) for name in closure.expr.facts.free)
