@@ -1181,3 +1181,45 @@ def test_a_stop_that_an_adapted_round_adds_refutes_no_loop():
             allow deadlock
         """
     assert answer(text) is VIOLATED
+
+
+def test_a_loop_can_stop_in_the_middle_of_a_round():
+    text = """
+        type Count = 0..
+        state n: Count = 0
+        state done: Bool = false
+        state p: 0..3 = 0
+        action a
+            require p == 0
+            n := n * 2 + 1
+            p := 1
+        action g
+            require p == 1 and n < 10000000000
+            p := 2
+        action u
+            require p == 1 or p == 2
+            require p == 2 or not (n < 10000000000)
+            p := if p == 2 then 0 else 3
+        action v0
+            fair
+            require p == 0
+            done := true
+        action v1
+            fair
+            require p == 1 and n < 10000000000
+            done := true
+        action v2
+            fair
+            require p == 2
+            done := true
+        action v3
+            fair
+            require p == 3
+            done := true
+        liveness L
+            eventually done
+        instance i
+            allow deadlock
+            Count <= 3
+        """
+    assert answer(text) is VIOLATED

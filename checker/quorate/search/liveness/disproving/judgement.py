@@ -29,14 +29,14 @@ class Refuted:
 
 
 class Suspicion(IntEnum):
-    """How much speaks for an open run. Correct specs can have the first two kinds, so those are warnings."""
+    """The evidence for an open run. Correct specs can have the first two kinds, so those are warnings."""
 
     REMOTE = 0
     """The real runs that were tried did not violate the property, but others that repeat the loop may."""
     POSSIBLE = 1
     """The run could not be followed to its end. A loop may end after a thousand rounds."""
     LIKELY = 2
-    """Nothing seems to end the run, so the property is unknown."""
+    """No guard seems to end the run, so the property is unknown."""
 
 
 @frozen

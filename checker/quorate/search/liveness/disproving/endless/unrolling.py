@@ -152,7 +152,7 @@ class RepeatedRun:
 
     def repeat_actions(self, loop: Sequence[ShiftEdge]) -> None:
         """Take one more round with those steps of the loop that are possible with their choices, apart from elements,
-        also if they reach the goal."""
+        also if they reach the goal. The run stops before one that is not possible, if it is fair to stop there."""
         for edge in loop:
             wanted = self._source.system.facts.of_choices(edge.step.taken).shape
             if steps := [s for s in self._steps_for(edge) if self.system.facts.of_choices(s.taken).shape == wanted]:
@@ -163,6 +163,9 @@ class RepeatedRun:
             elif None in self._successors(self.states[-1], [edge.step.taken.action]):
                 self._require_room_to_skip()
                 raise Blocked
+            elif not self._groups(self.states[-1]):
+                self.rounds.append(len(self.steps))
+                break
             self._node = edge.target
         self.rounds.append(len(self.steps))
 
