@@ -1223,3 +1223,40 @@ def test_a_loop_can_stop_in_the_middle_of_a_round():
             Count <= 3
         """
     assert answer(text) is VIOLATED
+
+
+def test_a_loop_is_not_refuted_by_a_step_with_its_first_element():
+    text = """
+        order T from zero
+        state used: Set[T] = {}
+        state now: T = zero
+        state ready: Bool = false
+        state late: 0..20 = 0
+        state done: Bool = false
+        action prep
+            fair
+            require not ready
+            ready := true
+            done := false
+        action write(t in T)
+            require ready and (t == now.next or (late > 0 and t < now))
+            ready := false
+            if t > now
+                now := t
+                used := used union {t}
+                if size(used) >= 11 and late < 20
+                    done := true
+                    late := late + 1
+            else
+                done := true
+        action finish
+            fair
+            require ready
+            done := true
+        liveness L
+            always eventually done
+        instance i
+            T = 3
+            allow deadlock
+        """
+    assert answer(text) is not CLEAN

@@ -151,15 +151,12 @@ class RepeatedRun:
     # --- rounds that differ from the loop -----------------------------------------------------------
 
     def repeat_actions(self, loop: Sequence[ShiftEdge]) -> None:
-        """Take one more round with those steps of the loop that are possible with their choices, apart from elements,
-        also if they reach the goal. The run stops before one that is not possible, if it is fair to stop there."""
+        """Take one more round with those steps of the loop that are possible, also if they reach the goal. The run
+        stops before one that is not possible, if it is fair to stop there."""
         for edge in loop:
-            wanted = self._source.system.facts.of_choices(edge.step.taken).shape
-            if steps := [s for s in self._steps_for(edge) if self.system.facts.of_choices(s.taken).shape == wanted]:
-                same = [each for each in steps if label_of(each.taken) == label_of(edge.step.taken)]
-                likely = [*filter(None, [self._like(edge, [*same, *steps])]), *same] or steps
-                self.has_guessed |= len({each.taken.state for each in likely}) > 1
-                self._take(likely[0])
+            if steps := self._counterparts(edge):
+                self.has_guessed |= len({each.taken.state for each in steps}) > 1
+                self._take(steps[0])
             elif None in self._successors(self.states[-1], [edge.step.taken.action]):
                 self._require_room_to_skip()
                 raise Blocked
@@ -168,6 +165,14 @@ class RepeatedRun:
                 break
             self._node = edge.target
         self.rounds.append(len(self.steps))
+
+    def _counterparts(self, edge: ShiftEdge) -> list[FairStep]:
+        """The steps that may stand for that of an edge. They have its choices, apart from elements, which may shift."""
+        wanted, label = self._source.system.facts.of_choices(edge.step.taken), label_of(edge.step.taken)
+        steps = [s for s in self._steps_for(edge) if self.system.facts.of_choices(s.taken).shape == wanted.shape]
+        like = [each for each in steps if self._is_like(each.taken.state, self._node.key, edge.target)]
+        same = [each for each in steps if label_of(each.taken) == label]
+        return [*like, *same] if like or (same and not wanted.elements) else steps
 
     def adapt(self, loop: Sequence[ShiftEdge]) -> None:
         """Take one more round that avoids the goal: those steps of the loop that are possible, and then whatever the
