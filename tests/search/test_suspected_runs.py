@@ -1260,3 +1260,21 @@ def test_a_loop_is_not_refuted_by_a_step_with_its_first_element():
             allow deadlock
         """
     assert answer(text) is not CLEAN
+
+
+def test_an_early_goal_is_no_sign_that_an_order_ends():
+    text = """
+        order Id from zero
+        state now: Id = zero
+        state used: Set[Id] = {}
+        action tick
+            fair
+            used := used union {now}
+            now := now.next
+        liveness L
+            used != {} leads to size(used) in {4, 6}
+        instance small
+            Id = 5
+            allow deadlock
+        """
+    assert answer(text) is not CLEAN

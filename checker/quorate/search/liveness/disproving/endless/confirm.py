@@ -166,7 +166,7 @@ class _Trial(LoopRuns):
         return None if longer.obstacle else longer
 
     def forever(self, short: RepeatedRun, guess: Period) -> Judgement | None:
-        """The run, if it is periodic and fair for so many rounds that it is forever."""
+        """The judgement of a run that is periodic for so many rounds that it is forever."""
         rounds, tops = int(guess.rounds), short.view.outline(short.states[-1]).tops
         sizes = [top + rounds * by + int(guess.headroom) + SPARE + 1 for top, by in zip(tops, guess.shift, strict=True)]
         run = self.unrolled(len(short.rounds) - 1 + rounds, [*map(max, sizes, self.source.system.sizes)])
@@ -184,6 +184,8 @@ class _Trial(LoopRuns):
         # It may also observe only one length, or only the ends of several orders together.
         if len(observable) > 1 or not all(ignores_earlier_ends(run, order, late) for order in observable):
             return None
+        if any(map(run.view.violation.goal, run.states[-found.length :])):
+            return None if run.has_guessed else Refuted()  # it has the goal in each round
         self.fair_loop(run, len(run.steps) - found.length, found.front)
         return self.confirmed(Excerpt(run, *found.first_round(run)))
 

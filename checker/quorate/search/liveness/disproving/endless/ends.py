@@ -149,8 +149,10 @@ class _Comparison:
     def successors(self, state: State, counterpart: State) -> list[tuple[State, State]]:
         """The states of both after each fair step, unless the long system has the goal there.
 
-        Raises EndsWith if the short one has the goal, or a fair step that the long one lacks or does not force.
+        Raises EndsWith if only the short one has the goal, or a fair step that the long one lacks or does not force.
         """
+        if self._long.violation.goal(counterpart):
+            return []
         if self._short.violation.goal(state):
             raise EndsWith(self._order)
         fair = [each.taken for each in self._short.system.enabled(state).steps if each.group is not None]
