@@ -1278,3 +1278,30 @@ def test_an_early_goal_is_no_sign_that_an_order_ends():
             allow deadlock
         """
     assert answer(text) is not CLEAN
+
+
+def test_a_run_is_not_refuted_if_it_violates_a_clause_for_another_element():
+    text = """
+        order T from zero
+        type C = 0..
+        state cur: T = zero
+        state n: C = 0
+        state quit: Bool = false
+        action leave
+            require n == 0
+            quit := true
+        action go
+            fair
+            require n < 30 and not quit
+            cur := cur.next
+            n := n + 1
+        liveness L
+            forall t in T: cur == t leads to n == 25 or quit
+        reachable R
+            quit
+        instance i
+            T = 3
+            C <= 3
+            allow deadlock
+        """
+    assert answer(text) is not CLEAN

@@ -24,8 +24,8 @@ class Confirmed:
 
 @frozen
 class Refuted:
-    """With larger bounds, the run is shown to be impossible or not fair, or it has faults that the instance rules out.
-    Other runs may still be real."""
+    """With larger bounds, the run is shown to be impossible, unfair or no violation, or it has faults that the
+    instance rules out. Other runs may still be real."""
 
 
 class Suspicion(IntEnum):

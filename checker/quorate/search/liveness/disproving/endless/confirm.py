@@ -185,7 +185,8 @@ class _Trial(LoopRuns):
         if len(observable) > 1 or not all(ignores_earlier_ends(run, order, late) for order in observable):
             return None
         if any(map(run.view.violation.goal, run.states[-found.length :])):
-            return None if run.has_guessed else Refuted()  # it has the goal in each round
+            is_open = run.has_guessed or run.misses_some_goal(run.rounds[len(run.rounds) // 2], must_be_fair=False)
+            return None if is_open else Refuted()  # it has the goal in each round
         self.fair_loop(run, len(run.steps) - found.length, found.front)
         return self.confirmed(Excerpt(run, *found.first_round(run)))
 
@@ -357,7 +358,8 @@ class _PlainTrial(_Trial):
             except (NotARun, EndsWith) as failure:
                 if (run := self.latest) is not None and not run.has_guessed:
                     is_endless = isinstance(failure, NeverViolates | EndsWith)
-                    if is_endless or (run.is_closed and not self.may_begin_again(run)):
+                    is_known = run.is_closed and not self.may_begin_again(run)
+                    if is_endless or (is_known and not run.misses_some_goal(_loop_start(run), must_be_fair=True)):
                         return Refuted()
         return self.unrepeated()
 

@@ -3,22 +3,23 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Sequence
+from contextlib import suppress
 from dataclasses import replace
 from itertools import chain
 from operator import ge
 
 from quorate.bounds import Limit
 from quorate.interpret.interpreter import CutStep, State, Taken
-from quorate.interpret.replay import consumed
+from quorate.interpret.replay import NotARun, consumed
 from quorate.interpret.runs import Run
 from quorate.language import ir
 from quorate.search.liveness.disproving.endless.attempt import Attempt, LooseEnd
 from quorate.search.liveness.disproving.endless.graph import SPARE, Node, ShiftEdge
-from quorate.search.liveness.disproving.endless.view import ClauseView, Key
+from quorate.search.liveness.disproving.endless.view import ClauseView, Key, clause_choices
 from quorate.search.liveness.disproving.longer.bounds import HUGE_NUMBER
 from quorate.search.liveness.disproving.longer.resizing import initial_states, is_assumed, label_of
 from quorate.search.liveness.fair_steps import FairStep, Group
-from quorate.search.liveness.replay import loop_from_state, unserved
+from quorate.search.liveness.replay import loop_from_state, loop_of, unserved, violation_of
 
 _MOST_AFTER_END = 200  # states
 
@@ -194,6 +195,17 @@ class RepeatedRun:
         loop = loop_from_state(self.system, self.execution, start)
         avoiding = self._avoiding_goal(step for each in loop.enabled for step in each.steps)
         return not unserved(self.system, loop) <= {step.group for step in avoiding}
+
+    def misses_some_goal(self, start: int, *, must_be_fair: bool) -> bool:
+        """Whether the run, with its loop from a state on, violates any clause of the property for any of its names."""
+        own, interpreter = self.view.target, self.system.interpreter
+        for target in (each for each in clause_choices(interpreter, own.property_) if each.world == own.world):
+            self.attempt.count_state(len(self.steps))
+            violation = violation_of(interpreter, own.property_, target.clause, target.names)
+            with suppress(NotARun):
+                loop_of(self.system, self.execution, start, violation, lambda _: must_be_fair)
+                return True
+        return False
 
     def can_go_on_with(self, actions: Collection[int]) -> bool:
         """Whether these actions may change the last state twice, or a later one in which no counter is smaller."""
