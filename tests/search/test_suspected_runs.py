@@ -1305,3 +1305,32 @@ def test_a_run_is_not_refuted_if_it_violates_a_clause_for_another_element():
             allow deadlock
         """
     assert answer(text) is not CLEAN
+
+
+def test_a_loop_can_outlive_an_order_whose_end_it_observes():
+    text = """
+        order T from zero
+        order U from zero
+        state now: T = zero
+        state u: U = zero
+        state b: Bool = false
+        state done: Bool = false
+        action tick
+            require not done
+            now := now.next
+            b := not b
+            if exists v in U: v > u
+                u := u.next
+        action fin
+            fair
+            require b
+            done := true
+        fair any tick or fin
+        liveness L
+            eventually done
+        instance i
+            allow deadlock
+            T = 3
+            U = 2
+        """
+    assert answer(text) is not CLEAN

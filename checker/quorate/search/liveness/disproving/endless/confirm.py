@@ -339,12 +339,13 @@ class _PlainTrial(_Trial):
 
     def certain(self, run: RepeatedRun) -> Judgement | None:
         """A run that uses up an order whose end the spec observes is no violation. But it must get that far, and
-        the guard of a slow step, which waits for all others, is not the spec's own test for the end."""
+        use up nothing else, or it may go on after that end. The guard of a slow step is not the spec's own test."""
         try:
             return super().certain(run)
         except EndsWith:
             has_slow_steps = any(each.origin is ir.Origin.SLOWING for each in self.bounds.spec.variables)
-            if not has_slow_steps and not self.has_numbers(run) and period(run) is not None:
+            uses_more = len(run.moving) > 1 or self.has_numbers(run) or self.bounds.exceeded(run.steps)
+            if not has_slow_steps and not uses_more and period(run) is not None:
                 raise
         return None
 
