@@ -1334,3 +1334,14 @@ def test_a_loop_can_outlive_an_order_whose_end_it_observes():
             U = 2
         """
     assert answer(text) is not CLEAN
+
+
+@pytest.mark.parametrize(
+    "clauses",
+    [
+        "eventually delay > 20 or done\n    delay * delay > 90000 leads to done",
+        "forall k in {0, 1}: delay * delay > 90000 * k leads to done or (k == 0 and delay > 20)",
+    ],
+)
+def test_a_period_for_one_clause_refutes_no_run_for_another(clauses):
+    assert answer(replaced(backoff("delay := delay + 1"), ("eventually done", clauses))) is not CLEAN

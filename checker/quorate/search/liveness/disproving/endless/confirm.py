@@ -10,13 +10,14 @@ from dataclasses import replace
 from quorate.interpret.replay import NotARun
 from quorate.interpret.runs import Run
 from quorate.language import ir
+from quorate.language import types as ty
 from quorate.search.liveness.advice import advice
 from quorate.search.liveness.assumptions import listed
 from quorate.search.liveness.disproving.endless.attempt import OBSTACLES, Attempt
 from quorate.search.liveness.disproving.endless.ends import EndsWith, ignores_earlier_ends, ignores_the_end, may_observe
 from quorate.search.liveness.disproving.endless.forever import Period, measured, period
 from quorate.search.liveness.disproving.endless.graph import SPARE
-from quorate.search.liveness.disproving.endless.growth import NeverViolates, recurrent_start
+from quorate.search.liveness.disproving.endless.growth import NeverFair, recurrent_start
 from quorate.search.liveness.disproving.endless.loops import LoopCandidate
 from quorate.search.liveness.disproving.endless.repeating import BLOCKED, EXTRA, LEAST_ROUNDS, NEEDED, NO_WORK, LoopRuns
 from quorate.search.liveness.disproving.endless.showing import Excerpt, result_with_run
@@ -185,10 +186,19 @@ class _Trial(LoopRuns):
         if len(observable) > 1 or not all(ignores_earlier_ends(run, order, late) for order in observable):
             return None
         if any(map(run.view.violation.goal, run.states[-found.length :])):
-            is_open = run.has_guessed or run.misses_some_goal(run.rounds[len(run.rounds) // 2], must_be_fair=False)
-            return None if is_open else Refuted()  # it has the goal in each round
+            return Refuted() if self.has_each_goal_forever(run) else None
         self.fair_loop(run, len(run.steps) - found.length, found.front)
         return self.confirmed(Excerpt(run, *found.first_round(run)))
+
+    def has_each_goal_forever(self, run: RepeatedRun) -> bool:
+        """For a periodic run that has its goal in each round. The period says nothing about other clauses, nor about
+        the numbers that other values of the clause's names bring in."""
+        target = run.view.target
+        has_others = len(target.property_.clauses) > 1 or any(
+            not isinstance(each.type, ty.Order | ty.Sort) for each in target.clause.binders
+        )
+        middle = run.rounds[len(run.rounds) // 2]
+        return not (has_others or run.has_guessed or run.misses_some_goal(middle, must_be_fair=False))
 
     def growing(self, short: RepeatedRun) -> Judgement | None:
         """The run, if its last rounds stay in a recurrent set."""
@@ -202,7 +212,7 @@ class _Trial(LoopRuns):
         try:
             with suppress(SpecError), meter.at_most(int(EXTRA * meter.left)):
                 start = recurrent_start(run)
-        except NeverViolates as loop:
+        except NeverFair as loop:
             if run.neglects_step_to_goal(loop.start):
                 raise
         if start is None:
@@ -358,7 +368,7 @@ class _PlainTrial(_Trial):
                 return replace(found, suspicion=Suspicion.REMOTE) if isinstance(found, Open) else found
             except (NotARun, EndsWith) as failure:
                 if (run := self.latest) is not None and not run.has_guessed:
-                    is_endless = isinstance(failure, NeverViolates | EndsWith)
+                    is_endless = isinstance(failure, NeverFair | EndsWith)
                     is_known = run.is_closed and not self.may_begin_again(run)
                     if is_endless or (is_known and not run.misses_some_goal(_loop_start(run), must_be_fair=True)):
                         return Refuted()

@@ -35,14 +35,14 @@ from quorate.search.liveness.disproving.endless.polynomials import Integer, Poly
 from quorate.search.liveness.disproving.endless.unrolling import RepeatedRun
 from quorate.search.liveness.disproving.longer.resizing import Resizing
 from quorate.search.liveness.fair_steps import FairSteps, Group
-from quorate.search.liveness.replay import loop_of, violation_of
+from quorate.search.liveness.replay import loop_from_state, loop_of, unserved, violation_of
 
 
-class NeverViolates(NotARun):
-    """The steps from the state `start` on repeat forever, but are not fair or reach the goal."""
+class NeverFair(NotARun):
+    """The steps from the state `start` on repeat forever, but are not fair."""
 
     def __init__(self, start: int) -> None:
-        super().__init__("the loop is no violation")
+        super().__init__("the loop is not fair")
         self.start = start
 
 
@@ -50,7 +50,7 @@ def recurrent_start(run: RepeatedRun) -> int | None:
     """Return the number of a state from which the rest of a run can repeat forever, fairly and without the goal.
 
     The spec must not depend on the end of an order in which the run moves on. Raises SpecError, TooCostly and
-    NeverViolates.
+    NeverFair.
     """
     system, moving = run.system, run.moving
     sizes = (cast(int, inf) if name in moving else n for name, n in zip(system.facts.orders, system.sizes, strict=True))
@@ -94,8 +94,10 @@ def _is_recurrent(run: RepeatedRun, start: int, endless: Instance, counters: _Co
     try:
         loop_of(symbolic, Run(first, tuple(steps)), 0, replace(violation, premise=None), _is_constant)
     except NotARun:
-        if unknowns.keeps_apart:
-            raise NeverViolates(start) from None
+        neglected = unserved(symbolic, loop_from_state(symbolic, Run(first, tuple(steps)), 0))
+        if unknowns.keeps_apart and any(map(_is_constant, neglected)):
+            raise NeverFair(start) from None
+        return False
     return unknowns.keeps_apart
 
 
