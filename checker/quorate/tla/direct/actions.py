@@ -2,12 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
 from typing import NamedTuple
 
 from quorate.source import Span
 from quorate.tla.direct.graph import Code, Node, all_reads
-from quorate.tla.direct.lowering import Env, Lowering
+from quorate.tla.direct.lowering import Env, Lowering, further_bounds
 from quorate.tla.direct.statements import Mode
 from quorate.tla.errors import TooLarge
 from quorate.tla.resolve.closures import Closure
@@ -70,7 +69,7 @@ class Actions:
                 label, inner = label._replace(parameters=(*label.parameters, binder.name)), {**env, binder: name}
                 body = self._branches(e.args[1], inner, label, (*arguments, name), is_whole=False)
                 pick = g.node(Code.PICK, name, lowering.domain(binder, e.args[0], env), body)
-                later = (lowering.domain(each.binds[0], each.args[0], env) for each in _further_bounds(e))
+                later = (lowering.domain(each.binds[0], each.args[0], env) for each in further_bounds(e))
                 return lowering.after_sets(later, pick, Code.BIND)
             case Op.AND if len(e.args) == 1:
                 return self._branches(e.args[0], env, label, arguments, is_whole=is_whole)
@@ -91,14 +90,6 @@ class Actions:
 
     def _of(self, e: Expr, env: Env) -> Node:
         return self._lowering.statements.statement(self._lowering.node(e, env), Mode.STEP)
-
-
-def _further_bounds(e: Expr) -> Iterator[Expr]:
-    """The quantifiers for the other names of `\\E a \\in S, b \\in T`."""
-    inner = e.args[-1]
-    while inner.op is e.op and e.span and inner.span is e.span:
-        yield inner
-        inner = inner.args[-1]
 
 
 def _is_action(definition: Definition) -> bool:

@@ -230,8 +230,8 @@ class Lowering:
             whole, key = (self.node(each, env) for each in e.args[:2])
             return g.node(Code.EXCEPT, old, whole, key, self.node(e.args[2], {**env, e.binds[0]: old}))
         bounds, body = [*zip(e.binds, e.args, strict=False)], e.args[-1]
-        while e.op in (Op.FORALL, Op.EXISTS) and body.op is e.op and e.span and body.span is e.span:
-            bounds, body = [*bounds, (body.binds[0], body.args[0])], body.args[-1]
+        for inner in further_bounds(e):
+            bounds, body = [*bounds, (inner.binds[0], inner.args[0])], inner.args[-1]
         names = self.names_for(e, env, len(bounds))
         found = self.node(body, {**env, **{binder: name for (binder, _), name in zip(bounds, names, strict=True)}})
         sets = [self.domain(binder, among, env) for binder, among in bounds]
@@ -366,6 +366,14 @@ class Lowering:
             message = '`TLCGet("level")` cannot be primed within `ENABLED`'
             raise Unsupported(message, self.graph.span, "count the steps in a variable")
         return self.statements.enabled(action)
+
+
+def further_bounds(e: Expr) -> Iterator[Expr]:
+    """The quantifiers for the other names of `\\E a \\in S, b \\in T`."""
+    inner = e.args[-1]
+    while e.op in (Op.FORALL, Op.EXISTS) and inner.op is e.op and e.span and inner.span is e.span:
+        yield inner
+        inner = inner.args[-1]
 
 
 def _has_branches(n: Meaning) -> bool:
