@@ -50,7 +50,7 @@ def judge_loop(source: ClauseView, candidate: LoopCandidate, attempt: Attempt, *
         trial = _Trial(source, candidate, attempt, adapts)
         try:
             found = trial.judgement()
-            if not (exact and adapts and isinstance(found, Refuted)):  # it may have faults that the loop has not
+            if not (exact and adapts and isinstance(found, Refuted)):  # adapting it can add faults
                 return found
         except (Stuck, NotARun):
             if adapts != exact and trial.latest is not None and (end := trial.latest.loose_end()):
@@ -348,8 +348,8 @@ class _PlainTrial(_Trial):
         run.repeat_actions(self.candidate.loop)
 
     def certain(self, run: RepeatedRun) -> Judgement | None:
-        """A run that uses up an order whose end the spec observes is no violation. But it must get that far, and
-        use up nothing else, or it may go on after that end. The guard of a slow step is not the spec's own test."""
+        """A run that uses up an order whose end the spec observes is not a violation. This applies only if it
+        gets that far and uses up nothing else. The guard of a slow step does not count as a test for the end."""
         try:
             return super().certain(run)
         except EndsWith:

@@ -23,7 +23,7 @@ class Trials:
         """The first judgement that decides the result. Raises Stopped.
 
         Only the `last` attempt has steps that forget a fair one, or endless faults, which say least about a protocol.
-        The same goes for ever more messages in transit, with which no run can be shown to repeat.
+        It also has the steps that pile up messages in transit, because such a run cannot be shown to repeat.
         """
         graph = self._graph
 
