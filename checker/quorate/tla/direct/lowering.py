@@ -142,9 +142,9 @@ class Lowering:
                 self.implications.setdefault(implication, e.span)
                 return implication
             case Op.ARITHMETIC | Op.COMPARE:
-                return g.node(_SIGNS[e.data], *parts, detail=int(e.span is None))
+                return g.node(_SIGNS[e.data], *parts)
             case Op.NEGATIVE:
-                return g.node(Code.MINUS, g.literal(0), *parts, detail=int(e.span is None))
+                return g.node(Code.MINUS, g.literal(0), *parts)
             case Op.UNION:
                 return self.unlisted.union(*parts)
             case Op.INTERSECTION:

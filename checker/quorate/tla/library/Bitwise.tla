@@ -9,5 +9,7 @@ a & b == Bits(a, b, LAMBDA ones : ones = 2)
 a | b == Bits(a, b, LAMBDA ones : ones > 0)
 a ^^ b == Bits(a, b, LAMBDA ones : ones = 1)
 shiftR(number, places) ==
-    LET by == places % 32 IN (number \div 2 ^ by) + (IF number < 0 /\ by > 0 THEN 2 ^ (32 - by) ELSE 0)
+    LET by == places % 32
+        sign == IF number < 0 THEN 2 ^ 30 ELSE 0
+    IN IF by = 0 THEN number ELSE ((number \div 2) + sign + sign) \div 2 ^ (by - 1)
 ====

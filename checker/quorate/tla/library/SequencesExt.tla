@@ -36,7 +36,7 @@ RemoveFirstMatch(s, Fits(_)) == LET first == SelectInSeq(s, Fits) IN IF first = 
 RemoveFirst(s, item) == RemoveFirstMatch(s, LAMBDA other : other = item)
 ReplaceAll(s, item, other) == [i \in 1..Len(s) |-> IF s[i] # item THEN s[i] ELSE other]
 
-IsPrefix(s, t) == Len(s) <= Len(t) /\ \A i \in 1..Len(s) : s[i] = t[i]
+IsPrefix(s, t) == Len(s) <= Len(t) /\ SubSeq(t, 1, Len(s)) = s
 IsSuffix(s, t) == Len(s) <= Len(t) /\ \A i \in 1..Len(s) : s[i] = t[i + Len(t) - Len(s)]
 IsStrictPrefix(s, t) == Len(s) < Len(t) /\ IsPrefix(s, t)
 IsStrictSuffix(s, t) == Len(s) < Len(t) /\ IsSuffix(s, t)

@@ -63,7 +63,7 @@ def _arithmetic(rule: Rule) -> Rule:
                 return number
             raise placed(Undefined(f"the result {number} needs more than 32 bits", None, "use smaller numbers"), t)
 
-        return run if m.is_exact and not t.scope.module.in_library else code
+        return run if m.is_exact else code
 
     return checked
 

@@ -116,10 +116,10 @@ OPERATION(prime)
     } \
     HOT Value name##_body(Machine *m UNUSED, const Node *n UNUSED, int64_t a, int64_t b)
 
-/* TLC stops if a result needs more than 32 bits. With `detail`, the operation belongs to the library, which may use 64. */
-HOT Value result(Machine *m, const Node *n, int64_t i, bool has_overflowed)
+/* TLC stops if a result needs more than 32 bits. */
+HOT Value result(Machine *m, int64_t i, bool has_overflowed)
 {
-    require(m, !has_overflowed && i != INT64_MIN && (i == (int32_t)i || n->detail));
+    require(m, !has_overflowed && i == (int32_t)i);
     return number(m, i);
 }
 
@@ -127,7 +127,7 @@ HOT Value result(Machine *m, const Node *n, int64_t i, bool has_overflowed)
     ON_INTEGERS(name) \
     { \
         bool has_overflowed = builtin(a, b, &a); \
-        return result(m, n, a, has_overflowed); \
+        return result(m, a, has_overflowed); \
     }
 
 CHECKED(plus, __builtin_add_overflow)
@@ -137,7 +137,7 @@ CHECKED(times, __builtin_mul_overflow)
 ON_INTEGERS(quotient)
 {
     require(m, b);
-    return result(m, n, a / b - (a % b && (a < 0) != (b < 0)), false);
+    return result(m, a / b - (a % b && (a < 0) != (b < 0)), false);
 }
 
 ON_INTEGERS(remainder)
@@ -153,7 +153,7 @@ ON_INTEGERS(power)
     require(m, b > 0 || (b == 0 && a));
     if (a >= -1 && a <= 1 && b > 2) b = 2 - b % 2;
     for (; b && !has_overflowed; b--) has_overflowed = __builtin_mul_overflow(product, a, &product);
-    return result(m, n, product, has_overflowed);
+    return result(m, product, has_overflowed);
 }
 
 ON_INTEGERS(less) { return truth(a < b); }
