@@ -32,9 +32,14 @@ from quorate.native.disk.storage import Storage
 from quorate.search.answer import Answer
 from quorate.search.problem import Options, Problem
 from quorate.support.budget import UNLIMITED, Budget
+from quorate.tla.direct import disk
+from quorate.tla.direct.check import DirectCheck
+from quorate.tla.request import Request
 
 from tests import loopback
 from tests.native.agreeing import question_of
+from tests.tla.direct.test_modules_on_disk import LOGS
+from tests.tla.importing import result_of, written
 
 COMMIT = Path(__file__).parents[2] / "specs" / "two_phase_commit.spec"
 OPTIONS = Options(symmetry=False, threads=2, budget=Budget(memory=560 << 10))
@@ -167,6 +172,16 @@ def ray_stays_local(home: Path, patch: pytest.MonkeyPatch) -> None:
     assert not files[0].exists()
 
 
+def ray_searches_a_module(home: Path, patch: pytest.MonkeyPatch) -> None:
+    """Each shard meets the strings and the records in another order, and so interns them with other numbers."""
+    loopback.start_loopback()
+    patch.setattr(disk, "BRIEF_STATES", 1)
+    storage = Storage(home / "states", cluster="local", shards=2)
+    verdict = DirectCheck(Request(written(home, LOGS))).verdict(Options(threads=2), storage=storage)
+    assert result_of(verdict) == str(15**3) and "on 2 shards" in verdict.notes[-1], verdict
+    assert loopback.attempts_to_leave() == 0
+
+
 def ray_survives_losses(home: Path, patch: pytest.MonkeyPatch) -> None:
     loopback.start_loopback()
     with cluster.private_cluster() as own:
@@ -211,5 +226,7 @@ def _ray_losses(home: Path, patch: pytest.MonkeyPatch) -> None:
 if __name__ == "__main__":
     with pytest.MonkeyPatch.context() as patches:
         shrink(patches)
-        scenarios = {each.__name__: each for each in (kills, ray_stays_local, ray_survives_losses)}
+        scenarios = {
+            each.__name__: each for each in (kills, ray_stays_local, ray_searches_a_module, ray_survives_losses)
+        }
         scenarios[sys.argv[1]](Path(sys.argv[2]), patches)

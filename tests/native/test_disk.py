@@ -213,7 +213,7 @@ def for_ray(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[list[st
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("name", ["ray_stays_local", "ray_survives_losses"])
+@pytest.mark.parametrize("name", ["ray_stays_local", "ray_searches_a_module", "ray_survives_losses"])
 def test_with_ray(name: str, tmp_path: Path, for_ray: list[str]) -> None:
     scenario(name, tmp_path, *for_ray)
 

@@ -74,17 +74,22 @@ def sums(a: Iterable[int], b: Iterable[int]) -> tuple[int, ...]:
 
 @frozen
 class StepTotals:
-    """The result of expanding some states. It does not depend on the order in which totals are added."""
+    """The result of expanding some states. It does not depend on the order in which totals are added.
+
+    `remarks` are numbers for what the evaluator of a module has noticed, such as a tie.
+    """
 
     expanded: int = 0
     taken: tuple[int, ...] = ()
     bounds: tuple[int, ...] = ()
     sightings: tuple[Sighting, ...] = ()
+    remarks: tuple[int, ...] = ()
 
     def __add__(self, other: StepTotals) -> StepTotals:
         least = {each.finding: each for each in sorted(self.sightings + other.sightings, reverse=True)}
         taken, bounds = sums(self.taken, other.taken), sums(self.bounds, other.bounds)
-        return StepTotals(self.expanded + other.expanded, taken, bounds, tuple(least.values()))
+        remarks = tuple(sorted({*self.remarks, *other.remarks}))
+        return StepTotals(self.expanded + other.expanded, taken, bounds, tuple(least.values()), remarks)
 
 
 @frozen

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import time
 from collections import Counter
-from collections.abc import Callable
-from contextlib import ExitStack, closing, nullcontext
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import ExitStack, closing, contextmanager, nullcontext
 from dataclasses import dataclass, field, replace
+from typing import TypeVar
 
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
@@ -38,6 +39,8 @@ MOST_LOSSES = 5
 
 _LOCK_PATIENCE = 60.0  # seconds until the process of a lost shard must have ended
 
+_T = TypeVar("_T")
+
 
 def explore(
     problem: Problem,
@@ -50,39 +53,59 @@ def explore(
 
     A new search first tries `shortcut`, when the directory is known to be usable.
     """
+    clock = Stopwatch()
+
+    def attempt(shards: Shards, resumed: Manifest | None) -> Answer:
+        session = DiskSession(shards, storage, resumed)
+        return (None if resumed else shortcut()) or native.explore(problem, options, progress, session.search, clock)
+
     try:
-        if options.hash_compact:
-            raise DiskError("Q0713", "`--disk` does not work with `--hash-compact`", "remove `--hash-compact`")
-        require(ALLOWED, problem)
-        with nullcontext() if storage.cluster is None else cluster.connected(storage.cluster):
-            return _Attempts(problem, options, progress, storage, shortcut).answer()
+        with disk_errors():
+            if options.hash_compact:
+                raise DiskError("Q0713", "`--disk` does not work with `--hash-compact`", "remove `--hash-compact`")
+            require(ALLOWED, problem)
+            answer, notes = on_shards(storage, options, attempt)
     except Suspended as reason:
         return nothing(problem, reason.end)
+    return replace(answer, notes=(*notes, *answer.notes))
+
+
+@contextmanager
+def disk_errors() -> Iterator[None]:
+    """Raises SpecError if the block cannot use the directory, the cluster or the compiler."""
+    try:
+        yield
     except DiskError as error:
         code, message, hint = error.args
     except (Unavailable, BuildError) as reason:
         code, message, hint = "Q0714", f"`--disk` needs compiled code: {reason}", "remove `--disk`"
+    else:
+        return
     raise SpecError([Diagnostic(code, message, hint=hint)])
+
+
+def on_shards(
+    storage: Storage, options: Options, attempt: Callable[[Shards, Manifest | None], _T]
+) -> tuple[_T, Sequence[str]]:
+    """The result of a search from a checkpoint or from the beginning, and notes. Raises DiskError and Suspended."""
+    with nullcontext() if storage.cluster is None else cluster.connected(storage.cluster):
+        return _Attempts(options, storage).result(attempt)
 
 
 @dataclass
 class _Attempts:
     """`own`: the last checkpoint that this command wrote. `losses`: the lost shards, by the states expanded before."""
 
-    problem: Problem
     options: Options
-    progress: Callable[[Progress], None] | None
     storage: Storage
-    shortcut: Callable[[], Answer | None]
-    clock: Stopwatch = field(default_factory=Stopwatch)
     own: Manifest | None = None
     losses: Counter[int] = field(default_factory=Counter)
 
-    def answer(self) -> Answer:
+    def result(self, attempt: Callable[[Shards, Manifest | None], _T]) -> tuple[_T, Sequence[str]]:
         while True:
             try:
                 with ExitStack() as stack:
-                    return self._attempt(self._open(stack))
+                    return self._attempt(self._open(stack), attempt)
             except ShardLost as reason:
                 self._count_loss(reason)
 
@@ -100,21 +123,17 @@ class _Attempts:
             shards = cluster.start_shards(settings, storage.shards, options.threads, stack)
         return Shards([stack.enter_context(closing(Member(*each))) for each in shards])
 
-    def _attempt(self, shards: Shards) -> Answer:
-        before, resumed = shards.stored, self._resumed(shards.stored)
-        session = DiskSession(shards, self.storage, resumed)
+    def _attempt(self, shards: Shards, attempt: Callable[[Shards, Manifest | None], _T]) -> tuple[_T, Sequence[str]]:
+        before, resumed, notes = shards.stored, self._resumed(shards.stored), list[str]()
         try:
-            answer = (None if resumed else self.shortcut()) or native.explore(
-                self.problem, self.options, self.progress, session.search, self.clock
-            )
+            result = attempt(shards, resumed)
         finally:
             self.own = self.own if shards.stored is before else shards.stored
-        notes = list(answer.notes)
-        if self.storage.resume and resumed is None:
-            notes.insert(0, f"`{self.storage.directory}` had no checkpoint, so the search started from the beginning")
         if lost := self.losses.total():
-            notes.insert(0, f"a shard was lost {'once' if lost == 1 else f'{lost} times'}, and its work was repeated")
-        return replace(answer, notes=tuple(notes))
+            notes.append(f"a shard was lost {'once' if lost == 1 else f'{lost} times'}, and its work was repeated")
+        if self.storage.resume and resumed is None:
+            notes.append(f"`{self.storage.directory}` had no checkpoint, so the search started from the beginning")
+        return result, notes
 
     def _resumed(self, stored: Manifest | None) -> Manifest | None:
         """The checkpoint to continue from. A new search replaces a finished one, but not an unfinished one."""

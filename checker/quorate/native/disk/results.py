@@ -14,8 +14,8 @@ from quorate.native.library import SAMPLES, Counts, LevelSample, Library
 class DiskResults:
     """`SearchResults` of the native engine. They have the steps and findings of an open level, but not its states."""
 
-    def __init__(self, shards: Shards, state: Manifest, library: Library) -> None:
-        self._shards, self._state, self._shape = shards, state, library.shape
+    def __init__(self, shards: Shards, state: Manifest, library: Library, state_bytes: int) -> None:
+        self._shards, self._state, self._shape, self._state_bytes = shards, state, library.shape, state_bytes
         self._totals = state.totals + state.level.totals
         self._sightings = {each.finding: each for each in self._totals.sightings}
 
@@ -39,7 +39,7 @@ class DiskResults:
         while run[-1].depth > 0:
             run.append(self._parent(run[-1]))
         states = [*(each.words for each in reversed(run)), sighting.after][:capacity]
-        return [packed(words)[: self._shape.state_bytes] for words in states if words]
+        return [packed(words)[: self._state_bytes] for words in states if words]
 
     def samples(self) -> list[LevelSample]:
         def of_file(file: StateFile, owner: Member) -> list[LevelSample]:
@@ -56,6 +56,8 @@ class DiskResults:
         return any(self._shards.owners[file.part].shard.link(file, words) for file in files)
 
     def _stored(self, sighting: Sighting) -> StoredState:
+        if sighting.depth == 0:  # a constraint or a view can leave it out
+            return StoredState(sighting.state, 0, 0)
         files = self._state.files_at(sighting.depth)
         links = (self._shards.owners[file.part].shard.link(file, sighting.state) for file in files)
         return StoredState(sighting.state, min(filter(None, links)), sighting.depth)

@@ -2,23 +2,21 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
-from contextlib import closing, suppress
+from contextlib import closing
 from dataclasses import replace
 from functools import partial
-from typing import TypeVar
 
 from quorate.native import engine as native
 from quorate.native.compiler.program import Program
 from quorate.native.disk import resuming
 from quorate.native.disk.checkpoint import NOT_BEGUN, Manifest, SearchIdentity, rows_of
-from quorate.native.disk.errors import ListsTooShort, ShardLost, Suspended, not_resumable
+from quorate.native.disk.errors import ListsTooShort, Suspended, not_resumable
 from quorate.native.disk.from_memory import MemoryLevels
 from quorate.native.disk.levels import LevelSearch
-from quorate.native.disk.progress import Estimator
 from quorate.native.disk.results import DiskResults
 from quorate.native.disk.shards import Shards
 from quorate.native.disk.storage import Storage
+from quorate.native.disk.watching import EVERY, DiskWatch
 from quorate.native.library import Library, OutOfMemory, SearchEnd, Settings, in_thread
 from quorate.native.models import GeneratedModel
 from quorate.search.answer import Answer, End
@@ -26,8 +24,6 @@ from quorate.search.engine import nothing
 from quorate.search.problem import Options, Problem
 from quorate.support.budget import Cause
 from quorate.support.frozen import frozen
-
-_EVERY = 0.25  # seconds between two reports of progress
 
 _ASSUMED = (
     "the verdict assumes that the spec and the instance have not changed since another version of Quorate started the "
@@ -39,8 +35,6 @@ _CORRECTED = (
     "an earlier version of Quorate wrote the checkpoint, and may have missed a finding or a state; the search "
     "started again, to find the shortest run"
 )
-
-_T = TypeVar("_T")
 
 
 @frozen
@@ -54,12 +48,11 @@ class _Task:
     watch: native.SearchWatch
 
     @property
-    def seconds(self) -> float:
-        return self.watch.clock.seconds
-
-    @property
     def settings(self) -> Settings:
         return native.settings(self.problem, self.options)
+
+    def watch_on(self, search: LevelSearch, *, is_resumed: bool) -> DiskWatch:
+        return DiskWatch(search, self.options.budget, self.watch.progress, self.watch.clock, is_resumed=is_resumed)
 
     def answer(self, results: native.SearchResults, end: End) -> Answer:
         model = GeneratedModel(self.program, self.problem.interpreter.instance)
@@ -139,11 +132,11 @@ class DiskSession:
         was = stored.identity
         identified, corrected = resuming.is_identified(was, now), resuming.is_corrected(was, now, task.problem)
         states = resuming.STATES_IF_IDENTIFIED if identified else resuming.STATES_IF_NOT
-        estimator = Estimator(self._shards, again.search.state, task.seconds, False)
+        watch = task.watch_on(again.search, is_resumed=False)
         try:
-            agrees = self._watched(task, again.search, estimator, partial(again.agrees, states))
+            agrees = watch.result_of(partial(again.agrees, states))
             agrees = agrees and (again.is_whole or not resuming.may_be_edited(was, now))
-            if agrees and (not outdated or self._watched(task, again.search, estimator, again.has_all_findings)):
+            if agrees and (not outdated or watch.result_of(again.has_all_findings)):
                 return True
         except Suspended:
             self._shards.tidy(())
@@ -172,7 +165,7 @@ class DiskSession:
             if answer.end in (End.COMPLETE, End.FOUND, End.DEPTH):
                 return answer
             try:
-                state = in_thread(levels.move, lambda: None, _EVERY, self._note_stop)
+                state = in_thread(levels.move, lambda: None, EVERY, self._note_stop)
             except Suspended as reason:
                 self._shards.tidy(())
                 return replace(answer, end=reason.end)
@@ -185,25 +178,8 @@ class DiskSession:
 
     def _on_disk(self, task: _Task, state: Manifest) -> Answer:
         search = LevelSearch(self._shards, state, task.settings, self._storage.interval)
-        estimator = Estimator(self._shards, state, task.seconds, self._resumed is not None)
-        end = self._watched(task, search, estimator, search.run)
-        answer = task.answer(DiskResults(self._shards, search.state, task.library), end)
-        return replace(answer, notes=(*answer.notes, self._note(estimator.status()[1])))
-
-    def _watched(self, task: _Task, search: LevelSearch, estimator: Estimator, work: Callable[[], _T]) -> _T:
-        """The result of work on a search, which reports its progress and stops at the time limit or at Ctrl-C."""
-
-        def poll() -> None:
-            if task.options.budget.is_late:
-                self._shards.stop(End.TIME)
-            if task.watch.progress is not None:
-                with suppress(ShardLost):  # the search notices it as well
-                    task.watch.progress(estimator.progress(search.state, task.seconds))
-
-        return in_thread(work, poll, _EVERY, lambda why: self._shards.stop(End(why)))
-
-    def _note(self, stored: int) -> str:
-        count = len(set(self._shards.owners))
-        where = "" if self._storage.cluster is None else f" on {count} shard{'s' * (count > 1)}"
-        size = f"{stored / (1 << 20):,.1f} MiB"
-        return f"the states are in `{self._storage.directory}`{where} ({size}); only `--resume` needs them"
+        watch = task.watch_on(search, is_resumed=self._resumed is not None)
+        end = watch.result_of(search.run)
+        results = DiskResults(self._shards, search.state, task.library, task.library.shape.state_bytes)
+        answer = task.answer(results, end)
+        return replace(answer, notes=(*answer.notes, watch.note(self._storage)))

@@ -17,6 +17,7 @@ from quorate.native.build import use_large_stacks
 from quorate.native.disk.checkpoint import NOT_BEGUN, Manifest, StateFile, rows_of
 from quorate.native.disk.errors import DamagedFile, ShardLost, Suspended, damaged
 from quorate.native.disk.local.directory import file_names
+from quorate.native.disk.local.evaluated import EvaluatedModel
 from quorate.native.disk.local.shard import Shard, ShardSettings
 from quorate.search.answer import End
 
@@ -77,9 +78,9 @@ class Shards:
                 with suppress(ShardLost):
                     member.shard.stop()
 
-    def load(self, source: str, parts: int) -> None:
+    def load(self, model: str | EvaluatedModel, parts: int) -> None:
         self.stopped = None
-        self.on_all(lambda member: member.shard.load(source, parts))
+        self.on_all(lambda member: member.shard.load(model, parts))
 
     def restore(self, manifest: Manifest) -> Manifest:
         """Verify the files of a checkpoint, and bring each to its owner. If a spill is lost, its level begins again."""

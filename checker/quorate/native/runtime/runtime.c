@@ -365,7 +365,7 @@ const uint64_t *search_samples(const Search *search)
 
 bool search_has(const Search *search, const uint64_t *state)
 {
-    bool by_hash = search->kernel.shape.hash_compact || search->kernel.has_view;
+    bool by_hash = search->kernel.shape.hash_compact || search->kernel.view_at;
     return find_entry(search, search->kernel.hash_state(state), by_hash ? NULL : state) != NO_INDEX;
 }
 

@@ -75,7 +75,7 @@ struct Kernel {
     void (*expand_range)(Worker *w, uint64_t first, uint64_t end);
     void (*flush)(Worker *w); /* looks up and stores the states in the batch */
     void (*expand_one)(Worker *w, const uint64_t *state);       /* leaves successors in the batch; for traces */
-    bool has_view; /* only the views of states are hashed and compared */
+    uint32_t view_at; /* only the words of a state from this one on are hashed and compared */
     uint64_t (*hash_entry)(const Search *search, const char *entry);
     uint64_t (*hash_state)(const uint64_t *state);
     void (*load_entry)(const Search *search, const char *entry, uint64_t *state);  /* not with HASH_COMPACT */

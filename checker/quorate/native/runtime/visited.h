@@ -22,9 +22,9 @@ typedef uint32_t Link;
 #endif
 
 #ifdef VIEW_AT
-#define HAS_VIEW true
+#define FIRST_COMPARED VIEW_AT
 #else
-#define HAS_VIEW false
+#define FIRST_COMPARED 0
 #endif
 
 #define ENTRY_BYTES (sizeof(Link) + STORED_BYTES)
@@ -242,7 +242,7 @@ HOT bool settle(Worker *w, const Candidate *c)
                 w->spare = mine;
             }
             /* With a view, the new link may lead to another state than the stored one. */
-            if (!HAS_VIEW && index_in(slot) >= search->level_end) lower_link(w, index_in(slot), c->link);
+            if (!FIRST_COMPARED && index_in(slot) >= search->level_end) lower_link(w, index_in(slot), c->link);
             return false;
         }
     }
@@ -401,6 +401,6 @@ static void load_words(const Search *search, const char *entry, uint64_t *state)
 #define VISITED_MEMBERS \
     .shape = {STATE_BYTES, ACTIONS, FINDINGS, BOUNDS, .hash_compact = sizeof(Link) == 8}, .state_words = STATE_WORDS, \
     .link_bytes = sizeof(Link), .entry_bytes = ENTRY_BYTES, .segments = SEGMENTS, .hash_entry = hash_of_entry, \
-    .hash_state = hash_words, .load_entry = load_words, .parent_bits = parent_bits_of, .has_view = HAS_VIEW
+    .hash_state = hash_words, .load_entry = load_words, .parent_bits = parent_bits_of, .view_at = FIRST_COMPARED
 
 #endif

@@ -80,6 +80,7 @@ class DiskOperations:
         self.library, self._directory, self._control = library, directory, control
         self._c = _compiled()
         self._words: int = (library.shape.state_bytes + 7) // 8
+        self._view_at = self._call("view_at")
 
     # --- searches in memory ---
 
@@ -147,7 +148,8 @@ class DiskOperations:
         self._call("verify", _files(file))
 
     def state_at(self, file: StateFile | _File, position: int) -> str:
-        return packed(self._row(file, position).words).hex()
+        """In a search with a view, the words before it are zero. So the texts have the order of the files."""
+        return packed((*[0] * self._view_at, *self._row(file, position).words[self._view_at :])).hex()
 
     def link(self, file: StateFile, words: Sequence[int]) -> int:
         """The link of a state, or 0 if the file does not have it."""

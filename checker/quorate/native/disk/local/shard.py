@@ -8,15 +8,17 @@ from __future__ import annotations
 
 import threading
 import time
-from collections.abc import Collection, Sequence
-from contextlib import closing, suppress
+from collections.abc import Callable, Collection, Sequence
+from contextlib import ExitStack, closing, suppress
 from dataclasses import replace
 from pathlib import Path
+from typing import TypeVar
 
 from quorate.native.build import BuildError, Work, build
 from quorate.native.disk.checkpoint import Manifest, OpenLevel, RowRange, StateFile, engine_digest, rows_of
 from quorate.native.disk.errors import DamagedFile, Suspended, no_cluster
 from quorate.native.disk.local.directory import SearchDirectory
+from quorate.native.disk.local.evaluated import EvaluatedModel, OpenEvaluator
 from quorate.native.disk.local.operations import DiskOperations, ShardControl, StoredState
 from quorate.native.engine import SECONDS_PER_CHARACTER, THOROUGH, libraries
 from quorate.native.library import LevelSample, Library, OutOfMemory, Search, Settings
@@ -25,11 +27,13 @@ from quorate.support import machine
 from quorate.support.frozen import frozen
 from quorate.support.machine import memory_used
 
-SMALLEST_TABLE = 1 << 20
+SMALLEST_TABLE, SMALLEST_HEAP = 1 << 20, 32 << 20
 BUFFERS, BUFFERS_OF_PART = 3 << 20, 300 << 10
 """The bytes that a thread needs besides its table, and for each part."""
 
 _SAMPLES = 16  # states for each range of a merge
+
+_T = TypeVar("_T")
 
 
 @frozen
@@ -55,24 +59,35 @@ class Shard:
         self._settings, self._space = settings, min(settings.space or 1 << 62, 1 << 62) // settings.sharing
         self._directory = SearchDirectory(settings.path, settings.patience)
         self._control = ShardControl(space=self._space, directory=self._directory.descriptor)
-        self._compiling = threading.Lock()
+        self._compiling, self._loaded = threading.Lock(), ExitStack()
+        self._evaluator: OpenEvaluator | None = None
 
     def close(self) -> None:
+        self._unload()
         self._directory.close()
 
-    def load(self, source: str, parts: int) -> None:
-        """Compile a program for this machine, and divide the memory. Raises BuildError."""
-        library, self._better = libraries(Work(source, (), THOROUGH))
-        self.operations = DiskOperations(library, self._directory, self._control)
-        self._parts, self._optimise_at = parts, time.monotonic() + SECONDS_PER_CHARACTER * len(source)
-        self._control.stop = 0
+    def load(self, model: str | EvaluatedModel, parts: int) -> None:
+        """Compile generated code or an evaluator for this machine, and divide the memory. Raises BuildError."""
+        self._unload()
         memory = self._settings.memory or machine.memory() // 10 * 4  # leave room for the system's cache of files
-        for_thread = (memory // self._settings.sharing - memory_used()) // self._settings.threads
+        memory //= self._settings.sharing
+        if isinstance(model, str):
+            library, self._better = libraries(Work(model, (), THOROUGH))
+            self._optimise_at = time.monotonic() + SECONDS_PER_CHARACTER * len(model)
+        else:
+            share = max(SMALLEST_HEAP, (memory - memory_used()) // 2)
+            self._evaluator = self._loaded.enter_context(model.opened(share))
+            library, self._better, self._optimise_at, memory = self._evaluator.library, None, 0.0, memory - share
+        self.operations = DiskOperations(library, self._directory, self._control)
+        self._parts, self._control.stop = parts, 0
+        for_thread = (memory - memory_used()) // self._settings.threads
         self._table_bytes = max(SMALLEST_TABLE, for_thread - BUFFERS - parts * BUFFERS_OF_PART)
 
     def stop(self) -> None:
         """Make long tasks end soon."""
         self._control.stop = 1
+        if (evaluator := self._evaluator) is not None:
+            evaluator.set_stopped(True)
 
     def status(self) -> tuple[int, int]:
         """The number of states that this shard has expanded, and the bytes of its files."""
@@ -83,15 +98,15 @@ class Shard:
     def begin(self) -> OpenLevel:
         """Write the initial states, which must fit into memory. No other task may be running."""
         with self._table(self._table_bytes * self._settings.threads) as table:
-            self.operations.begin(table)
-            return self._spilled(table, -1, 0)
+            _, remarks = self._stepping(lambda: self.operations.begin(table))
+            return self._spilled(table, -1, 0, remarks)
 
     def expand(self, rows: RowRange, found: Collection[int], seconds: float) -> OpenLevel:
         """Write the successors of as many states as memory and time allow, and of at least one."""
         seconds = min(seconds, self._optimise())
         with self._table(self._table_bytes, slots=min(2 * (rows.end - rows.start), self._table_bytes // 64)) as table:
-            end = self.operations.expand(table, rows, found, max(0.0, seconds))
-            done = self._spilled(table, rows.file.depths[0], end - rows.start)
+            end, remarks = self._stepping(lambda: self.operations.expand(table, rows, found, max(0.0, seconds)))
+            done = self._spilled(table, rows.file.depths[0], end - rows.start, remarks)
         return done if end == rows.end else replace(done, waiting=(replace(rows, start=end),))
 
     def splitters(self, files: Sequence[StateFile], ranges: int) -> list[str]:
@@ -114,8 +129,10 @@ class Shard:
     def parents(self, file: StateFile, state: StoredState) -> list[StoredState]:
         """The states of the level before that match the link of a state, and have a step to it."""
         candidates = (each for each in self.operations.matching(file, state.link) if each.depth == state.depth - 1)
+        if self._evaluator is not None:
+            self._evaluator.set_stopped(False)
         with self._table(SMALLEST_TABLE) as table:
-            return [each for each in candidates if self.operations.leads_to(table, each, state)]
+            return self._stepping(lambda: [x for x in candidates if self.operations.leads_to(table, x, state)])[0]
 
     def has(self, file: StateFile) -> bool:
         """Whether the directory has an intact copy of a file."""
@@ -156,8 +173,17 @@ class Shard:
         except OutOfMemory:
             raise Suspended(End.MEMORY) from None
 
-    def _spilled(self, table: Search, depth: int, expanded: int) -> OpenLevel:
-        totals = self.operations.totals(table, expanded, depth)
+    def _stepping(self, task: Callable[[], _T]) -> tuple[_T, tuple[int, ...]]:
+        """The result of a task that takes steps, and the remarks of the evaluator."""
+        evaluator = self._evaluator
+        return (task(), ()) if evaluator is None else evaluator.run(lambda: (task(), evaluator.remarks()))
+
+    def _unload(self) -> None:
+        self._evaluator = None
+        self._loaded.close()
+
+    def _spilled(self, table: Search, depth: int, expanded: int, remarks: tuple[int, ...]) -> OpenLevel:
+        totals = replace(self.operations.totals(table, expanded, depth), remarks=remarks)
         return OpenLevel((), self.operations.spill(table, depth + 1, self._parts), totals)
 
     def _optimise(self) -> float:

@@ -9,6 +9,11 @@
 
 #define MOST_AT_ONCE 256 /* states that are expanded between two looks at the limits */
 
+uint64_t disk_view_at(Job *job)
+{
+    return job->kernel->view_at;
+}
+
 /* --- a search in memory ------------------------------------------------------------------------------------------ */
 
 void disk_observe(Job *job, Search *search, void (*before_level)(void))
@@ -114,7 +119,7 @@ void disk_merge(Job *job, const File *files, uint64_t count, const File *old, ui
                 const uint64_t *high, File *out, uint64_t *discovered)
 {
     Reader *readers = allocate(job, count, sizeof *readers);
-    Heap heap = {allocate(job, count, sizeof(Reader *)), 0, job->kernel->state_words};
+    Heap heap = {allocate(job, count, sizeof(Reader *)), 0, key_of(job)};
     Writer writer = new_writer(job, out);
     for (size_t i = 0; readers && i < count; i++) readers[i] = new_reader(job, files[i]);
     if (!job->failure) fill_heap(&heap, readers, count, low);
@@ -164,7 +169,7 @@ uint64_t disk_link(Job *job, const File *file, const uint64_t *state)
     Reader reader = new_reader(job, *file);
     uint32_t words = job->kernel->state_words, link = 0;
     for (uint64_t at = seek(&reader, 0, state) * ROWS, end = at + ROWS; at < end && read_row(&reader, at); at++)
-        if (compare(reader.row, state, words) == 0) link = (uint32_t)reader.row[words];
+        if (compare(reader.row, state, key_of(job)) == 0) link = (uint32_t)reader.row[words];
     close_reader(&reader);
     return link;
 }

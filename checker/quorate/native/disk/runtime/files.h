@@ -120,10 +120,20 @@ static inline uint32_t short_hash(const Job *job, const uint64_t *state)
     return (uint32_t)(job->kernel->hash_state(state) >> 24);
 }
 
-/* The order of memcmp. */
-static inline int compare(const uint64_t *a, const uint64_t *b, uint32_t words)
+/* The words from `first` to before `end`, by which states are sorted and told apart: all, or those of the view. */
+typedef struct {
+    uint32_t first, end;
+} Key;
+
+static inline Key key_of(const Job *job)
 {
-    for (uint32_t i = 0; i < words; i++)
+    return (Key){job->kernel->view_at, job->kernel->state_words};
+}
+
+/* The order of memcmp. */
+static inline int compare(const uint64_t *a, const uint64_t *b, Key key)
+{
+    for (uint32_t i = key.first; i < key.end; i++)
         if (a[i] != b[i]) return __builtin_bswap64(a[i]) < __builtin_bswap64(b[i]) ? -1 : 1;
     return 0;
 }
@@ -361,7 +371,7 @@ static inline bool read_row(Reader *r, uint64_t position)
 static bool ends_before(Reader *r, uint64_t block, const uint64_t *state)
 {
     uint32_t words = r->job->kernel->state_words;
-    return block < blocks_of(r->file) && read_head(r, block) && compare(r->head->ends + words, state, words) < 0;
+    return block < blocks_of(r->file) && read_head(r, block) && compare(r->head->ends + words, state, key_of(r->job)) < 0;
 }
 
 /* The first block from `low` on that does not end before a state, by exponential search. */

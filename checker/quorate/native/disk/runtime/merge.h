@@ -19,15 +19,15 @@
 typedef struct {
     Reader **readers;
     size_t count;
-    uint32_t words;
+    Key key;
 } Heap;
 
 static inline void sift_down(Heap *heap, size_t at)
 {
     Reader **readers = heap->readers, *moved = readers[at];
     for (size_t child; (child = 2 * at + 1) < heap->count; at = child) {
-        if (child + 1 < heap->count) child += compare(readers[child + 1]->row, readers[child]->row, heap->words) < 0;
-        if (compare(moved->row, readers[child]->row, heap->words) <= 0) break;
+        if (child + 1 < heap->count) child += compare(readers[child + 1]->row, readers[child]->row, heap->key) < 0;
+        if (compare(moved->row, readers[child]->row, heap->key) <= 0) break;
         readers[at] = readers[child];
     }
     readers[at] = moved;
@@ -38,7 +38,7 @@ static void fill_heap(Heap *heap, Reader *readers, size_t count, const uint64_t 
 {
     for (Reader *r = readers; r < readers + count; r++) {
         bool any = read_row(r, seek(r, 0, low) * ROWS);
-        while (any && compare(r->row, low, heap->words) < 0) any = read_row(r, r->next);
+        while (any && compare(r->row, low, heap->key) < 0) any = read_row(r, r->next);
         if (any) heap->readers[heap->count++] = r;
     }
     for (size_t at = heap->count / 2; at-- > 0;) sift_down(heap, at);
@@ -47,15 +47,15 @@ static void fill_heap(Heap *heap, Reader *readers, size_t count, const uint64_t 
 /* Take the least state with its least link. Returns false if there is none before `high`, which may be NULL. */
 static inline bool take_least(Heap *heap, const uint64_t *high, uint64_t *row)
 {
-    uint32_t words = heap->words;
-    if (!heap->count || (high && compare(heap->readers[0]->row, high, words) >= 0)) return false;
+    uint32_t words = heap->key.end;
+    if (!heap->count || (high && compare(heap->readers[0]->row, high, heap->key) >= 0)) return false;
     memcpy(row, heap->readers[0]->row, 8 * (words + 2));
     for (Reader *r = heap->readers[0];;) {
         if (!read_row(r, r->next)) heap->readers[0] = heap->readers[--heap->count];
         sift_down(heap, 0);
         r = heap->readers[0];
-        if (!heap->count || r->row[words + 1] != row[words + 1] || compare(r->row, row, words) != 0) return true;
-        if (r->row[words] < row[words]) row[words] = r->row[words];
+        if (!heap->count || r->row[words + 1] != row[words + 1] || compare(r->row, row, heap->key) != 0) return true;
+        if (r->row[words] < row[words]) memcpy(row, r->row, 8 * (words + 1)); /* with a view, a link fits only its own state */
     }
 }
 
@@ -63,7 +63,8 @@ static inline bool take_least(Heap *heap, const uint64_t *high, uint64_t *row)
 
 /* Sorted rows, with a hash table of their numbers plus one. A removed row has the link 0. */
 typedef struct {
-    uint32_t count, words;
+    uint32_t count;
+    Key key;
     uint16_t slots[WINDOW_SLOTS];
     uint64_t filter[FILTER_BITS / 64]; /* a bit for each hash */
     uint64_t rows[];
@@ -71,7 +72,7 @@ typedef struct {
 
 static inline uint64_t *row_at(Window *window, size_t number)
 {
-    return window->rows + number * (window->words + 2);
+    return window->rows + number * (window->key.end + 2);
 }
 
 static size_t window_capacity(const Job *job)
@@ -83,9 +84,9 @@ static size_t window_capacity(const Job *job)
 static bool fill_window(Window *window, size_t capacity, Heap *heap, const uint64_t *high)
 {
     memset(window, 0, sizeof *window);
-    window->words = heap->words;
+    window->key = heap->key;
     while (window->count < capacity && take_least(heap, high, row_at(window, window->count))) {
-        uint64_t hash = row_at(window, window->count)[window->words + 1], at = hash % WINDOW_SLOTS;
+        uint64_t hash = row_at(window, window->count)[window->key.end + 1], at = hash % WINDOW_SLOTS;
         while (window->slots[at]) at = (at + 1) % WINDOW_SLOTS;
         window->slots[at] = (uint16_t)++window->count;
         window->filter[hash % FILTER_BITS / 64] |= UINT64_C(1) << hash % 64;
@@ -98,7 +99,7 @@ static size_t first_after(Window *window, size_t low, const uint64_t *state)
 {
     for (size_t high = window->count; low < high;) {
         size_t middle = (low + high) / 2;
-        if (compare(row_at(window, middle), state, window->words) <= 0) low = middle + 1;
+        if (compare(row_at(window, middle), state, window->key) <= 0) low = middle + 1;
         else high = middle;
     }
     return low;
@@ -107,13 +108,13 @@ static size_t first_after(Window *window, size_t low, const uint64_t *state)
 /* Remove the states of the block whose head was read last. */
 static void remove_block(Window *window, Reader *old)
 {
-    const uint32_t *hashes = old->head->hashes, words = window->words;
+    const uint32_t *hashes = old->head->hashes, words = window->key.end;
     for (uint64_t i = 0, count = rows_in(old->file, old->block); i < count; i++) {
         uint32_t hash = hashes[i];
         if (__builtin_expect(!(window->filter[hash % FILTER_BITS / 64] >> hash % 64 & 1), 1)) continue;
         for (uint32_t at = hash % WINDOW_SLOTS; window->slots[at]; at = (at + 1) % WINDOW_SLOTS) {
             uint64_t *row = row_at(window, window->slots[at] - 1u);
-            if (row[words + 1] == hash && read_row(old, old->block * ROWS + i) && compare(row, old->row, words) == 0)
+            if (row[words + 1] == hash && read_row(old, old->block * ROWS + i) && compare(row, old->row, window->key) == 0)
                 row[words] = 0;
         }
     }
@@ -125,8 +126,8 @@ static uint64_t remove_file(Window *window, Reader *old, uint64_t block)
     for (size_t at = 0;; block++) {
         block = seek(old, block, row_at(window, at));
         if (block >= blocks_of(old->file) || !read_head(old, block)) return block;
-        at = first_after(window, at + 1, old->head->ends + window->words);
-        if (compare(row_at(window, at - 1), old->head->ends, window->words) >= 0) remove_block(window, old);
+        at = first_after(window, at + 1, old->head->ends + window->key.end);
+        if (compare(row_at(window, at - 1), old->head->ends, window->key) >= 0) remove_block(window, old);
         if (at == window->count) return block;
     }
 }
@@ -142,7 +143,7 @@ static void write_window(Window *window, Writer *writer, uint64_t *discovered)
 {
     int width = parent_width(writer->job);
     for (size_t i = 0; i < window->count; i++) {
-        uint32_t link = (uint32_t)row_at(window, i)[window->words], action = (link >> width) - 1;
+        uint32_t link = (uint32_t)row_at(window, i)[window->key.end], action = (link >> width) - 1;
         if (link) write_row(writer, row_at(window, i));
         if (action < writer->job->kernel->shape.actions) discovered[action]++;
     }

@@ -81,7 +81,7 @@ static void sort_entries(uint32_t *entries, size_t count, size_t size, size_t by
 
 static int compare_segments(const void *a, const void *b)
 {
-    return compare((*(const Segment *const *)a)->w, (*(const Segment *const *)b)->w, SEGMENT_WORDS);
+    return compare((*(const Segment *const *)a)->w, (*(const Segment *const *)b)->w, (Key){0, SEGMENT_WORDS});
 }
 
 /* The segments by rank, in place of their table. */
@@ -121,7 +121,7 @@ static void write_entries(Job *job, Search *search, uint64_t first, uint64_t end
     Writer *writers = allocate(job, parts, sizeof *writers);
     if (!writers) return;
     for (uint64_t p = 0; p < parts; p++) writers[p] = new_writer(job, &files[p]);
-    sort_entries(entry, end - first, size, sizeof *entry);
+    sort_entries(entry, end - first, size, sizeof *entry * (1 + code->view_at / SEGMENT_WORDS)); /* a view begins a segment */
     for (; first < end && !job->failure; first++, entry += size) {
         if (!code->segments) code->load_entry(search, (const char *)entry, row);
         for (uint32_t s = 0; s < code->segments; s++)

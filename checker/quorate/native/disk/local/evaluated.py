@@ -1,0 +1,33 @@
+"""A model for a shard that is not generated code, but the program of an evaluator with memory of its own."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from contextlib import AbstractContextManager
+from typing import Protocol, TypeVar
+
+from quorate.native.library import Library
+
+_T = TypeVar("_T")
+
+
+class OpenEvaluator(Protocol):
+    """Its states mean the same in each process. Several threads can use it at once."""
+
+    library: Library
+
+    def run(self, task: Callable[[], _T]) -> _T:
+        """The result of a task that takes steps. If the evaluator's memory is full, a table ends as if it were full."""
+
+    def remarks(self) -> tuple[int, ...]:
+        """For `StepTotals`. Call it at the end of a task."""
+
+    def set_stopped(self, is_stopped: bool) -> None:
+        """While it is stopped, each long evaluation fails."""
+
+
+class EvaluatedModel(Protocol):
+    """It can be pickled."""
+
+    def opened(self, memory: int) -> AbstractContextManager[OpenEvaluator]:
+        """Raises BuildError, DiskError and Suspended."""

@@ -1,0 +1,49 @@
+"""Runs the work of a search on disk with its progress and its limits, and says where its states are."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from contextlib import suppress
+from typing import TypeVar
+
+from quorate.native.disk.errors import ShardLost
+from quorate.native.disk.levels import LevelSearch
+from quorate.native.disk.progress import Estimator
+from quorate.native.disk.shards import Shards
+from quorate.native.disk.storage import Storage
+from quorate.native.library import in_thread
+from quorate.search.answer import End
+from quorate.search.progress import OnProgress
+from quorate.support.budget import Budget, Stopwatch
+
+EVERY = 0.25  # seconds between two reports of progress
+
+_T = TypeVar("_T")
+
+
+class DiskWatch:
+    """Follows a search from its present state on. `clock` runs since the engine started."""
+
+    def __init__(
+        self, search: LevelSearch, budget: Budget, progress: OnProgress, clock: Stopwatch, *, is_resumed: bool
+    ) -> None:
+        self._search, self._budget, self._progress, self._clock = search, budget, progress, clock
+        self._shards: Shards = search.shards
+        self._estimator = Estimator(search.shards, search.state, clock.seconds, is_resumed)
+
+    def result_of(self, work: Callable[[], _T]) -> _T:
+        """The result of work on the search, which stops at the time limit or at Ctrl-C."""
+        return in_thread(work, self._poll, EVERY, lambda why: self._shards.stop(End(why)))
+
+    def note(self, storage: Storage) -> str:
+        count = len(set(self._shards.owners))
+        where = "" if storage.cluster is None else f" on {count} shard{'s' * (count > 1)}"
+        size = f"{self._estimator.status()[1] / (1 << 20):,.1f} MiB"
+        return f"the states are in `{storage.directory}`{where} ({size}); only `--resume` needs them"
+
+    def _poll(self) -> None:
+        if self._budget.is_late:
+            self._shards.stop(End.TIME)
+        if self._progress is not None:
+            with suppress(ShardLost):  # the search notices it as well
+                self._progress(self._estimator.progress(self._search.state, self._clock.seconds))
