@@ -26,7 +26,7 @@ _SEARCH = """import sys, time
 from quorate.search.problem import Options
 from quorate.support.machine import memory_used
 from quorate.tla.direct.check import DirectCheck
-from quorate.tla.loading import Request
+from quorate.tla.request import Request
 check = DirectCheck(Request(sys.argv[1]))
 cpu, memory = time.process_time(), memory_used()
 verdict = check.verdict(Options(states=int(sys.argv[2]), threads=int(sys.argv[3])))

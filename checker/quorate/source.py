@@ -35,12 +35,17 @@ def has_spec_suffix(name: str | PathLike[str]) -> bool:
 
 
 INSTANCE_OF_MODULES = "model"
-"""The name of the instance that the configuration of a module of TLA+ is."""
+"""The instance of a module of TLA+ whose configuration has the module's name."""
 
 
 def is_module(name: str | PathLike[str]) -> bool:
     """Whether a file is named like a module of TLA+."""
     return fspath(name).lower().endswith(".tla")
+
+
+def is_configuration(name: str | PathLike[str]) -> bool:
+    """Whether a file is named like a configuration of TLC."""
+    return fspath(name).lower().endswith(".cfg")
 
 
 def is_option(name: str) -> bool:

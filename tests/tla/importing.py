@@ -9,7 +9,8 @@ from typing import NamedTuple
 from quorate.check.instance import check_instance
 from quorate.search.problem import Options
 from quorate.tla.direct.check import DirectCheck
-from quorate.tla.importer import Import, Request
+from quorate.tla.importer import Import
+from quorate.tla.request import Request
 from quorate.verdict import Assurance, Verdict
 
 

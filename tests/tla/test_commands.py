@@ -481,7 +481,7 @@ def test_bad_input_gets_its_place_and_a_hint(old, new, words, quorate):
     assert not Path("lock.spec").exists()
 
 
-@pytest.mark.parametrize("command", ["prove", "lint", "explore", "export", "fmt", "check --dot graph", "simulate"])
+@pytest.mark.parametrize("command", ["prove", "export", "fmt", "check --via true"])
 def test_other_commands_say_to_import_first(command, quorate):
     code, output = quorate(f"{command} Lock.tla")
     assert code == 2 and "quorate import Lock.tla" in output, output
@@ -669,14 +669,13 @@ Spec == Init /\ [][Next]_<<x, y>>
     assert (code, output.count("warning[Q1108]")) == (0, warnings), output
 
 
-@pytest.mark.parametrize("command", ["check", "hunt", "import"])
-@pytest.mark.every_commit
-def test_a_second_configuration_is_refused(command, quorate):
-    code, output = quorate(f"{command} Lock.tla --config Other.cfg --config Lock.cfg")
-    assert code == 2 and "`--config` takes one file" in output
+def test_an_import_takes_one_configuration(quorate):
+    code, output = quorate("import Lock.tla --config Other.cfg --config Lock.cfg")
+    assert code == 2 and "one configuration" in output
 
 
 def test_ci_names_the_modules_that_it_leaves_out(quorate):
     Path("Base.tla").touch()
+    Path("quorate.toml").touch()
     output = quorate("ci")[1]
-    assert "`quorate check` for Lock.tla" in output and "Base" not in output
+    assert "lists them: Lock.tla;" in output and "Base" not in output

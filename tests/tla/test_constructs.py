@@ -8,7 +8,8 @@ from pathlib import Path
 import pytest
 from quorate.export.tla import Exported
 from quorate.formatting.formatter import formatted
-from quorate.tla.importer import Import, Request
+from quorate.tla.importer import Import
+from quorate.tla.request import Request
 
 from tests.export.tlc import is_violated, needs_tlc, states_without_error, tlc
 from tests.tla.importing import direct_verdict_of, models, result_of, verdict_of, written

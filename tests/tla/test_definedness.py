@@ -6,7 +6,8 @@ from pathlib import Path
 
 import pytest
 from quorate.source import SpecError
-from quorate.tla.importer import Import, Request
+from quorate.tla.importer import Import
+from quorate.tla.request import Request
 
 from tests.tla.importing import result_of, verdict_of, written
 

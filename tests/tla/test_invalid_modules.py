@@ -6,8 +6,9 @@ from pathlib import Path
 
 import pytest
 from quorate.tla.errors import BadModule, TooLarge, Unsupported
-from quorate.tla.importer import Import, Request
+from quorate.tla.importer import Import
 from quorate.tla.modules import Modules
+from quorate.tla.request import Request
 
 from tests.tla.importing import written
 

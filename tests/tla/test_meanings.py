@@ -13,9 +13,10 @@ from quorate.tla import samples
 from quorate.tla.comparison import Difference
 from quorate.tla.configuration import configuration
 from quorate.tla.errors import BadConfiguration, TooLarge, Unsupported
-from quorate.tla.importer import Import, Request
+from quorate.tla.importer import Import
 from quorate.tla.modules import Modules
 from quorate.tla.reference import Evaluator
+from quorate.tla.request import Request
 from quorate.tla.translate.initial import _Extremes
 from quorate.tla.values import Function, Order, is_same
 from quorate.verdict import Verdict

@@ -2,7 +2,8 @@
 
 import pytest
 from quorate.report.text.proof import answer
-from quorate.tla.importer import Import, Request
+from quorate.tla.importer import Import
+from quorate.tla.request import Request
 
 from tests.fuzz.solvers import solving_here
 from tests.prove.proving import verdict

@@ -10,7 +10,8 @@ from quorate.search.check import check
 from quorate.search.problem import Options
 from quorate.source import Source, SpecError
 from quorate.tla.direct.check import DirectCheck
-from quorate.tla.importer import Import, Request
+from quorate.tla.importer import Import
+from quorate.tla.request import Request
 from quorate.verdict import Status
 
 from tests.catalogue import instance, loaded, one_in

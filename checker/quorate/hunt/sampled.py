@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection
 from dataclasses import replace
 
 from quorate.hunt.hunt import hunted, liveness_names
@@ -21,9 +22,15 @@ def sample(spec: ir.Spec, decl: ir.InstanceDecl, rounds: int, options: Options, 
     """
     options = replace(options, ends_early=False)
     verdict, fair_runs = hunted(spec, decl, Hunt(rounds=rounds), options, progress, (), liveness_names(spec, decl))
-    if verdict.cut not in ("", "states") or any(p.name not in options.known for p in verdict.failures):
-        return verdict
     if {p.name for p in verdict.properties if p.kind == "liveness" and p.status is Status.UNKNOWN} - fair_runs.unseen:
+        return verdict
+    return as_sample(verdict, rounds, options.known)
+
+
+def as_sample(verdict: Verdict, rounds: int, known: Collection[str]) -> Verdict:
+    """The verdict of a hunt. It passes if the hunt has had all its rounds, and has only `known` violations."""
+    is_in_doubt = any(p.is_error for p in verdict.doubts)
+    if verdict.cut not in ("", "states") or is_in_doubt or any(p.name not in known for p in verdict.failures):
         return verdict
     note = f"a hunt of at most {count(rounds, 'round')} proves nothing about the states that it has not seen"
     return replace(verdict, assurance=Assurance.SAMPLED, reason="", cut="", notes=(*verdict.notes, note))

@@ -38,6 +38,15 @@ class BadModule(Refusal):
     code = "Q1101"
 
 
+class MissingModule(BadModule):
+    """The module `name` is in none of the directories."""
+
+    def __init__(self, name: str, span: Span) -> None:
+        hint = f"put `{name}.tla` beside `{span.source.name}`, or name its directory with `--library DIR`"
+        super().__init__(f"there is no module `{name}`", span, hint)
+        self.name = name
+
+
 class BadConfiguration(Refusal):
     """The configuration is missing or invalid, or does not fit the module."""
 

@@ -22,7 +22,8 @@ from quorate.tla.errors import (
     Unsupported,
     UnsupportedProperty,
 )
-from quorate.tla.loading import Doubt, LoadedModule, Request, deep_calls
+from quorate.tla.loading import Doubt, LoadedModule, deep_calls
+from quorate.tla.request import Request
 from quorate.tla.runs import Runs
 from quorate.tla.samples import Row, Samples
 from quorate.tla.translate.translation import Choices, settled, translate
@@ -46,9 +47,9 @@ class Import:
         self._request, self._slack, self._outliers = request, 0, list[Row]()
         self._possible_ties: list[Span] = []
         with self._working():
-            self._module = LoadedModule(request)
-            self._model = self._module.model
-            self._samples = Samples(self._module.reference, self._model.config, self._model.order)
+            self.module = LoadedModule(request)
+            self._model = self.module.model
+            self._samples = Samples(self.module.reference, self._model.config, self._model.order)
             self._model.behaviour()
             self._samples.explore(request.without)
             self._choices = Choices(request.without, request.is_kept, request.unbounded, symmetric=self._symmetric())
@@ -69,7 +70,7 @@ class Import:
             ties = reference.ambiguous or self._possible_ties or constants.ties(reference.choices)
         weaker = (each.span for each in self._translation.fairness if not each.is_exact and self._request.is_kept)
         clashes = (each for each in self._translation.ty.clashes if each and not self._choices.is_strict(each))
-        return *self._module.warnings(), *Doubt.TIE.at(ties), *Doubt.WEAKER.at(weaker), *Doubt.CLASH.at(clashes)
+        return *self.module.warnings(), *Doubt.TIE.at(ties), *Doubt.WEAKER.at(weaker), *Doubt.CLASH.at(clashes)
 
     def checked(self, search: Callable[[Spec, InstanceDecl], Verdict]) -> Verdict:
         """The verdict of a search, about the module. The search is repeated if a guess was wrong."""
@@ -131,7 +132,7 @@ class Import:
             try:
                 with self._in_module():
                     source = replace(source, text=arranged(source)) if self._request.is_kept else source
-                    self.loaded = load_source(with_invariants(source, self._request.invariants))
+                    self.loaded = load_source(with_invariants(source, self._request.spec_invariants))
                     return Comparison(self.loaded.spec, written, self._translation, self._samples).run()
             except Misfit as misfit:
                 self._correct(misfit)

@@ -2,41 +2,24 @@
 
 from __future__ import annotations
 
+import re
 import sys
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Container, Iterable, Iterator
 from contextlib import contextmanager
-from dataclasses import field
 from enum import Enum
-from pathlib import Path
+from itertools import count
 
-from quorate.source import Diagnostic, Severity, Span
-from quorate.support.frozen import frozen
-from quorate.tla.configuration import Configuration, configuration
+from quorate.source import Diagnostic, Severity, Source, Span
+from quorate.tla.configuration import Configuration, Word, configuration
 from quorate.tla.errors import BadConfiguration, TooLarge
 from quorate.tla.lexical import read
 from quorate.tla.modules import Modules
 from quorate.tla.reference import Evaluator
-from quorate.tla.resolve.model import Model
+from quorate.tla.request import Request
+from quorate.tla.resolve.model import Model, check_hidden_names
 from quorate.tla.values import Order
 
 _MOST_CALLS = 8000
-
-
-@frozen
-class Request:
-    """A module, its configuration (by default beside it), and the directories with further modules.
-
-    A spec that `is_kept` is for the user to edit and prove. Otherwise it has TLC's states, also under symmetry.
-    """
-
-    path: str
-    config: str | None = None
-    libraries: Sequence[str] = ()
-    without: Sequence[str] = ()
-    overrides: Mapping[str, str] = field(default_factory=dict)
-    invariants: Sequence[str] = ()
-    is_kept: bool = False
-    unbounded: bool = False
 
 
 class Doubt(Enum):
@@ -62,11 +45,32 @@ class LoadedModule:
     """
 
     def __init__(self, request: Request, *, is_exact: bool = False, work: int = sys.maxsize) -> None:
-        modules, config = Modules(request.path, request.libraries), _configuration(request)
+        modules, config = Modules(request.path, request.libraries), read_configuration(request)
+        self.sources = sources_of(modules, config)
         order = Order([config.code, *(each.text.code for each in modules.by_name.values())])
         self.model = Model(modules, config, order)
         self.reference = Evaluator(modules, config, order, is_exact=is_exact)
         self.unchecked = self.reference.check_assumptions(work)
+        for word in (self._invariant(text, request.without) for text in request.invariants):
+            config.invariants += [word] * all(word.text != each.text for each in config.invariants)
+
+    def define(self, origin: str, text: str, stem: str = "Expression") -> Word:
+        """Gives an expression a new name in the root module. It can also name model values. Raises a Refusal.
+
+        `origin` is its place in messages. The text keeps its indentation, on which the meaning of a list depends.
+        """
+        model, order, expression = self.model, self.model.order, Source(origin, text.rstrip())
+        taken = {*order.words, *model.root.names, *re.findall(r"\w+", expression.text)}
+        name = next(each for n in count(1) if (each := f"{stem}{n}") not in taken)
+        module, values = model.modules.add_definition(name, expression), model.config.model_values(order)
+        model.add_definition(module, values)
+        self.reference.add_definition(module, values)
+        return Word(name, module.span(module.node))
+
+    def _invariant(self, text: str, left_out: Container[str]) -> Word:
+        """A definition keeps its name, unless that is left out."""
+        word, name = self.define("--invariant", text, "Invariant"), text.strip()
+        return Word(name, word.span) if self.model.has_definition(name) and name not in left_out else word
 
     @property
     def has_behaviour(self) -> bool:
@@ -98,12 +102,25 @@ def deep_calls(path: str) -> Iterator[None]:
         sys.setrecursionlimit(limit)
 
 
-def _configuration(request: Request) -> Configuration:
-    path = Path(request.config) if request.config else Path(request.path).with_suffix(".cfg")
+def check_syntax(request: Request) -> None:
+    """Raises a Refusal for the errors that need no configuration."""
+    with deep_calls(request.path):
+        check_hidden_names(Modules(request.path, request.libraries))
+
+
+def sources_of(modules: Modules, config: Configuration) -> tuple[Source, ...]:
+    """The files of the user that a model consists of."""
+    return *dict.fromkeys(each.text.source for each in modules.by_name.values() if not each.in_library), config.source
+
+
+def read_configuration(request: Request) -> Configuration:
+    path = request.config_path
     if not request.config and not path.is_file():
         others = ", ".join(sorted(each.name for each in path.parent.glob("*.cfg"))[:6])
         hint = (
             f"name one with `--config`: {others}" if others else "write it, with `SPECIFICATION Spec` and the constants"
         )
         raise BadConfiguration(f"there is no configuration `{path}`", None, hint)
-    return configuration(read(str(path)), request.overrides)
+    found = configuration(read(str(path)), request.overrides)
+    found.check_deadlock &= request.deadlock
+    return found

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 import warnings
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from functools import cache
 from importlib.resources import files
 from importlib.resources.abc import Traversable
@@ -15,7 +16,7 @@ from tree_sitter import Language, Node, Parser
 
 from quorate.source import Source, Span
 from quorate.support.frozen import frozen_by_identity
-from quorate.tla.errors import BadModule, TooLarge, Unsupported
+from quorate.tla.errors import BadModule, MissingModule, TooLarge, Unsupported
 from quorate.tla.lexical import Text, module_starts, read, separated
 from quorate.tla.nesting import DEEPEST, check_nesting
 from quorate.tla.precedence import conflict, misread_prefix
@@ -51,26 +52,33 @@ _MISREAD = re.compile(r"\[\s*(?:Nat|Int|Real)(?=\s*(?:\|->|↦|:|\\in\b|∈))|\b
 
 @frozen_by_identity
 class Module:
-    """The syntax tree of a module, without comments."""
+    """The syntax tree of a module, without comments. Its code begins with `added_lines` that its source lacks."""
 
     name: str
     text: Text
     node: Node
     in_library: bool
+    added_lines: int = 0
 
     @property
     def is_nested(self) -> bool:
         return self.node.parent is not None and self.node.parent.type == "module"
 
     def contains(self, span: Span) -> bool:
-        is_within = self.node.start_point[0] < span.line <= self.node.end_point[0] + 1
+        is_within = self.node.start_point[0] < span.line + self.added_lines <= self.node.end_point[0] + 1
         return is_within and span.source is self.text.source
 
     def span(self, node: Node) -> Span:
         (line, column), (end_line, end_column) = node.start_point, node.end_point
         lines = _encoded_lines(self.text.code)
         column, end_column = len(lines[line][:column].decode()), len(lines[end_line][:end_column].decode())
-        return Span(self.text.source, line + 1, column + 1, end_line + 1, end_column + 1)
+        source, first = self.text.source, 1 - self.added_lines
+        start, end = (line + first, column + 1), (end_line + first, end_column + 1)
+        if self.added_lines:
+            start, end = (
+                min(max(each, (1, 1)), (len(source.lines), len(source.lines[-1]) + 1)) for each in (start, end)
+            )
+        return Span(source, *start, *end)
 
 
 class Modules:
@@ -79,6 +87,7 @@ class Modules:
     def __init__(self, path: str, directories: Sequence[str] = ()) -> None:
         self._directories = [Path(path).parent, *map(Path, directories)]
         self.by_name: dict[str, Module] = {}
+        self._added: list[Module] = []
         self._bases: dict[Module, frozenset[Module]] = {}
         self.used_by_library: set[Module] = set()
         """The user's modules that the library extends, and those that they use. TLC's library may not export them."""
@@ -111,10 +120,23 @@ class Modules:
 
     def code(self, span: Span) -> str:
         """The text of a span on one line, without comments."""
-        text = next(each.text for each in self.by_name.values() if each.contains(span))
-        rows = text.code.split("\n")[span.line - 1 : span.end_line]
+        module = next(each for each in (*self.by_name.values(), *self._added) if each.contains(span))
+        rows = module.text.code.split("\n")[module.added_lines :][span.line - 1 : span.end_line]
         rows[-1] = rows[-1][: span.end_column - 1]
         return " ".join(" ".join(rows)[span.column - 1 :].split())
+
+    def add_definition(self, name: str, expression: Source) -> Module:
+        """A module that only defines a name as an expression. Raises a Refusal."""
+        text = separated(expression)
+        check_nesting(text)
+        text = replace(text, code=f"---- MODULE {name} ----\n{name} ==\n{text.code}\n====")
+        _check(whole := Module(name, text, _parsed(text.code), False, 2))
+        module, *others = (replace(whole, node=each) for each in whole.node.named_children)
+        units = [each.type for each in module.node.named_children[3:]]
+        if others or units != ["operator_definition", "double_line"] or any(_outside_proofs(module.node, "instance")):
+            raise BadModule("this is not a plain expression of TLA+", whole.span(whole.node), "define it in the module")
+        self._added.append(module)
+        return module
 
     def _add(self, source: Source, name: str, *, in_library: bool) -> Module:
         if not (starts := module_starts(source, re.escape(name)) or module_starts(source)):
@@ -159,8 +181,7 @@ class Modules:
             return Source(name, f"---- MODULE {name} ----\nEXTENDS {_WITHOUT_OPERATORS[name]}\n===="), True
         if own.is_file():
             return Source(f"{name}.tla", own.read_text(encoding="utf-8")), True
-        hint = f"put `{name}.tla` beside `{span.source.name}`, or name its directory with `--library DIR`"
-        raise BadModule(f"there is no module `{name}`", span, hint)
+        raise MissingModule(name, span)
 
 
 def _in_library(name: str) -> Traversable:

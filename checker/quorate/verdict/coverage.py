@@ -13,9 +13,10 @@ class BranchCoverage:
     """A branch of an `if`, and whether a step has `taken` it and completed; None if this could not be measured.
 
     For an `else`, `condition` is the last one before it. `no else` is the way past a statement without one.
+    For a `disjunct` of an action in TLA+, it is that formula.
     """
 
-    kind: Literal["if", "elif", "then", "else", "no else"]
+    kind: Literal["if", "elif", "then", "else", "no else", "disjunct"]
     condition: str
     place: Place
     taken: bool | None

@@ -115,7 +115,7 @@ def by_each_engine(tmp_path, monkeypatch):
         jobs = plan(find_settings(tmp_path), ["a.spec"], VerdictCache(None)).jobs
         for members in ((), (replace(REDUCED, solve=whole),)):
             monkeypatch.setattr(checking, "POLICY", replace(EAGER, members=members))
-            yield [of_verdict(perform(job), "a.spec") for job in jobs]
+            yield [of_verdict(perform(job).verdict, "a.spec") for job in jobs]
 
     monkeypatch.chdir(tmp_path)
     monkeypatch.setattr("quorate.check.portfolio.team.Attempt", AtOnce)

@@ -8,7 +8,7 @@ from quorate.tla.direct import hunting
 from quorate.tla.direct.check import DirectCheck
 from quorate.tla.direct.runtime import Runtime
 from quorate.tla.errors import TooLarge
-from quorate.tla.loading import Request
+from quorate.tla.request import Request
 from quorate.verdict import Status
 
 from tests.tla.direct.random_modules import random_module

@@ -3,7 +3,8 @@
 import pytest
 from quorate.search.problem import Options
 from quorate.tla.errors import TooLarge
-from quorate.tla.loading import LoadedModule, Request, deep_calls
+from quorate.tla.loading import LoadedModule, deep_calls
+from quorate.tla.request import Request
 from quorate.verdict import Assurance, Status
 
 from tests.catalogue import THOROUGH

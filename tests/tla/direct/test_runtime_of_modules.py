@@ -6,8 +6,9 @@ import sys
 from pathlib import Path
 
 import pytest
-from quorate.native.build import SOURCES, find_compiler
-from quorate.tla.direct.runtime import SOURCE, Kernel
+from quorate.native.build import BREADTH_FIRST, SOURCES, find_compiler
+from quorate.tla.direct.image import SOURCE
+from quorate.tla.direct.runtime import Kernel
 
 from tests.native.test_sanitizers import compiler, library, sanitized
 from tests.tla.importing import written
@@ -22,7 +23,7 @@ from quorate.hunt.rounds import Hunt
 from quorate.search.engine import Unavailable
 from quorate.search.problem import Options
 from quorate.tla.direct.check import DirectCheck
-from quorate.tla.loading import Request
+from quorate.tla.request import Request
 from tests.tla.importing import direct_verdict_of, models, result_of, written
 
 del os.environ["LD_PRELOAD"]
@@ -35,11 +36,21 @@ print("clean")
 """
 _THREADS = """
 import os, sys
+from pathlib import Path
+from quorate.native.disk import merging
+from quorate.native.disk.storage import Storage
 from quorate.search.problem import Options
+from quorate.tla.direct import disk
+from quorate.tla.direct.check import DirectCheck
+from quorate.tla.request import Request
 from tests.tla.importing import direct_verdict_of, result_of
 
 del os.environ["LD_PRELOAD"]
 print(result_of(direct_verdict_of(sys.argv[1], Options(threads=3))))
+if sys.argv[2:]:
+    disk.BRIEF_STATES, merging.SMALLEST_TASK = 1, 16
+    verdict = DirectCheck(Request(sys.argv[1])).verdict(Options(threads=3), storage=Storage(Path(sys.argv[2])))
+    assert verdict.census.states == 31 * 32 * 33 // 6 and verdict.notes
 """
 _GROWING = r"""CONSTANT Node
 VARIABLES log, seen
@@ -51,9 +62,11 @@ Symmetry == Permutations(Node)
 """
 
 
-@pytest.mark.parametrize("kernel", Kernel)
-def test_it_compiles_without_warnings(kernel):
-    file, macros = kernel.value
+@pytest.mark.parametrize(
+    ("file", "macros"),
+    [*(each.value for each in Kernel), *((BREADTH_FIRST, ("FLAT=64", *view)) for view in ((), ["VIEW_AT=8"]))],
+)
+def test_it_compiles_without_warnings(file, macros):
     flags = ["-std=gnu11", "-fsyntax-only", "-Wall", "-Wextra", "-Werror", *(f"-D{each}" for each in macros)]
     files = [f"-I{SOURCES}", "-include", SOURCE, SOURCES / file]
     ran = subprocess.run([*find_compiler().command, *flags, *files], capture_output=True, text=True)
@@ -77,5 +90,6 @@ def test_its_threads_have_no_race(section, states, tmp_path):
         "PYTHONPATH": str(Path(__file__).parents[3]),
     }
     command = [sys.executable, "-c", _THREADS, written(tmp_path, _GROWING + section)]
+    command += [tmp_path / "states"] * bool(section)
     done = subprocess.run(command, env=environment, capture_output=True, text=True)
     assert (done.returncode, done.stdout) == (0, f"{states}\n"), done.stderr

@@ -8,7 +8,7 @@ from quorate.tla.direct import lowering, searches
 from quorate.tla.direct.check import DirectCheck
 from quorate.tla.direct.graph import Code
 from quorate.tla.errors import Difference, Undefined, Unsupported
-from quorate.tla.loading import Request
+from quorate.tla.request import Request
 from quorate.verdict import Assurance, Status
 
 from tests.tla.importing import direct_verdict_of, result_of, written
@@ -201,7 +201,18 @@ def test_a_function_of_another_form_than_a_set_gets_a_warning(value, among, warn
 
 
 def test_an_ignored_deadlock_is_not_read(tmp_path, monkeypatch):
-    read, run_to = [], searches.run_to
-    monkeypatch.setattr(searches, "run_to", lambda search, finding: read.append(finding) or run_to(search, finding))
+    read, run_to = [], searches.Searched.run_to
+    monkeypatch.setattr(
+        searches.Searched, "run_to", lambda search, finding: read.append(finding) or run_to(search, finding)
+    )
     direct_verdict_of(written(tmp_path, "VARIABLE x\nInit == x = 0\nNext == x = 0 /\\ x' = 1"))
     assert read and searches.DEADLOCK not in read
+
+
+@pytest.mark.parametrize(
+    "total", ["SumSet({2147483647, x})", "ProductSet({65536, 65536 * x})", "SumFunction(<<2^30, 2^30, x>>)"]
+)
+def test_an_overflow_within_the_library_decides_nothing(total, tmp_path):
+    text = f"EXTENDS Integers, FiniteSetsExt, Functions\nVARIABLE x\nInit == x = 2\nNext == x' = {total} % 2"
+    verdict = direct_verdict_of(written(tmp_path, text))
+    assert verdict.assurance is Assurance.INCONCLUSIVE and "more than 32 bits" in verdict.reason

@@ -53,7 +53,9 @@ def read_source(path: str | os.PathLike[str], errors: str = "replace") -> Source
             replace(each, hint=_files_nearby(name)) if each.code == "Q0701" else each for each in error.diagnostics
         ) from None
     if is_module(name) and b"MODULE" in content and not re.search(rb"(?m)^spec ", content):
-        hint = f"write a spec with `quorate import {shlex.quote(name)}`; only `check` and `hunt` take a module"
+        hint = (
+            f"write a spec with `quorate import {shlex.quote(name)}`; `quorate explain Q1107` lists what takes a module"
+        )
         raise _unreadable("Q1107", f"`{name}` is a module of TLA+, and this needs a spec", hint)
     return source_of("<stdin>" if name == STANDARD_INPUT else name, content, errors)
 

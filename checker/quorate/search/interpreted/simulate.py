@@ -98,14 +98,14 @@ def simulate(
             return samples[0].answer
 
         answer = with_left_out(question, options, walk)
-        verdict = to_verdict(question, answer, _extent(answer, walks, sum(each.walks for each in samples)))
+        verdict = to_verdict(question, answer, extent_of_walks(answer, walks, sum(each.walks for each in samples)))
         verdict = with_unchecked_liveness(verdict, question.interpreter.spec)
     decided = tuple(e for e in verdict.expectations if e.met is not None)
     notes = (*answer.notes, *unchecked_history(spec, decl, question.interpreter.spec))
     return replace(verdict, expectations=decided, notes=notes)
 
 
-def _extent(answer: Answer, walks: Walks, taken: int) -> Extent:
+def extent_of_walks(answer: Answer, walks: Walks, taken: int) -> Extent:
     unseen = f"not violated in {taken:,} random walks"
     if answer.end in (End.COMPLETE, End.FOUND):
         return Extent(Assurance.SAMPLED, seed=walks.seed, unseen=unseen)

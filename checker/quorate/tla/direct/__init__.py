@@ -2,8 +2,8 @@
 
 `lowering` expands the resolved expressions into one `graph` of operations, and `statements` finds the assignments in
 actions. `system` has the parts of a configuration as nodes of that graph. `program` writes them for the evaluator in
-`runtime/`, a model for the kernels of `native/`, and `runtime` loads it. `safety`, `liveness` and `hunting` run these
-kernels for the `searches`.
+`runtime/`, a model for the kernels of `native/`, and `runtime` loads it. `safety`, `disk`, `liveness` and `hunting` run
+these kernels for the `searches`, and `stepping` takes single steps.
 
 This code is not trusted. The reference evaluator repeats each counterexample in `replay`, and tests each "holds" in
 `sampling`. The entry point is `check`.

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import shlex
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
@@ -12,20 +13,24 @@ from quorate.native.build import compiler_notes
 from quorate.search.engine import Unavailable
 from quorate.search.problem import Options
 from quorate.search.progress import OnProgress
-from quorate.source import INSTANCE_OF_MODULES, Diagnostic
+from quorate.source import Diagnostic
 from quorate.support.budget import Stopwatch
 from quorate.tla.direct.assumptions import BRIEF_WORK, check_long_assumptions
 from quorate.tla.direct.replay import DEADLOCK_RESULT, open_result
-from quorate.tla.direct.runtime import NoValue, Remark, Remarks
+from quorate.tla.direct.runtime import Kernel, NoValue, Remark, Remarks, opened
 from quorate.tla.direct.searches import Searches
+from quorate.tla.direct.stepping import Stepper
 from quorate.tla.direct.system import System
-from quorate.tla.loading import Doubt, LoadedModule, Request, deep_calls
-from quorate.tla.values import ModelValue
+from quorate.tla.loading import Doubt, LoadedModule, deep_calls
+from quorate.tla.request import Request
 from quorate.verdict import Assurance, PropertyResult, Status, Verdict
 from quorate.verdict.agenda import NO_DEADLOCK, NO_ERRORS, Item, Topic
 
 if TYPE_CHECKING:
     from quorate.hunt.rounds import Hunt
+    from quorate.native.disk.storage import Storage
+    from quorate.search.interpreted.simulate import Walks
+    from quorate.tla.direct.kept import KeptStates
 
 _ENGINE = "native"
 
@@ -34,23 +39,25 @@ class DirectCheck:
     """Raises a Refusal, and Unavailable if only a translation can do what is requested."""
 
     def __init__(self, request: Request) -> None:
+        if request.spec_invariants:
+            raise Unavailable("an expression is in the notation of a spec")
         self._request = request
         self._remarks = Remarks()
         with deep_calls(request.path):
-            self._module = LoadedModule(request, is_exact=True, work=BRIEF_WORK)
-            self._model, config = self._module.model, self._module.model.config
-            self._remarks.places[Remark.TIE] |= dict.fromkeys(self._module.reference.ambiguous)
+            self.module = LoadedModule(request, is_exact=True, work=BRIEF_WORK)
+            self._model, config = self.module.model, self.module.model.config
+            self._remarks.places[Remark.TIE] |= dict.fromkeys(self.module.reference.ambiguous)
             named = {each.text for each in (*config.invariants, *config.properties, *config.postcondition)}
             if not {each.text for each in config.postcondition} <= {*request.without} <= named:
                 raise Unavailable("it has a `POSTCONDITION`, or leaves out a part of the specification")
-            self._system = System(self._model, request.without) if self._module.has_behaviour or named else None
+            self._system = System(self._model, request.without) if self.module.has_behaviour or named else None
         self.name = self._model.modules.root.name
 
     @property
     def warnings(self) -> tuple[Diagnostic, ...]:
         """They are complete after a verdict."""
         ties, clashes = (self._remarks.places[each] for each in (Remark.TIE, Remark.CLASH))
-        return *self._module.warnings(), *Doubt.TIE.at(ties), *Doubt.CLASH.at(clashes)
+        return *self.module.warnings(), *Doubt.TIE.at(ties), *Doubt.CLASH.at(clashes)
 
     def open_results(self, options: Options, *, liveness: bool = True) -> list[PropertyResult]:
         """The properties on the agenda, all undecided."""
@@ -59,11 +66,26 @@ class DirectCheck:
         deadlock = [DEADLOCK_RESULT] * (options.deadlock and self._model.config.check_deadlock)
         return [*map(open_result, self._system.safety), *deadlock, *map(open_result, self._system.liveness * liveness)]
 
-    def verdict(self, options: Options, progress: OnProgress = None, *, liveness: bool = True) -> Verdict:
-        """Raises a Refusal, Unavailable, and each of `STOPS` if it comes before the search."""
+    def agenda(self, options: Options, *, liveness: bool = True) -> tuple[Item, ...]:
+        items = (
+            NO_DEADLOCK if each is DEADLOCK_RESULT else Item(Topic.PROPERTY, each.name, each.place)
+            for each in self.open_results(options, liveness=liveness)
+        )
+        return *items, NO_ERRORS
+
+    def verdict(
+        self,
+        options: Options,
+        progress: OnProgress = None,
+        *,
+        liveness: bool = True,
+        storage: Storage | None = None,
+        keep: Callable[[KeptStates], None] | None = None,
+    ) -> Verdict:
+        """Raises a Refusal, Unavailable, and each of `STOPS` if it comes before the search. See `Searches`."""
         if options.symmetry and not self._model.config.symmetry:
             raise Unavailable("it has no `SYMMETRY`")
-        return self._decided(options, liveness, lambda searches, open_: searches.decide(open_, options, progress))
+        return self._decided(options, liveness, lambda x, open_: x.decide(open_, options, progress), storage, keep)
 
     def hunt(self, plan: Hunt, options: Options, progress: OnProgress = None) -> Verdict:
         """Raises as `verdict`. A hunt for fair runs needs the translation."""
@@ -71,50 +93,55 @@ class DirectCheck:
             raise Unavailable("it has no behaviour, or a liveness property")
         return self._decided(options, False, lambda searches, open_: searches.hunt(open_, plan, options, progress))
 
-    def _decided(self, options: Options, liveness: bool, search: Callable[[Searches, Verdict], Verdict]) -> Verdict:
+    def simulate(self, walks: Walks, options: Options, progress: OnProgress = None) -> Verdict:
+        """Raises as `verdict`."""
+        return self._decided(options, True, lambda searches, open_: searches.simulate(open_, walks, options, progress))
+
+    @contextmanager
+    def stepping(self, options: Options) -> Iterator[Stepper]:
+        """Raises as `verdict`."""
+        self._model.behaviour()
+        assert self._system is not None
+        with opened(Kernel.PLAIN, self._system.lowering, self._model.order, options.budget, self._remarks) as runtime:
+            with deep_calls(self._request.path):
+                stepper = Stepper(self._system, self.module.reference, runtime)
+            yield stepper
+
+    def _decided(
+        self,
+        options: Options,
+        liveness: bool,
+        search: Callable[[Searches, Verdict], Verdict],
+        storage: Storage | None = None,
+        keep: Callable[[KeptStates], None] | None = None,
+    ) -> Verdict:
         clock, results = Stopwatch(), self.open_results(options, liveness=liveness)
-        items = (
-            NO_DEADLOCK if each is DEADLOCK_RESULT else Item(Topic.PROPERTY, each.name, each.place) for each in results
-        )
         notes = [f"`{name}` of the module is left out" for name in sorted({*self._request.without})]
-        verdict = Verdict(self.name, INSTANCE_OF_MODULES, _ENGINE, Assurance.INCONCLUSIVE, (*results,), self._sizes())
-        verdict = replace(verdict, notes=(*notes, *compiler_notes()), agenda=(*items, NO_ERRORS))
+        verdict = Verdict(
+            self.name, self._request.instance, _ENGINE, Assurance.INCONCLUSIVE, (*results,), self._model.sizes()
+        )
+        verdict = replace(verdict, notes=(*notes, *compiler_notes()), agenda=self.agenda(options, liveness=liveness))
         try:
             with deep_calls(self._request.path):
-                if self._module.unchecked:
-                    check_long_assumptions(self._module, self._remarks, options.budget)
+                if self.module.unchecked:
+                    check_long_assumptions(self.module, self._remarks, options.budget)
                 if self._system is None:
                     return replace(self._of_assumptions(verdict), seconds=clock.seconds)
-                searches = Searches(self._system, self._module, self._remarks, self._hunt_command(options))
-                verdict = search(searches, verdict)
+                hunt = self._hunt_command(options)
+                verdict = search(Searches(self._system, self.module, self._remarks, hunt, storage, keep), verdict)
         except NoValue:
             raise Unavailable("its evaluation has failed where the reference has a value") from None
         return replace(verdict, seconds=clock.seconds)
 
     def _hunt_command(self, options: Options) -> str:
-        config = ["--config", self._request.config] if self._request.config else []
-        libraries = [word for each in self._request.libraries for word in ("--library", each)]
-        without = [word for each in self._request.without for word in ("--without", each)]
-        return shlex.join(["quorate", "hunt", self._request.path, *config, *libraries, *without, *options.arguments])
+        return shlex.join(["quorate", "hunt", *self._request.words, *options.arguments])
 
     def _of_assumptions(self, verdict: Verdict) -> Verdict:
         """The verdict about a configuration without a behaviour. A false assumption has been refused already."""
-        spans, unchecked = [each.span for each in self._model.assumptions if each.span], self._module.unchecked
+        spans, unchecked = [each.span for each in self._model.assumptions if each.span], self.module.unchecked
         result = PropertyResult("ASSUME", "assumption", Status.HOLDS, place(spans[0]) if spans else None)
         if unchecked:
             reason = f"the assumption at {unchecked[0].place} cannot be evaluated"
             return replace(verdict, properties=(replace(result, status=Status.UNKNOWN, message=reason),), reason=reason)
         whole = Assurance.EXHAUSTIVE
         return replace(verdict, properties=(result,) * bool(spans), assurance=whole, error_free=whole)
-
-    def _sizes(self) -> tuple[tuple[str, str], ...]:
-        """A set of model values is shown by its size. Settings such as `a = a` are left out."""
-        config, found = self._model.config, list[tuple[str, str]]()
-        for name, _, value, replacement in ((x.name.text, x.module, x.value, x.replacement) for x in config.settings):
-            if replacement is not None:
-                found.append((name, f"<- {replacement.text}"))
-            elif isinstance(value, frozenset) and value and all(isinstance(each, ModelValue) for each in value):
-                found.append((name, str(len(value))))
-            elif value is not None and (text := self._model.order.text(value)) != name:
-                found.append((name, text))
-        return *found, *(("constraint", each.text) for each in (*config.constraints, *config.action_constraints))

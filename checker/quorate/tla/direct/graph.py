@@ -40,7 +40,7 @@ class Code(Enum):
     BOX, ANGLE = auto(), auto()  # `[A]_v` and `<<A>>_v`, with the parts A and `UNCHANGED v`
 
     ALL, ANY, BRANCH, GUARD, PICK, EACH, BIND, RECUR = auto(), auto(), auto(), auto(), auto(), auto(), auto(), auto()
-    ASSIGN, ASSIGN_ANY, KEEP, COMPOSE, LABEL = auto(), auto(), auto(), auto(), auto()
+    ASSIGN, ASSIGN_ANY, KEEP, COMPOSE, MARK, LABEL = auto(), auto(), auto(), auto(), auto(), auto()
 
     ALWAYS, EVENTUALLY = auto(), auto()
     FAIR = auto()  # the parts are `ENABLED <<A>>_v` and `<<A>>_v`; the `detail` says whether it is strong

@@ -27,10 +27,9 @@ from quorate.search.progress import OnProgress
 from quorate.support.budget import Budget, Stopped
 from quorate.tla.direct.features import MOST_KEYS, Features
 from quorate.tla.direct.graph import all_reads
-from quorate.tla.direct.runtime import Runtime
+from quorate.tla.direct.runtime import Row, Runtime
 from quorate.tla.direct.safety import FIRST_GOAL, Goal, with_goals
 from quorate.tla.direct.system import Occasion, System
-from quorate.tla.direct.traces import Row
 
 HEAP_BYTES = 256 << 20
 """The growth of the heap after which it is emptied. Less would make the memos start again more often."""

@@ -29,7 +29,8 @@ _FUNCTION_NAMES = {
 class Program:
     """`nodes` are in the order of `code`, the root first. `functions` names the functions of C that they use.
 
-    `variables` are the parts of a state. `word_of` stores a value in the evaluator's heap.
+    `variables` are the parts of a state. `word_of` stores a value in the evaluator's heap. `literals` has the
+    positions of these words in `code`.
     """
 
     def __init__(
@@ -46,6 +47,7 @@ class Program:
             self._add_parts(n)
         self._allot_registers(variables)
         self.functions: dict[str, int] = {}
+        self.literals: list[int] = []
         self.code, self._memos = array("i"), 0
         for n in self.nodes:
             self._write(n, word_of)
@@ -122,5 +124,6 @@ class Program:
         is_literal, parts = n.code is Code.LITERAL, self._parts[n]
         detail = n.detail if isinstance(n.detail, int) and not is_literal else 0
         constant = word_of(n.detail) if is_literal else 0
+        self.literals += [len(self.code) + 4] * is_literal
         self.code.extend((function, is_statement, register, detail, constant, cost, len(parts), len(keys)))
         self.code.extend((*map(self._numbers.__getitem__, parts), *keys))

@@ -10,13 +10,14 @@ from quorate.interpret.replay import place
 from quorate.source import Span
 from quorate.tla.clashes import clash_within
 from quorate.tla.direct.liveness import Lasso
-from quorate.tla.direct.runtime import NoValue
+from quorate.tla.direct.runtime import NoValue, Row
 from quorate.tla.direct.system import Claim, Occasion, System
-from quorate.tla.direct.traces import Row, Traces
+from quorate.tla.direct.traces import Traces
 from quorate.tla.errors import Difference, PerhapsUndefined, Undefined
 from quorate.tla.reference import Evaluator
 from quorate.tla.reference.temporal import Form
 from quorate.tla.reference.unlisted import incomparable
+from quorate.tla.resolve.model import Model
 from quorate.tla.values import LEVEL, State
 from quorate.verdict import PropertyResult, Status
 from quorate.verdict.check import ERROR_NAMES
@@ -28,11 +29,16 @@ def open_result(claim: Claim) -> PropertyResult:
     return PropertyResult(claim.name, claim.occasion.kind, Status.UNKNOWN, place(claim.span) if claim.span else None)
 
 
+def no_initial_state(model: Model) -> Undefined:
+    span = model.behaviour().inits[0].expr.span
+    return Undefined("the model has no initial state", span, "check `Init`, the constants and the constraints")
+
+
 class Replay:
     """Its methods raise Difference if the module does not confirm a run, and a Refusal if it cannot be evaluated."""
 
     def __init__(self, system: System, reference: Evaluator, traces: Traces) -> None:
-        self._system, self._reference, self._traces = system, reference, traces
+        self._system, self._reference, self.traces = system, reference, traces
         self._config = system.model.config
 
     def state(self, row: Row) -> State:
@@ -57,7 +63,7 @@ class Replay:
         states = [*map(self.state, run[-2 if claim.occasion is Occasion.IN_STEPS else -1 :])]
         if (reason := self._reference.why_false(claim.origin, states, len(states) - 1, {form})) is None:
             return None
-        clause = self._traces.clause(reason, is_of_step=claim.occasion is Occasion.IN_STEPS)
+        clause = self.traces.clause(reason, is_of_step=claim.occasion is Occasion.IN_STEPS)
         return replace(open_result(claim), status=Status.VIOLATED, clauses=(clause,))
 
     # --- findings -----------------------------------------------------------------------------------
@@ -70,7 +76,7 @@ class Replay:
             return self.error(run)
         if result is None:
             raise Difference(f"a counterexample of the search does not violate `{claim.name}` in the module")
-        return replace(result, trace=self._traces.trace(run))
+        return replace(result, trace=self.traces.trace(run))
 
     def deadlock(self, run: Sequence[Row]) -> PropertyResult:
         try:
@@ -79,7 +85,7 @@ class Replay:
                 raise Difference("a deadlock of the search has a step in the module")
         except Undefined:
             return self.error(run)
-        return replace(DEADLOCK_RESULT, status=Status.VIOLATED, trace=self._traces.trace(run))
+        return replace(DEADLOCK_RESULT, status=Status.VIOLATED, trace=self.traces.trace(run))
 
     def endless_violation(self, claim: Claim, lasso: Lasso) -> PropertyResult:
         try:
@@ -89,8 +95,8 @@ class Replay:
             return self._of_error(error, lasso.states)
         if reason is None:
             raise Difference(f"a counterexample of the search does not violate `{claim.name}` in the module")
-        trace, note = self._traces.trace(lasso.states, lasso.loop_from), self._traces.neglected_steps(lasso)
-        clause = self._traces.clause(reason, is_of_step=False)
+        trace, note = self.traces.trace(lasso.states, lasso.loop_from), self.traces.neglected_steps(lasso)
+        clause = self.traces.clause(reason, is_of_step=False)
         return replace(open_result(claim), status=Status.VIOLATED, trace=trace, clauses=(clause,), message=note)
 
     def behaviour(self, lasso: Lasso) -> list[State]:
@@ -162,5 +168,5 @@ class Replay:
 
     def _of_error(self, error: Undefined, run: Sequence[Row]) -> PropertyResult:
         status = Status.UNKNOWN if isinstance(error, PerhapsUndefined) else Status.VIOLATED
-        at, trace, kind = place(error.span) if error.span else None, self._traces.trace(run), "undefined"
+        at, trace, kind = place(error.span) if error.span else None, self.traces.trace(run), "undefined"
         return PropertyResult(ERROR_NAMES[kind], kind, status, at, trace, (), error.message, error.code)

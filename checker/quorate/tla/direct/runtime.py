@@ -7,12 +7,11 @@ import struct
 from array import array
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager
-from ctypes import c_bool, c_size_t, c_uint32, c_uint64, c_void_p
+from ctypes import c_uint64
 from enum import Enum, IntEnum, IntFlag
 from functools import cached_property
 from itertools import chain
-from pathlib import Path
-from typing import NamedTuple
+from typing import NamedTuple, TypeAlias
 
 from quorate.native.build import BREADTH_FIRST, FAIR_RUNS, WALKER
 from quorate.native.kernels import compiling, including, own_copy
@@ -21,13 +20,16 @@ from quorate.source import Span
 from quorate.support.budget import Budget, Cause, Stopped, stop_for
 from quorate.support.waiting import EVERY, on_wait
 from quorate.tla.direct.graph import Node
+from quorate.tla.direct.image import SOURCE, Atoms, Evaluator, Image
 from quorate.tla.direct.lowering import Lowering
 from quorate.tla.direct.program import Program
 from quorate.tla.errors import TooLarge
 from quorate.tla.values import Function, ModelValue, Order, Value, entries
 
-SOURCE = Path(__file__).parent / "runtime" / "evaluator.h"
 _FIRST_ATOM, _FALSE, _FIRST_NUMBER, _ZERO, _FIRST_STORED = 1, (1 << 22) - 2, 1 << 22, 1 << 23, 1 << 24  # as in heap.h
+
+Row: TypeAlias = "tuple[Value, ...]"
+"""A state as the values of the variables, in their order."""
 
 
 class Kernel(Enum):
@@ -47,7 +49,7 @@ class _Form(IntEnum):
     LARGE_NUMBER = 5
 
 
-_NO_MEMORY = 4  # as in machine.h
+_NO_MEMORY, _NO_ROOM = 4, 6  # as in machine.h
 _MOST_PARTS = 20_000_000  # the heap shares equal parts of a value, but Python visits each of them
 
 
@@ -55,6 +57,7 @@ class Remark(IntFlag):
     TIE = 1
     CLASH = 2
     ORDER = 4
+    TAKEN = 8
 
 
 class Remarks:
@@ -107,24 +110,20 @@ class Runtime:
         self._words = {atom: word for word, atom in enumerate(self._atoms, _FIRST_ATOM)}
         self._state_words = 64 if kernel is Kernel.WALKS else 4  # as in sizes.h
         self._tables: object = None  # the library reads them
-        library.module_open.restype = library.module_load.restype = library.module_is_too_large.restype = c_bool
-        library.module_header.restype, library.module_bytes.restype = ctypes.POINTER(c_uint32), c_uint64
-        self._types = bytes([0, *map(_type_of, lowering.model_values)])  # the library reads them
+        strings = array("I", [n for each in self._atoms if isinstance(each, str) for n in (len(each), *map(ord, each))])
+        self.evaluator = Evaluator(library, Atoms(bytes([0, *map(_type_of, lowering.model_values)]), strings.tobytes()))
         self._open()
 
     def _open(self) -> None:
         self._values: dict[int, Value] = {}
         self._sizes: dict[int, int] = {}
         self._program: Program | None = None
-        strings = array("I", [n for each in self._atoms if isinstance(each, str) for n in (len(each), *map(ord, each))])
-        memory, types = c_uint64(self._budget.memory_left), self._types if any(self._types) else None
-        if not self._c.module_open(memory, len(self._types) - 1, types, strings.tobytes(), len(strings)):
-            raise Stopped("memory")
+        self.permutations = array("I")
+        self.evaluator.open(self._budget.memory_left)
 
     def reopen(self) -> None:
         """Forgets the program and all values. No search may be running."""
         self._remarks.add(self)
-        self._c.module_close()
         self._open()
 
     @property
@@ -140,13 +139,22 @@ class Runtime:
     def load(self, root: Node, variables: Sequence[Node] = ()) -> None:
         self._remarks.add(self)
         program = Program(self._lowering, root, variables, self._word_of)
-        functions = [ctypes.cast(getattr(self._c, name), c_void_p) for name in program.functions]
-        code, words = program.code.buffer_info()
-        sizes, table = array("I", program.sizes).tobytes(), (c_void_p * len(functions))(*functions)
-        is_loaded = self._c.module_load(c_void_p(code), c_size_t(words), sizes, table)
+        self._program = None
+        self.evaluator.load(Image(program.code, program.sizes, [*program.functions]))
         self._program = program
-        if not is_loaded:
-            raise Stopped("memory")
+
+    @property
+    def nodes(self) -> Sequence[Node]:
+        """Those of the loaded program, by their numbers."""
+        return self._program.nodes if self._program else ()
+
+    def image(self) -> Image:
+        """The loaded program for another heap."""
+        program = self._program
+        assert program is not None
+        words = ((at, word) for at in program.literals if (word := program.code[at]) >= _FIRST_STORED)
+        stored = [(at, self._c.module_header(word)[0] & 7, self._items(word)) for at, word in words]
+        return Image(program.code, program.sizes, [*program.functions], stored)
 
     def load_model(self, roots: Node, variables: Sequence[Node], findings: int) -> None:
         """Loads a list with the members of `roots` in states.h."""
@@ -155,9 +163,8 @@ class Runtime:
 
     def permute(self, group: Sequence[Sequence[ModelValue]]) -> None:
         """Makes the views of the loaded model canonical. Each row has the images of all model values."""
-        rows = array("I", [word for row in group for word in (0, *map(self._words.__getitem__, row))])
-        self._tables = rows
-        self._c.module_set_group(c_void_p(rows.buffer_info()[0]), self._stored(_Form.SEQUENCE, range(len(group))))
+        self.permutations = array("I", [word for row in group for word in (0, *map(self._words.__getitem__, row))])
+        self.evaluator.permute(self.permutations)
 
     def set_outlines(
         self, nodes: Sequence[Value], parts: Iterable[tuple[Sequence[int], Sequence[Value | None]]]
@@ -169,12 +176,13 @@ class Runtime:
 
     def set_stopped(self, is_stopped: bool) -> None:
         """While it is stopped, each long evaluation fails."""
-        self._c.module_stop(c_bool(is_stopped))
+        self.evaluator.set_stopped(is_stopped)
 
     def remarks(self) -> Iterator[tuple[Node, Remark]]:
-        for number, n in enumerate(self._program.nodes if self._program else ()):
-            if found := self._c.module_remarks(number):
-                yield n, Remark(found)
+        return ((self.nodes[number], Remark(found)) for number, found in self.evaluator.remarks() if self._program)
+
+    def add_remarks(self, number: int, found: Remark) -> None:
+        self._c.module_add_remarks(number, found.value)
 
     @property
     def is_too_large(self) -> bool:
@@ -199,15 +207,35 @@ class Runtime:
     def constant(self, n: Node) -> Value:
         """The value of a node that needs no state. It replaces the program."""
         self.load(n)
-        return self._value_of(self._interruptible(self._c.module_evaluate))
+        return self._value_of(self.interruptible(self._c.module_evaluate))
 
     def variables(self, packed: bytes) -> tuple[Value, ...]:
-        return (*map(self._value_of, self._items(self._checked(self._c.module_variables(_aligned(packed))))),)
+        return (*map(self._value_of, self.words_in(packed)),)
+
+    def words_in(self, packed: bytes) -> list[int]:
+        """A number for the value of each variable. Equal values have the same one."""
+        return self._items(self._checked(self._c.module_variables(_aligned(packed))))
+
+    def flat_variables(self, flat: bytes) -> tuple[Value, ...]:
+        return (*map(self._value_of, self._items(self.interruptible(lambda: self._c.module_read_flat(flat)))),)
+
+    def write_flat(self, packed: bytes, flat: ctypes.Array[ctypes.c_char]) -> int | None:
+        """Writes a state into the first half of a buffer, and its view into the second. Call it in `interruptible`.
+
+        Returns the bytes that a half needs, or None if it has fewer.
+        """
+        room = self._c.module_write_flat(_aligned(packed), flat, len(flat) // 2)
+        return None if not room and self._c.module_failure() == _NO_ROOM else self._checked(room)
+
+    @property
+    def has_failed(self) -> bool:
+        """Whether an undefined step has ended the last list of `successors`."""
+        return bool(self._c.module_failure())
 
     def successors(self, values: Iterable[Value]) -> list[Successor]:
         """The steps from a state in their order, also those that a constraint cuts, up to one that is undefined."""
         words = array("I", map(self._word_of, values)).tobytes()
-        link, found = self._interruptible(lambda: self._c.module_steps(words)), []
+        link, found = self.interruptible(lambda: self._c.module_steps(words)), []
         while items := self._items(link):
             label, arguments, link, *values = items
             shown = map(self._value_of, self._items(arguments))
@@ -218,7 +246,7 @@ class Runtime:
         """Whether the goal with a finding is true in one state, or for a step between two. None if it is undefined."""
         words = array("I", map(self._word_of, chain(*states)))
         try:
-            return self._interruptible(lambda: self._c.module_test_goal(finding, words.tobytes(), len(words))) > _FALSE
+            return self.interruptible(lambda: self._c.module_test_goal(finding, words.tobytes(), len(words))) > _FALSE
         except NoValue:
             return None
 
@@ -228,7 +256,8 @@ class Runtime:
         self._checked(self._c.module_pack(array("I", map(self._word_of, values)).tobytes(), state))
         return bytes(state)
 
-    def _interruptible(self, query: Callable[[], int]) -> int:
+    def interruptible(self, query: Callable[[], int]) -> int:
+        """The result of a query, which runs in a thread with a large stack, and fails with 0."""
         stops, wait = list[Cause](), on_wait.get()
 
         def watch() -> None:

@@ -2,20 +2,21 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import closing, contextmanager
 from dataclasses import replace
 from typing import NamedTuple
 
 from quorate.native.build import Optimiser
-from quorate.native.engine import SearchWatch, limits_of
+from quorate.native.engine import SearchResults, SearchWatch, limits_of
 from quorate.native.library import OutOfMemory, Search, Stop
 from quorate.search.answer import End
 from quorate.search.problem import Options
 from quorate.search.progress import OnProgress, Progress
 from quorate.support.budget import Stopped, Stopwatch
+from quorate.support.frozen import frozen
 from quorate.tla.direct.graph import Code, Node
-from quorate.tla.direct.runtime import Runtime
+from quorate.tla.direct.runtime import Row, Runtime
 from quorate.tla.direct.system import Occasion, Roots, System
 
 DEADLOCK, ERROR, FIRST_GOAL = range(3)  # as in model.h
@@ -42,7 +43,7 @@ def with_goals(system: System, roots: Roots, goals: Sequence[Goal]) -> Roots:
 
 @contextmanager
 def searched(
-    runtime: Runtime, stops: Sequence[Stop], options: Options, progress: OnProgress
+    runtime: Runtime, stops: Sequence[Stop], options: Options, progress: OnProgress, starts: Sequence[bytes] = ()
 ) -> Iterator[tuple[Search, End]]:
     """A search of the loaded model that has ended. `stops` has an entry for each finding. Raises Stopped."""
 
@@ -53,7 +54,7 @@ def searched(
             )
 
     try:
-        search = runtime.library.search(limits_of(options, stops))
+        search = runtime.library.search(replace(limits_of(options, stops), starts=starts))
     except OutOfMemory:
         raise Stopped("memory") from None
     with closing(search):
@@ -64,9 +65,24 @@ def searched(
         yield search, End(search.stopped) if search.stopped else ending.end
 
 
-def run_to(search: Search, finding: int) -> list[bytes] | None:
-    """The states of the run to a finding, or None if it was not found."""
-    if (found := search.finding(finding)) is None:
-        return None
-    depth, is_step = found
-    return search.run_to(finding, depth + 1 + is_step)
+@frozen
+class Searched:
+    """A search that has ended, in memory or on disk, with the conversions of its states."""
+
+    results: SearchResults
+    end: End
+    unpack: Callable[[bytes], Row]
+    pack: Callable[[Row], bytes]
+    seconds: float
+
+    @staticmethod
+    def in_memory(runtime: Runtime, search: Search, end: End) -> Searched:
+        return Searched(search, end, runtime.variables, runtime.packed, search.counts().seconds)
+
+    def run_to(self, finding: int) -> list[Row] | None:
+        """The run to a finding, or None if it was not found. It is empty for an error before the first state."""
+        if (found := self.results.finding(finding)) is None:
+            return None
+        depth, is_step = found
+        packed = self.results.run_to(finding, depth + 1 + is_step)
+        return [] if finding == ERROR and not any(packed[0]) else [*map(self.unpack, packed)]

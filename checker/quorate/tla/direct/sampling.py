@@ -8,12 +8,11 @@ from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, suppress
 from itertools import islice
 
-from quorate.native.library import Search
 from quorate.tla.direct.liveness import Lasso
 from quorate.tla.direct.replay import Replay
-from quorate.tla.direct.runtime import Runtime
+from quorate.tla.direct.runtime import Row, Runtime
+from quorate.tla.direct.safety import Searched
 from quorate.tla.direct.system import Claim, Occasion, System
-from quorate.tla.direct.traces import Row
 from quorate.tla.errors import Difference, PerhapsUndefined, TooLarge, Undefined, Unsupported
 from quorate.tla.reference import Evaluator
 from quorate.tla.reference.temporal import Form
@@ -41,25 +40,25 @@ class Sampler:
             if not self._may_clash:
                 raise
 
-    def check_search(self, runtime: Runtime, search: Search, claims: Sequence[Claim]) -> None:
+    def check_search(self, runtime: Runtime, search: Searched, claims: Sequence[Claim]) -> None:
         """Compares some initial states, and a state of each level that the search has expanded. The claims hold."""
         with self._limited():
             for state in islice(self._reference.initial_states(), _MOST_INITIAL):
                 self._check_arrival(runtime, search, claims, [(*state.values(), *[1] * (LEVEL in self._system.names))])
-        samples = sorted(search.samples(), key=lambda each: each.depth)
+        samples = sorted(search.results.samples(), key=lambda each: each.depth)
         with self._limited():
             for each in self._chance.sample(samples, len(samples)):
-                row = runtime.variables(each.packed)
+                row = search.unpack(each.packed)
                 successors = [*dict.fromkeys(self._replay.successors(row))]
                 if {*successors} != {step.values for step in runtime.successors(row)}:
                     raise Difference(f"the search has other steps than the module in a state at depth {each.depth}")
                 for after in self._chance.sample(successors, min(len(successors), _MOST_STEPS)):
                     self._check_arrival(runtime, search, claims, [row, after])
 
-    def _check_arrival(self, runtime: Runtime, search: Search, claims: Sequence[Claim], run: Sequence[Row]) -> None:
+    def _check_arrival(self, runtime: Runtime, search: Searched, claims: Sequence[Claim], run: Sequence[Row]) -> None:
         """With a view or with symmetry, the search has evaluated the invariants in another state than the last one."""
         before, claimed = run[0] if len(run) > 1 else None, Counter(each.origin for each in claims)
-        if self._replay.is_within_constraints(run[-1], before) and not search.has(runtime.packed(run[-1])):
+        if self._replay.is_within_constraints(run[-1], before) and not search.results.has(search.pack(run[-1])):
             raise Difference("the search has missed a state of the module")
         for claim in claims:
             if claim.occasion is Occasion.INITIALLY:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from contextlib import AbstractContextManager
+from contextlib import AbstractContextManager, ExitStack
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
@@ -13,35 +13,53 @@ from quorate.interpret.replay import place
 from quorate.native.library import Search, Stop
 from quorate.search.answer import Answer, End
 from quorate.search.check import Extent, extent
+from quorate.search.interpreted.simulate import ENGINE as SIMULATION
+from quorate.search.interpreted.simulate import Walks, extent_of_walks
 from quorate.search.problem import Options
 from quorate.search.progress import OnProgress, Progress, in_stage
 from quorate.search.reporting.forecast import Forecast
 from quorate.source import Span
 from quorate.support.budget import STOPS, cause_of
+from quorate.tla.direct.coverage import Branches, spread
+from quorate.tla.direct.kept import KeptStates
 from quorate.tla.direct.liveness import FairRuns, UndefinedInGraph
-from quorate.tla.direct.replay import DEADLOCK_RESULT, Replay, open_result
-from quorate.tla.direct.runtime import Kernel, NoValue, Remark, Remarks, Runtime, opened
-from quorate.tla.direct.safety import DEADLOCK, ERROR, FIRST_GOAL, Goal, run_to, searched, with_goals
+from quorate.tla.direct.replay import DEADLOCK_RESULT, Replay, no_initial_state, open_result
+from quorate.tla.direct.runtime import Kernel, NoValue, Remark, Remarks, Row, Runtime, opened
+from quorate.tla.direct.safety import DEADLOCK, ERROR, FIRST_GOAL, Goal, Searched, searched, with_goals
 from quorate.tla.direct.sampling import Sampler
+from quorate.tla.direct.stepping import Stepper
 from quorate.tla.direct.symmetry import Symmetry
 from quorate.tla.direct.system import Claim, Occasion, System
-from quorate.tla.direct.traces import Row, Traces
-from quorate.tla.errors import Undefined
+from quorate.tla.direct.traces import Traces
+from quorate.tla.direct.verdicts import COVERED, concluded, up_to_error, with_reach, with_results
 from quorate.tla.loading import LoadedModule
 from quorate.verdict import ActionCount, Assurance, Census, Clause, PropertyResult, Status, Verdict, cut_text
+from quorate.verdict.coverage import Coverage
 
 if TYPE_CHECKING:
     from quorate.hunt.rounds import Hunt
+    from quorate.native.disk.storage import Storage
 
 _WORK_AT_LIMIT = 100_000  # for the reference, which lists huge sets lazily
-_COVERED = Assurance.EXHAUSTIVE, Assurance.BOUNDED
-_DEADLOCK_ADVICE = "if the deadlock is an intended end, add `CHECK_DEADLOCK FALSE` to the configuration"
+_FOLLOW_UP_STATES = 1_000_000
 
 
 class Searches:
-    """The searches for one verdict. They add their `remarks`, and recommend the command `hunt` if they are too long."""
+    """The searches for one verdict. They add their `remarks`, and recommend the command `hunt` if they are too long.
 
-    def __init__(self, system: System, module: LoadedModule, remarks: Remarks, hunt: str) -> None:
+    `storage` is for the states of the search for safety, which `keep` gets when it has ended in memory.
+    """
+
+    def __init__(
+        self,
+        system: System,
+        module: LoadedModule,
+        remarks: Remarks,
+        hunt: str,
+        storage: Storage | None = None,
+        keep: Callable[[KeptStates], None] | None = None,
+    ) -> None:
+        self._storage, self._keep = storage, keep
         self._system, self._reference, self._remarks, self._hunt = system, module.reference, remarks, hunt
         self._config = system.model.config
         self._premises = [*dict.fromkeys(system.premises())]
@@ -49,18 +67,31 @@ class Searches:
     def decide(self, verdict: Verdict, options: Options, progress: OnProgress) -> Verdict:
         wanted = [each for each in self._system.liveness if open_result(each) in verdict.properties]
         decided, end = self._safety(verdict, options, progress)
+        if end is End.FOUND and options.stop_at_first and {x.name for x in decided.violations} <= options.known:
+            decided, end = self._followed_up(verdict, decided, options, in_stage(progress, "follow-up"))
         if wanted and (end is not End.COMPLETE or any(each.is_error for each in decided.properties)):
             why = "not checked: the search did not cover all states"
-            decided = _with_results(decided, [replace(open_result(each), message=why) for each in wanted])
+            decided = with_results(decided, [replace(open_result(each), message=why) for each in wanted])
             decided = replace(decided, error_free=None)
         elif wanted:
             try:
                 decided = self._liveness(decided, wanted, options, in_stage(progress, "fair runs"))
             except UndefinedInGraph as failure:
+                self._storage = None
                 decided, _ = self._safety(verdict, replace(options, symmetry=False), progress, failure.goals)
                 if not decided.cut and not any(each.is_error for each in decided.properties):
                     raise NoValue from None
-        return _concluded(decided)
+        return concluded(decided)
+
+    def _followed_up(
+        self, open_: Verdict, first: Verdict, options: Options, progress: OnProgress
+    ) -> tuple[Verdict, End]:
+        """If the known violations have ended a search, a longer one looks for errors."""
+        if not first.violations or any(each.is_error for each in first.properties):
+            return first, End.FOUND
+        longer = replace(options, states=first.census.states + _FOLLOW_UP_STATES, ends_early=False)
+        further, end = self._safety(open_, longer, progress)
+        return (first, End.FOUND) if end is End.STATES else (further, end)
 
     def _opened(self, kernel: Kernel, options: Options) -> AbstractContextManager[Runtime]:
         system = self._system
@@ -91,62 +122,100 @@ class Searches:
         has_view = is_symmetric or self._config.view is not None or system.lowering.uses_level
         roots = with_goals(system, system.roots(), goals)._replace(view=system.view * has_view)
         stops = [deadlock, Stop.ALONE, *(each.stop for each in goals)]
-        forecast = Forecast(options, self._hunt)
+        forecast, branches = Forecast(options, self._hunt), Branches(system) if options.coverage else None
 
         def report(now: Progress) -> None:
             warning = forecast.warning_after(now)
             if progress is not None:
                 progress(replace(now, warning=warning))
 
-        with self._opened(Kernel.VIEW if has_view else Kernel.PLAIN, options) as runtime:
+        def conclude(search: Searched) -> tuple[Verdict, End]:
+            self._remarks.add(runtime)
+            answer = self._answer_of(search)
+            found = self._with_findings(verdict, runtime, search, answer, extent(answer, options))
+            found = replace(found, notes=(*found.notes, *filter(None, [forecast.note(answer)])))
+            return self._with_reductions(found, runtime, symmetry), search.end
+
+        with ExitStack() as stack:
+            runtime = stack.enter_context(self._opened(Kernel.VIEW if has_view else Kernel.PLAIN, options))
             system.lowering.statements.finish()
             symmetric = system.root_node(roots._replace(initial=g.true, initial_goals=()))
             symmetry = Symmetry(system, runtime, [symmetric]) if is_symmetric else None
+            roots = roots._replace(next=branches.marked(roots.next)) if branches else roots
             runtime.load_model(system.root_node(roots), system.variables, len(stops))
             if symmetry:
                 runtime.permute(symmetry.group)
-            with searched(runtime, stops, options, report) as (search, end):
-                self._remarks.add(runtime)
-                on_end(runtime, search)
-                answer = self._answer_of(search, end)
-                verdict = self._with_findings(verdict, runtime, search, answer, extent(answer, options))
-                verdict = replace(verdict, notes=(*verdict.notes, *filter(None, [forecast.note(answer)])))
-                return self._with_reductions(verdict, runtime, symmetry), end
+            if self._storage is not None:
+                return self._on_disk(verdict, runtime, stops, options, progress, conclude)
+            search, end = stack.enter_context(searched(runtime, stops, options, report))
+            on_end(runtime, search)
+            found, _ = conclude(in_memory := Searched.in_memory(runtime, search, end))
+            if branches:
+                is_complete = end is End.COMPLETE and not found.assumes_view
+                coverage = Coverage(is_complete, branches.coverage(runtime), spread(system, runtime, search))
+                found = replace(found, coverage=coverage)
+            if self._keep is not None:
+                rows = (runtime.variables(search.state(number)) for number in range(search.counts().states))
+                self._keep(KeptStates(self._answer_of(in_memory), system.model, rows, stack.pop_all()))
+            return found, end
+
+    def _on_disk(
+        self,
+        verdict: Verdict,
+        runtime: Runtime,
+        stops: Sequence[Stop],
+        options: Options,
+        progress: OnProgress,
+        conclude: Callable[[Searched], tuple[Verdict, End]],
+    ) -> tuple[Verdict, End]:
+        from quorate.native.disk.errors import Suspended
+        from quorate.tla.direct.disk import DiskSearch
+
+        assert self._storage is not None
+        goals = [f"{each.name} {each.occasion.name}" for each in self._system.safety]
+        try:
+            search = DiskSearch(self._system, runtime, stops, goals, self._storage)
+            (found, end), notes = search.result(options, progress, conclude)
+        except Suspended as reason:
+            nothing = Answer(reason.end, 0, 0, 0, 0, (), (), {}, ())
+            return with_reach(verdict, (), extent(nothing, options), Census()), reason.end
+        return replace(found, notes=(*notes, *found.notes)), end
 
     def _goals(self, verdict: Verdict, options: Options) -> tuple[list[Goal], Stop]:
         """The violations of safety, and whether a deadlock ends the search."""
-        system = self._system
-        stop = Stop.ALONE if options.stop_at_first else Stop.NEVER if system.liveness else Stop.TOGETHER
-        goals = [Goal(each.occasion, system.graph.negation(each.formula), stop) for each in system.safety]
-        return goals, stop if DEADLOCK_RESULT in verdict.properties else Stop.IGNORED
+        system, has_deadlock = self._system, DEADLOCK_RESULT in verdict.properties
+        names = [*(each.name for each in system.safety), *[DEADLOCK_RESULT.name] * has_deadlock]
+        ending = {*names} - options.known if options.stop_at_first else set()
+        needs_all = system.liveness or self._storage or self._keep or options.coverage or not options.ends_early
+
+        def stop(name: str) -> Stop:
+            return Stop.ALONE if name in ending else Stop.NEVER if ending or needs_all else Stop.TOGETHER
+
+        goals = [Goal(each.occasion, system.graph.negation(each.formula), stop(each.name)) for each in system.safety]
+        return goals, stop(DEADLOCK_RESULT.name) if has_deadlock else Stop.IGNORED
 
     def _with_findings(
-        self, verdict: Verdict, runtime: Runtime, search: Search, answer: Answer, reach: Extent
+        self, verdict: Verdict, runtime: Runtime, search: Searched, answer: Answer, reach: Extent
     ) -> Verdict:
         system, replay = self._system, self._replay(runtime)
-        if (packed := run_to(search, ERROR)) and not any(packed[0]):
-            with self._reference.limited(_WORK_AT_LIMIT if runtime.is_too_large else sys.maxsize):
-                raise replay.initial_error()
-
         last = FIRST_GOAL + len(system.safety)
         runs = {  # the search keeps no run to a deadlock that it ignores
-            number: [*map(runtime.variables, packed)]
+            number: run
             for number in range(DEADLOCK if DEADLOCK_RESULT in verdict.properties else ERROR, last)
-            if (packed := run_to(search, number))
+            if (run := search.run_to(number)) is not None
         }
+        if runs.get(ERROR) == []:
+            with self._reference.limited(_WORK_AT_LIMIT if runtime.is_too_large else sys.maxsize):
+                raise replay.initial_error()
         results = self._results_of(runs, verdict, replay)
-        reach = _up_to_error(reach, results)
-        if reach.assurance in _COVERED:
+        reach = up_to_error(reach, results)
+        if reach.assurance in COVERED:
             if not results and not answer.states:
-                span, hint = (
-                    system.model.behaviour().inits[0].expr.span,
-                    "check `Init`, the constants and the constraints",
-                )
-                raise Undefined("the model has no initial state", span, hint)
+                raise no_initial_state(system.model)
             origins = {claim.origin for number, claim in enumerate(system.safety, FIRST_GOAL) if number in runs}
             self._sampler(runtime).check_search(runtime, search, [x for x in system.safety if x.origin not in origins])
         vacuous = self._vacuous(search) if reach.assurance is Assurance.EXHAUSTIVE else ()
-        return _with_reach(verdict, results, reach, self._census(answer, vacuous))
+        return with_reach(verdict, results, reach, self._census(answer, vacuous))
 
     def _results_of(self, runs: Mapping[int, Sequence[Row]], verdict: Verdict, replay: Replay) -> list[PropertyResult]:
         """The results for the runs to some findings."""
@@ -156,13 +225,13 @@ class Searches:
         )
         return [*results, replay.error(runs[ERROR])] if ERROR in runs else results
 
-    def _answer_of(self, search: Search, end: End) -> Answer:
-        counts, (taken, discovered, cuts) = search.counts(), search.by_action()
+    def _answer_of(self, search: Searched) -> Answer:
+        counts, (taken, discovered, cuts) = search.results.counts(), search.results.by_action()
         bounds: dict[Bound, int] = {}
         for each, count in zip(self._system.constraints, cuts, strict=False):
             bounds[Constraint(each.name)] = bounds.get(Constraint(each.name), 0) + count
         sizes = counts.states, counts.transitions, counts.depth, counts.states - counts.expanded
-        return Answer(end, *sizes, (*taken,), (*discovered,), bounds, (), counts.seconds)
+        return Answer(search.end, *sizes, (*taken,), (*discovered,), bounds, (), search.seconds)
 
     def _census(self, answer: Answer, vacuous: Iterable[Span] = ()) -> Census:
         system, actions = self._system, dict[tuple[str, Span | None], ActionCount]()
@@ -176,10 +245,10 @@ class Searches:
         sizes = answer.states, answer.transitions, answer.depth, answer.frontier
         return Census(*sizes, (*actions.values(),), (*bounds,), (*clauses,))
 
-    def _vacuous(self, search: Search) -> Iterator[Span]:
+    def _vacuous(self, search: Searched) -> Iterator[Span]:
         """The implications whose premise is true for none of their uses."""
         first = FIRST_GOAL + len(self._system.safety)
-        occurring = {each.span for number, each in enumerate(self._premises, first) if search.finding(number)}
+        occurring = {each.span for number, each in enumerate(self._premises, first) if search.results.finding(number)}
         return iter(dict.fromkeys(each.span for each in self._premises if each.span not in occurring))
 
     def _with_reductions(self, verdict: Verdict, runtime: Runtime, symmetry: Symmetry | None) -> Verdict:
@@ -203,7 +272,7 @@ class Searches:
             )
         return replace(verdict, view=", ".join(assumed), assumes_view=bool(assumed), notes=(*verdict.notes, *notes))
 
-    # --- hunts --------------------------------------------------------------------------------------
+    # --- walks --------------------------------------------------------------------------------------
 
     def hunt(self, verdict: Verdict, plan: Hunt, options: Options, progress: OnProgress) -> Verdict:
         """A search without steps lists and checks the initial states."""
@@ -217,8 +286,8 @@ class Searches:
 
         without_steps = replace(options, depth=0, symmetry=False, threads=1)
         first, _ = self._safety(verdict, without_steps, in_stage(progress, "initial states"), on_end=keep_starts)
-        if first.assurance not in _COVERED or not starts:
-            return _concluded(first)
+        if first.assurance not in COVERED or not starts:
+            return concluded(first)
         goals, deadlock = self._goals(verdict, options)
         initial = [each for each in first.properties if each.status is Status.VIOLATED]
         with self._opened(Kernel.WALKS, options) as runtime:
@@ -228,12 +297,25 @@ class Searches:
             runs = {walks.subjects.index(each.subject): each.run for each in answer.found}
             results = [*initial, *self._results_of(runs, verdict, replay)]
             self._remarks.add(runtime)
-        verdict = _with_reach(
-            verdict, results, _up_to_error(extent_of_hunt(answer, options), results), self._census(answer)
+        verdict = with_reach(
+            verdict, results, up_to_error(extent_of_hunt(answer, options), results), self._census(answer)
         )
         sample = f"the walks begin in {len(starts):,} of the {first.census.states:,} initial states"
         notes = dict.fromkeys((*verdict.notes, *answer.notes, *[sample] * (len(starts) < first.census.states)))
-        return _concluded(replace(verdict, engine=answer.engine, seed=plan.seed, notes=(*notes,)))
+        return concluded(replace(verdict, engine=answer.engine, seed=plan.seed, notes=(*notes,)))
+
+    def simulate(self, verdict: Verdict, walks: Walks, options: Options, progress: OnProgress) -> Verdict:
+        from quorate.tla.direct.simulation import Simulation
+
+        with self._opened(Kernel.PLAIN, options) as runtime:
+            stepper = Stepper(self._system, self._reference, runtime)
+            simulation = Simulation(stepper, options, progress, has_deadlock=DEADLOCK_RESULT in verdict.properties)
+            answer = simulation.answer(walks)
+            results = self._results_of(simulation.runs, verdict, stepper.replay)
+            self._remarks.add(runtime)
+        reach = up_to_error(extent_of_walks(answer, walks, simulation.walks), results)
+        verdict = with_reach(verdict, results, reach, self._census(answer))
+        return concluded(replace(verdict, engine=SIMULATION, seed=walks.seed, agenda=()))
 
     # --- liveness -----------------------------------------------------------------------------------
 
@@ -263,7 +345,7 @@ class Searches:
         if open_ := [each for each in found if each.status is Status.UNKNOWN or each.is_error]:
             reason = "; ".join(f"{each.name} is not decided: {each.message}" for each in open_)
             verdict = replace(verdict, assurance=Assurance.INCONCLUSIVE, reason=reason, error_free=None)
-        return _with_results(verdict, found)
+        return with_results(verdict, found)
 
 
 def _of_all_runs(claim: Claim, runs: FairRuns, census: Census) -> PropertyResult:
@@ -277,41 +359,3 @@ def _of_all_runs(claim: Claim, runs: FairRuns, census: Census) -> PropertyResult
     return replace(
         open_result(claim), status=Status.HOLDS, message=message, vacuous=bool(vacuous), only_within_bounds=is_cut
     )
-
-
-def _up_to_error(reach: Extent, results: Sequence[PropertyResult]) -> Extent:
-    error = next((each for each in results if each.is_error), None)
-    return reach if error is None else Extent(Assurance.INCONCLUSIVE, error.message, cut=reach.cut)
-
-
-def _with_reach(verdict: Verdict, results: Sequence[PropertyResult], reach: Extent, census: Census) -> Verdict:
-    """The verdict with the results of a search for safety."""
-    unseen = (_unseen(each, reach) for each in verdict.properties if each.kind != Occasion.IN_RUNS.kind)
-    notes = [_DEADLOCK_ADVICE] * any(each.kind == DEADLOCK_RESULT.kind for each in results)
-    return replace(
-        _with_results(_with_results(verdict, [*unseen]), results),
-        assurance=reach.assurance,
-        reason=reach.reason,
-        depth_bound=reach.depth,
-        cut=reach.cut,
-        census=census,
-        notes=(*verdict.notes, *notes),
-        error_free=reach.assurance if reach.assurance in _COVERED else None,
-    )
-
-
-def _unseen(result: PropertyResult, reach: Extent) -> PropertyResult:
-    return (
-        replace(result, status=Status.HOLDS) if reach.assurance in _COVERED else replace(result, message=reach.unseen)
-    )
-
-
-def _with_results(verdict: Verdict, results: Sequence[PropertyResult]) -> Verdict:
-    """The verdict with these results in place of those for the same properties, and with the first error."""
-    new = {(each.name, each.kind): each for each in reversed(results)}
-    kept = [new.pop((each.name, each.kind), each) for each in verdict.properties]
-    return replace(verdict, properties=(*kept, *new.values()))
-
-
-def _concluded(verdict: Verdict) -> Verdict:
-    return replace(verdict, assurance=Assurance.VIOLATED, reason="") if verdict.violations else verdict

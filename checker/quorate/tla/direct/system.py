@@ -168,6 +168,9 @@ class System:
 
     # --- the configuration --------------------------------------------------------------------------
 
+    def state_formula(self, word: Word) -> Node:
+        return self._named(word, Level.STATE)
+
     def _named(self, word: Word, level: Level) -> Node:
         found = self.lowering.of_closure(self.model.named(word))
         if _level_of(found, self.model.named(word)) > level:

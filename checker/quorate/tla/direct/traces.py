@@ -4,12 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from itertools import pairwise
-from typing import TypeAlias
 
 from quorate.interpret.replay import place
 from quorate.support.plurals import count
 from quorate.tla.direct.liveness import Lasso
-from quorate.tla.direct.runtime import Runtime, Successor
+from quorate.tla.direct.runtime import Row, Runtime, Successor
 from quorate.tla.direct.system import System
 from quorate.tla.errors import Difference
 from quorate.tla.reference.reasons import Read, Reason
@@ -17,9 +16,6 @@ from quorate.tla.shown import shown
 from quorate.tla.values import Value
 from quorate.verdict import Clause, ShownValue, Step, Trace, show
 from quorate.verdict.trace import ReadPart, Variable
-
-Row: TypeAlias = "tuple[Value, ...]"
-"""A state as the values of the variables, in their order."""
 
 _MOST_READS, _MOST_NAMED = 6, 3
 
@@ -35,10 +31,15 @@ class Traces:
         return shown(value, self._order)
 
     def trace(self, run: Sequence[Row], loop_from: int | None = None) -> Trace:
+        return self.trace_of(run, self.steps_of(run), loop_from)
+
+    def steps_of(self, run: Sequence[Row]) -> list[Successor]:
+        return [self._between(*pair) for pair in pairwise(run)]
+
+    def trace_of(self, run: Sequence[Row], taken: Sequence[Successor], loop_from: int | None = None) -> Trace:
         names = self._system.model.variables
         states = tuple(tuple(map(self._shown, row[: len(names)])) for row in run)
-        steps = tuple(self._step(self._between(*pair)) for pair in pairwise(run))
-        return Trace(tuple(map(Variable, names)), states, steps, loop_from=loop_from)
+        return Trace(tuple(map(Variable, names)), states, tuple(map(self.step, taken)), loop_from=loop_from)
 
     def _between(self, before: Row, after: Row) -> Successor:
         for each in self._runtime.successors(before):
@@ -46,7 +47,7 @@ class Traces:
                 return each
         raise Difference("a step of the search cannot be taken again")
 
-    def _step(self, taken: Successor) -> Step:
+    def step(self, taken: Successor) -> Step:
         name, span, parameters = self._labels[taken.label]
         arguments = tuple(zip(parameters, map(self._shown, taken.arguments), strict=False))
         return Step(name, "action", arguments, place=place(span) if span else None)
@@ -65,7 +66,7 @@ class Traces:
         always = [each for key, each in waiting.items() if all(key in steps for steps in enabled)]
         if not waiting:
             return "no step changes the last state" if len(loop) == 1 else ""
-        names = [f"`{_call_text(self._step(each))}`" for each in always or waiting.values()]
+        names = [f"`{_call_text(self.step(each))}`" for each in always or waiting.values()]
         more = f" and {count(len(names) - _MOST_NAMED, 'other step')}" * (len(names) > _MOST_NAMED)
         subject = f"{', '.join(names[:_MOST_NAMED])}{more} {'is' if len(names) == 1 else 'are'} enabled"
         if not always:

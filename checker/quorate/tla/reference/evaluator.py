@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import sys
-from collections.abc import Container, Iterator, Sequence
+from collections.abc import Container, Iterable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
 from functools import cached_property
@@ -12,14 +12,15 @@ from itertools import islice
 from quorate.source import Span
 from quorate.tla.configuration import Configuration
 from quorate.tla.errors import BadConfiguration, Refusal, TooLarge, Undefined, Unsupported
-from quorate.tla.modules import Modules
+from quorate.tla.modules import Module, Modules
 from quorate.tla.reference import calls, expressions, operators, sets, steps, temporal
 from quorate.tla.reference.machine import Machine, placed
+from quorate.tla.reference.obstacles import Blocked, Choice, blocked_choices
 from quorate.tla.reference.reasons import Reason, reason_for
-from quorate.tla.reference.scopes import Definition, Names, Variable
+from quorate.tla.reference.scopes import Constant, Definition, Names, Scope, Variable
 from quorate.tla.reference.temporal import Form
 from quorate.tla.reference.terms import Frame, Term, term, use
-from quorate.tla.values import Order, State, Value
+from quorate.tla.values import ModelValue, Order, State, Value
 
 _RULES = calls.RULES | expressions.RULES | operators.RULES | sets.RULES | steps.RULES | temporal.RULES
 
@@ -104,6 +105,15 @@ class Evaluator:
                 unknown.append(term(node, scope).span)
         return unknown
 
+    def add_definition(self, module: Module, values: Iterable[ModelValue]) -> None:
+        """Adds the only definition of a module to the root. It can name these model values."""
+        root = self._root
+        scope = Scope(module, root.context, root.depth, root)
+        scope.entries.update((each.name, Constant(each)) for each in values if each.name not in root.entries)
+        for unit in module.node.named_children:
+            scope.read(unit)
+        root.entries[module.name] = scope.entries[module.name]
+
     def initial_states(self) -> Iterator[State]:
         return self._states(self._specification.init, None)
 
@@ -128,6 +138,12 @@ class Evaluator:
     def successors(self, state: State) -> Iterator[State]:
         """Constraints are ignored, and a state can occur several times."""
         return self._states(self._specification.next, dict(state))
+
+    def blocked(self, state: State) -> list[Blocked]:
+        """The choices of the actions that give no step from a state."""
+        t, frame = self._specification.next[0]
+        with self._at(t, dict(state)) as m:
+            return [*blocked_choices(m, t, frame, Choice("Next"), {})]
 
     def value(self, name: str, state: State, after: State | None = None) -> Value:
         with self._at(t := self._named(name), dict(state)) as m:

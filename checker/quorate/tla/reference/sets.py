@@ -234,6 +234,23 @@ def _on_sets(compute: Callable[..., Any], *, needs_all: bool = False) -> Rule:
     return rule
 
 
+def _looking_up(compute: Callable[[Machine, AnySet, AnySet], Any]) -> Rule:
+    """The elements of the first set are looked up in the second. Without any, that can be a value of any kind."""
+
+    def rule(m: Machine, t: Term, loose: bool) -> Code:
+        (first, second), anything = (m.set(each, True) for each in t.parts), m.code(t.parts[1], True)
+
+        def run(frame: Frame) -> Any:
+            if (own := first(frame)) != frozenset() or not m.is_exact:
+                return compute(m, own, second(frame))
+            anything(frame)
+            return compute(m, own, own)
+
+        return _finished(m, t, loose, run)
+
+    return rule
+
+
 def _records(m: Machine, t: Term, loose: bool) -> Code:
     fields = {name: m.set(each, True) for name, each in zip(t.detail, t.parts, strict=True)}
     names = m.order.sorted(fields)
@@ -342,9 +359,9 @@ RULES: dict[str, Rule] = {
     "\\times": _on_sets(tuples),
     "\\powerset": taking(1, _on_sets(_subsets, needs_all=True)),
     "\\cup": taking(2, _on_sets(_union, needs_all=True)),
-    "\\cap": taking(2, _on_sets(_intersection)),
-    "\\setminus": taking(2, _on_sets(_difference)),
-    "\\subseteq": taking(2, _on_sets(_are_elements)),
+    "\\cap": taking(2, _looking_up(_intersection)),
+    "\\setminus": taking(2, _looking_up(_difference)),
+    "\\subseteq": taking(2, _looking_up(_are_elements)),
     "\\union": taking(1, _flattened),
     "\\domain": taking(1, _domain),
     "\\dots_2": taking(2, _interval),

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping, Sequence
+import re
+import shlex
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import NamedTuple, TypeAlias
 
 from tree_sitter import Node
@@ -10,7 +12,7 @@ from tree_sitter import Node
 from quorate.source import Span, did_you_mean
 from quorate.support.plurals import count
 from quorate.tla.configuration import Configuration, Setting, Word
-from quorate.tla.errors import BadConfiguration, BadModule, Refusal, Unsupported
+from quorate.tla.errors import BadConfiguration, BadModule, Refusal, Unsupported, UntranslatedLevel
 from quorate.tla.modules import Module, Modules, text_of
 from quorate.tla.resolve.closures import Closure
 from quorate.tla.resolve.expressions import Binder, Definition, Expr, Instantiation, Level, Op
@@ -18,13 +20,14 @@ from quorate.tla.resolve.hidden_names import HiddenNames
 from quorate.tla.resolve.omitted import omitted
 from quorate.tla.resolve.reader import BUILT_IN, Reader, key_of, literal, refused
 from quorate.tla.resolve.scopes import Alias, Instance, Meaning, Scope, child, children, is_of_library, name_of, origin
-from quorate.tla.values import Order, Value, is_same
+from quorate.tla.values import ModelValue, Order, Value, is_same
 
 _Declare: TypeAlias = Callable[[Node, Scope, bool], Meaning]
 """Gives a meaning to a constant or, if the last argument is true, to a variable."""
 
 _REPLACEABLE = ("Nat", "Int", "Real", "Seq", "IOEnv", "TLCGet", "TLCSet")
 """The operators of the library that can have a setting. For others, TLC's result depends on its own Java code."""
+_PLUSCAL = re.compile(r"--(?:fair\s+)?algorithm\b")
 _ARITHMETIC = "plus minus mul pow div mod negative lt gt leq geq dots_2"
 _BUILT_IN_NAMES = {
     "Integers": ("Nat", "Int", *(f"\\{name}" for name in _ARITHMETIC.split())),
@@ -61,7 +64,7 @@ class Model(Reader):
         self._everywhere: set[Definition] = set()
         self._statements: set[Span | str] = set()
         self.root = self._load(modules.root, self._declare, {}, None)
-        HiddenNames(modules, _BUILT_IN_NAMES).check_modules()
+        check_hidden_names(modules)
         for setting in config.settings:
             self._apply(setting)
         for word in filter(None, (each.replacement for each in config.settings)):
@@ -78,15 +81,54 @@ class Model(Reader):
                 hint = "replace it by a definition without variables"
                 raise BadConfiguration(f"the setting of the constant `{name}` reads a variable", constant.span, hint)
 
+    def sizes(self) -> tuple[tuple[str, str], ...]:
+        """The settings for reports. A set of model values is shown by its size. `a = a` is left out."""
+        config, found = self.config, list[tuple[str, str]]()
+        for name, _, value, replacement in ((x.name.text, x.module, x.value, x.replacement) for x in config.settings):
+            if replacement is not None:
+                found.append((name, f"<- {replacement.text}"))
+            elif isinstance(value, frozenset) and value and all(isinstance(each, ModelValue) for each in value):
+                found.append((name, str(len(value))))
+            elif value is not None and (text := self.order.text(value)) != name:
+                found.append((name, text))
+        return *found, *(("constraint", each.text) for each in (*config.constraints, *config.action_constraints))
+
+    def has_definition(self, name: str) -> bool:
+        return isinstance(self.root.find(name), Definition)
+
+    def add_definition(self, module: Module, values: Iterable[ModelValue]) -> None:
+        """Adds the only definition of a module to the root. Raises a Refusal if it has an unknown name."""
+        names = {each.name: literal(each, None) for each in values if not self.root.find(each.name)}
+        scope = Scope(module, None, self.root, {**names})
+        found = self.root.names[module.name] = self._definition(children(module.node)[3], scope)
+        assert isinstance(found, Definition)
+        todo, seen = [found.body], {found}
+        for each in todo:
+            if each.op is Op.UNSUPPORTED and not isinstance(each.data, UntranslatedLevel):
+                raise each.data
+            todo += each.args
+            if isinstance(local := each.data, Definition) and local.local and local not in seen:
+                seen.add(local)
+                todo.append(local.body)
+
     def named(self, word: Word) -> Closure:
         """A formula that the configuration names."""
         name = word.text
         if not isinstance(found := self._configured(word), Definition | Expr):
+            self._require_translated_pluscal()
             hint = did_you_mean(name, self.root.names) or "define it there, or delete it here"
             raise BadConfiguration(f"`{name}` is not defined in `{self.root.module.name}`", word.span, hint)
         if isinstance(found, Definition) and found.parameters:
             raise BadConfiguration(f"`{name}` has parameters", word.span, "name a definition without parameters")
         return Closure(self.use(name, (), self.root, found.span), {})
+
+    def _require_translated_pluscal(self) -> None:
+        """Each translation declares variables."""
+        for module in () if self.variables else self.modules.by_name.values():
+            for comment in (each for each in module.text.comments if _PLUSCAL.search(each.text)):
+                command = shlex.join(["java", "-cp", "tla2tools.jar", "pcal.trans", "-nocfg", module.text.source.name])
+                hint = f"run `{command}`, or the command to parse a module in your editor"
+                raise BadModule("this algorithm of PlusCal is not translated to TLA+", comment.span, hint)
 
     def behaviour(self) -> Behaviour:
         config = self.config
@@ -142,7 +184,9 @@ class Model(Reader):
         if replaced in self._everywhere:
             return replaced
         holder = scope.holder(name)
-        if is_copy or (name in holder.private and scope.module is not self.root.module):
+        if is_copy or (
+            name in holder.private and scope.module is not self.root.module and not scope.module.added_lines
+        ):
             if isinstance(found, Definition) and found.at:  # a recursion in the copy would get the setting
                 hint = f"name the module in the setting: `{name} <- [Module] Other`"
                 raise Unsupported(f"the function `{name}` has a setting, and is also copied", found.span, hint)
@@ -391,6 +435,10 @@ class Model(Reader):
             if given[name_of(target)] != value:
                 raise BadModule(f"`{text_of(target)}` is substituted twice", scope.span(target), "delete one of them")
         return inner
+
+
+def check_hidden_names(modules: Modules) -> None:
+    HiddenNames(modules, _BUILT_IN_NAMES).check_modules()
 
 
 def _without_value(declaration: Node, span: Span | None, error: Refusal) -> Definition:

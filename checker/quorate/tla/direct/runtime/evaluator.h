@@ -1,6 +1,6 @@
 /* A model (model.h) that evaluates the program of any module of TLA+, and its functions for runtime.py.
  *
- * It has static variables, so a library serves one module at a time. It is compiled with VIEW_AT, FAIRNESS or WALKS.
+ * It has static variables, so a library serves one module at a time. Its macros are VIEW_AT, FLAT, FAIRNESS and WALKS.
  */
 #ifndef TLA_EVALUATOR_H
 #define TLA_EVALUATOR_H
@@ -34,6 +34,7 @@ typedef struct {
     const Node *node;
     const State *state;
     State *packed;
+    uint8_t *flat;
     Value result;
 } Query;
 
@@ -150,7 +151,16 @@ void module_follow(Search *search) { limits.search = search; }
 void module_stop(bool is_stopped) { __atomic_store_n(&limits.is_stopped, is_stopped, __ATOMIC_RELAXED); }
 uint64_t module_bytes(void) { return __atomic_load_n(&heap.bytes, __ATOMIC_RELAXED); }
 bool module_is_too_large(void) { return program.is_too_large; }
-uint32_t module_remarks(uint32_t node) { return program.nodes[node].remarks; }
+uint32_t module_remarks(uint32_t node) { return __atomic_load_n(&program.nodes[node].remarks, __ATOMIC_RELAXED); }
+void module_add_remarks(uint32_t node, uint8_t what) { remark(&program.nodes[node], what); }
+
+/* The first node from this one on that has a remark, or else the number of nodes. */
+uint32_t module_next_remark(uint32_t node)
+{
+    while (node < program.node_count && !has_remark(&program.nodes[node], UINT8_MAX)) node++;
+    return node;
+}
+
 const Value *module_header(Value v) { return header_of(v); }
 
 /* --- queries. Each returns NO_VALUE if it fails ---------------------------------------------------------------------- */
@@ -182,20 +192,43 @@ Value module_evaluate(void) { return answer_query(evaluate_root, (Query){.node =
 static void list_variables(Machine *m, void *task)
 {
     Query *q = task;
-    unpack(q->state, m->top);
     m->top += program.variables;
+    if (q->flat) read_flat(m, q->flat, m->stack, program.variables);
+    else unpack(m, q->state, m->stack);
     q->result = pop_value(m, SEQUENCE, m->stack);
 }
 
 /* The tuple of the variables of a state. */
 Value module_variables(const State *s) { return answer_query(list_variables, (Query){.state = s}); }
 
+/* The same from flat values. */
+Value module_read_flat(uint8_t *flat) { return answer_query(list_variables, (Query){.flat = flat}); }
+
+static void flatten_state(Machine *m, void *task)
+{
+    Query *q = task;
+    load_state_registers(m, q->state, NULL);
+#ifdef VIEW_AT
+    size_t used = write_flat(m, push_view(m), roots.view->count, q->flat + q->count, q->count - 1);
+#else
+    size_t used = 0;
+#endif
+    size_t own = write_flat(m, state_registers(m), program.variables, q->flat, q->count - 1);
+    q->result = 1 + (Value)(own > used ? own : used);
+}
+
+/* Writes a state as a kernel with FLAT does, into bytes that are zero. Returns the least `room` that is enough. */
+Value module_write_flat(const State *s, uint8_t *flat, uint32_t room)
+{
+    return answer_query(flatten_state, (Query){.state = s, .flat = flat, .count = room});
+}
+
 static void pack_variables(Machine *m, void *task)
 {
     Query *q = task;
-    pack(m, q->words, NULL, program.variables, (Bundle *)q->packed->w);
+    pack(m, q->words, NULL, program.variables, q->packed->w);
 #ifdef VIEW_AT
-    compute_view(m, &(Task){.state = q->packed, .view = q->packed});
+    compute_view(m, &(Task){.state = q->packed, .view = q->packed, .values = q->words});
 #endif
 #ifdef WALKS
     write_outlines(m, q->words, NULL, q->packed);

@@ -25,11 +25,11 @@
 #define MOST_CHOICES 4
 
 /* As in runtime.py. */
-typedef enum { NO_FAILURE, UNDEFINED, TOO_LARGE, TOO_DEEP, NO_MEMORY, STOPPED } Failure;
+typedef enum { NO_FAILURE, UNDEFINED, TOO_LARGE, TOO_DEEP, NO_MEMORY, STOPPED, NO_ROOM } Failure;
 
-/* What has happened at a node: a tie, a comparison of different kinds on which TLC may stop, or a fold over values other
- * than numbers. */
-enum { TIE = 1, CLASH = 2, ORDER = 4 };
+/* What has happened at a node: a tie, a comparison of different kinds on which TLC may stop, a fold over values other than
+ * numbers, or a step through a branch. */
+enum { TIE = 1, CLASH = 2, ORDER = 4, TAKEN = 8 };
 
 typedef struct Node Node;
 typedef struct Machine Machine;
@@ -69,6 +69,7 @@ struct Machine {
     bool has_clashed;  /* `compare` has met different kinds */
     bool is_settled;   /* one way through an action is enough, and it is found */
     uint32_t unassigned;
+    uint32_t steps;    /* so far, within the constraints */
     const Node *label; /* of the step that is being taken */
     bool is_describing;
     Value arguments;   /* of that step, if the machine `is_describing` */

@@ -57,7 +57,7 @@ HOT Value image_of(Machine *m, Value v, uint32_t permutation)
 static uint64_t new_hash(Machine *m, Value v, uint32_t permutation)
 {
     uint64_t sum = *header_of(v);
-    if (kind_of(v) < SET_KIND) return v;
+    if (kind_of(v) < SET_KIND) return hash_of_words(*header_of(v), items_of(v), length_of(v)); /* the same in each heap */
     check_depth(m);
     const Value *keys = form_of(v) == FUNCTION ? items_of(domain_of(m, v)) : NULL;
     for (uint32_t i = 0; i < length_of(v); i++) {

@@ -80,9 +80,15 @@ OPERATION(union)
     return union_of(m, n, a, evaluate_set(m, n->b));
 }
 
+/* The second operand, in which the elements of the first are looked up. Without any, it can be of any kind. */
+HOT Value evaluate_searched_set(Machine *m, const Node *n, Value first)
+{
+    return length_of(first) ? evaluate_set(m, n->b) : evaluate(m, n->b);
+}
+
 HOT Value elements_of_first(Machine *m, const Node *n, bool are_in_second)
 {
-    Value a = evaluate_set(m, n->a), b = evaluate_set(m, n->b), *first = reserve_words(m, length_of(a));
+    Value a = evaluate_set(m, n->a), b = evaluate_searched_set(m, n, a), *first = reserve_words(m, length_of(a));
     FOR_EACH_ITEM(item, a) if (is_element(m, n, b, *item) == are_in_second) push_word(m, *item);
     spend(m, 2 * length_of(a));
     return pop_related_set(m, a, first);
@@ -93,7 +99,7 @@ OPERATION(difference) { return elements_of_first(m, n, false); }
 
 OPERATION(subset_eq)
 {
-    Value a = evaluate_set(m, n->a), b = evaluate_set(m, n->b);
+    Value a = evaluate_set(m, n->a), b = evaluate_searched_set(m, n, a);
     spend(m, 2 * length_of(a));
     FOR_EACH_ITEM(item, a) if (!is_element(m, n, b, *item)) return FALSE_VALUE;
     return TRUE_VALUE;

@@ -1,9 +1,13 @@
-/* model.h, with the macros that a generated model begins with. A state is a few words, whatever its variables are. */
+/* model.h, with the macros that a generated model begins with. A state has a size for each kernel, whatever its variables are. */
 #ifndef TLA_SIZES_H
 #define TLA_SIZES_H
 
 #ifdef WALKS
 #define STATE_BYTES 512 /* with the words of outlines.h */
+#elif defined FLAT && defined VIEW_AT
+#define STATE_BYTES (2 * FLAT)
+#elif defined FLAT
+#define STATE_BYTES FLAT
 #else
 #define STATE_BYTES 32
 #endif

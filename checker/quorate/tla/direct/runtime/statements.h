@@ -55,6 +55,14 @@ static void resume_conjuncts(Machine *m, const Rest *rest)
 STATEMENT(all) { execute_conjuncts(m, n->parts, n->parts + n->count, rest); }
 STATEMENT(branch) { execute(m, chosen_arm(m, n), rest); }
 
+/* Its part is a branch whose coverage is measured. */
+STATEMENT(mark)
+{
+    uint32_t before = m->steps;
+    execute(m, n->a, rest);
+    if ((m->steps != before || m->is_settled) && !has_remark(n, TAKEN)) remark(n, TAKEN);
+}
+
 /* TLC follows all branches of a guard only while a variable lacks its value. The parts are for these two cases. */
 STATEMENT(guard)
 {

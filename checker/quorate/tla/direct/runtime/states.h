@@ -2,10 +2,14 @@
  *
  * A state has a word for each *bundle* of variables: the value of a single one, or else the tuple of several. A view has
  * the same form. Symmetry is a view too, so a stored state is never renamed.
+ *
+ * With FLAT, a state and a view each have so many bytes for the form of flat.h. Reading it is costly, so a step checks
+ * the goals and writes the view while it has the values.
  */
 #ifndef TLA_STATES_H
 #define TLA_STATES_H
 
+#include "flat.h"
 #include "permutations.h"
 #include "statements.h"
 #include "threads.h"
@@ -25,11 +29,20 @@ static struct {
     const Node *actions;  /* for walks, the parts of `next` with one label each */
 } roots;
 
+#ifdef FLAT
+HOT void unpack(Machine *m, const State *s, Value *values) { read_flat(m, s, values, program.variables); }
+
+HOT void pack(Machine *m, const Value *values, const Value *old UNUSED, uint32_t count, uint64_t *words)
+{
+    size_t used = write_flat(m, values, count, words, FLAT - 1); /* the kernel needs the last bit of a view */
+    memset((char *)words + used, 0, FLAT - used);
+}
+#else
 typedef Value __attribute__((may_alias)) Bundle;
 
 HOT uint32_t bundle_start(uint32_t bundle, uint32_t count) { return (bundle * count + BUNDLES - 1) / BUNDLES; }
 
-HOT void unpack(const State *s, Value *values)
+HOT void unpack(Machine *m UNUSED, const State *s, Value *values)
 {
     const Bundle *bundles = (const Bundle *)s->w;
     for (uint32_t i = 0, from = 0, to; i < BUNDLES; i++, from = to) {
@@ -40,8 +53,9 @@ HOT void unpack(const State *s, Value *values)
 }
 
 /* Only the bundles in which the values differ from the `old` ones are written, or all if there are none. */
-HOT void pack(Machine *m, const Value *values, const Value *old, uint32_t count, Bundle *bundles)
+HOT void pack(Machine *m, const Value *values, const Value *old, uint32_t count, uint64_t *words)
 {
+    Bundle *bundles = (Bundle *)words;
     for (uint32_t i = 0, from = 0, to; i < BUNDLES; i++, from = to) {
         to = bundle_start(i + 1, count);
         if (to - from == 1) bundles[i] = values[from];
@@ -49,12 +63,13 @@ HOT void pack(Machine *m, const Value *values, const Value *old, uint32_t count,
         if (!(bundles[i] = intern(&m->chunk, SEQUENCE, values + from, to - from))) fail_with(m, NO_MEMORY);
     }
 }
+#endif
 
 HOT void load_state_registers(Machine *m, const State *s, const State *next)
 {
     memset(state_registers(m), 0, 2 * program.width * sizeof(Value));
-    if (s) unpack(s, state_registers(m));
-    if (next) unpack(next, primed_registers(m));
+    if (s) unpack(m, s, state_registers(m));
+    if (next) unpack(m, next, primed_registers(m));
     m->unassigned = program.variables;
 }
 
@@ -65,10 +80,22 @@ typedef struct {
     const State *state, *next;
     const Node *goals;
     uint32_t action;
-    bool is_cut; /* the goals are about the state after a step that a constraint has cut */
+    bool is_after; /* the job is about the state after the step */
     State *view;
+    const Value *values, *next_values; /* with FLAT, those of `state` and `next` */
     uint8_t *fairness; /* for each condition: 1 if it is enabled, 2 once it is taken; NULL if the kernel does not ask */
 } Task;
+
+static void load_task_registers(Machine *m, const Task *t)
+{
+#ifdef FLAT
+    load_state_registers(m, NULL, NULL);
+    memcpy(state_registers(m), t->is_after ? t->next_values : t->values, program.variables * sizeof(Value));
+    if (t->next && !t->is_after) memcpy(primed_registers(m), t->next_values, program.variables * sizeof(Value));
+#else
+    load_state_registers(m, t->is_after ? t->next : t->state, t->is_after ? NULL : t->next);
+#endif
+}
 
 /* Whether a failure is an error of the module. Any other one ends a search, and makes a walk drop the step. */
 static bool is_error(Worker *w, Failure failure)
@@ -78,6 +105,7 @@ static bool is_error(Worker *w, Failure failure)
 #else
     if (failure == NO_MEMORY) halt(w->search, STOPPED_MEMORY);
     if (failure == STOPPED) halt(w->search, STOPPED_INTERRUPTED);
+    if (failure == NO_ROOM) overflow(w);
 #endif
     if (failure == TOO_LARGE) __atomic_store_n(&program.is_too_large, true, __ATOMIC_RELAXED);
     return failure && failure < NO_MEMORY;
@@ -94,7 +122,7 @@ static void report_finding(const Task *t, uint32_t finding)
 static void test_goals(Machine *m, void *task)
 {
     const Task *t = task;
-    load_state_registers(m, t->is_cut ? t->next : t->state, t->is_cut ? NULL : t->next);
+    load_task_registers(m, t);
     for (uint32_t i = 0; i < t->goals->count; i++) {
         const Node *goal = t->goals->parts[i];
         if (wanted(t->worker, (uint32_t)goal->detail) && test(m, goal->a)) report_finding(t, (uint32_t)goal->detail);
@@ -106,6 +134,14 @@ HOT void check_goals(Task t)
     if (t.goals->count && is_error(t.worker, run_job(false, test_goals, &t))) report_finding(&t, ERROR);
 }
 
+#ifdef FLAT
+static inline void check_state(Worker *w UNUSED, uint64_t touched UNUSED, const State *s UNUSED) {}
+
+static inline void
+check_step(Worker *w UNUSED, uint64_t touched UNUSED, const State *s UNUSED, uint32_t action UNUSED, const State *next UNUSED)
+{
+}
+#else
 static inline void check_state(Worker *w, uint64_t touched UNUSED, const State *s)
 {
     check_goals((Task){.worker = w, .state = s, .goals = roots.state_goals});
@@ -115,12 +151,14 @@ static inline void check_step(Worker *w, uint64_t touched UNUSED, const State *s
 {
     check_goals((Task){.worker = w, .state = s, .next = next, .action = action, .goals = roots.step_goals});
 }
+#endif
 
-HOT void check_cut_step(const Task *t, uint32_t action, const State *next)
+/* A job about the step that a machine has taken, or about the state after it. */
+HOT Task task_of_step(Machine *m, const Task *t, uint32_t action, const State *next, bool is_after)
 {
-    check_step(t->worker, ALL_TOUCHED, t->state, action, next);
-    check_goals((Task){.worker = t->worker, .state = t->state, .next = next, .action = action, .is_cut = true,
-                       .goals = roots.state_goals});
+    return (Task){.worker = t->worker, .state = t->state, .next = next, .action = action, .is_after = is_after,
+                  .goals = is_after ? roots.state_goals : roots.step_goals, .values = state_registers(m),
+                  .next_values = primed_registers(m)};
 }
 
 #ifndef WALKS
@@ -132,20 +170,43 @@ static inline bool terminal(Worker *w, const State *s UNUSED) { return __atomic_
 #endif
 
 #ifdef VIEW_AT
+static Value *push_view(Machine *m)
+{
+    Value *values = push_parts(m, roots.view, 0);
+    if (group.all) make_canonical(m, values, roots.view->count);
+    return values;
+}
+
 static void compute_view(Machine *m, void *task)
 {
     const Task *t = task;
-    load_state_registers(m, t->state, NULL);
-    Value *values = push_parts(m, roots.view, 0);
-    if (group.all) make_canonical(m, values, roots.view->count);
-    pack(m, values, NULL, roots.view->count, (Bundle *)&t->view->w[VIEW_AT]);
+    load_task_registers(m, t);
+    pack(m, push_view(m), NULL, roots.view->count, &t->view->w[VIEW_AT]);
 }
 
-static inline bool view_of(Worker *w, const State *s, State *out)
+static inline bool view_of(Worker *w UNUSED, const State *s, State *out)
 {
+#ifdef FLAT
+    memcpy(&out->w[VIEW_AT], &s->w[VIEW_AT], FLAT);
+    return true;
+#else
     return !is_error(w, run_job(false, compute_view, &(Task){.state = s, .view = out}));
+#endif
 }
 #endif
+
+/* Gives a flat state its view, if it needs one. Returns false if that has failed. */
+HOT bool complete_state(Task t UNUSED, State *s UNUSED)
+{
+#if defined FLAT && defined VIEW_AT
+    t.view = s;
+    Failure failure = run_job(false, compute_view, &t);
+    if (is_error(t.worker, failure)) report_finding(&t, ERROR);
+    return !failure;
+#else
+    return true;
+#endif
+}
 
 /* --- steps ----------------------------------------------------------------------------------------------------------- */
 
@@ -195,27 +256,35 @@ static void finish_step(Machine *m, const Rest *rest)
     uint32_t action = m->label ? (uint32_t)m->label->detail : 0;
     check_new_values(m, values, now);
     int32_t bound = first_cut(m, roots.step_constraints);
+    m->steps += bound < 0;
     if (same_words(values, now, program.variables)) {
         emit_still(t->worker, action);
 #if !defined FAIRNESS && !defined WALKS
-        check_step(t->worker, ALL_TOUCHED, t->state, action, t->state); /* a subscript can be undefined */
+        check_goals(task_of_step(m, t, action, t->state, false)); /* a subscript can be undefined */
 #endif
         return;
     }
     State next = *t->state;
-    pack(m, values, now, program.variables, (Bundle *)next.w);
+    pack(m, values, now, program.variables, next.w);
+    if (bound < 0 && !complete_state(task_of_step(m, t, action, &next, true), &next)) {
+        emit_still(t->worker, action); /* it is no deadlock */
+        return;
+    }
     if (bound < 0) {
 #ifdef WALKS
         write_outlines(m, values, now, &next);
 #endif
         emit_step(m, t, action, &next);
+#ifndef FLAT
         return;
+#endif
     }
 #ifndef FAIRNESS
-    cut(t->worker, (uint32_t)bound);
+    if (bound >= 0) cut(t->worker, (uint32_t)bound);
 #endif
 #if !defined FAIRNESS && !defined WALKS
-    check_cut_step(t, action, &next);
+    check_goals(task_of_step(m, t, action, &next, false));
+    check_goals(task_of_step(m, t, action, &next, true));
 #endif
 }
 
@@ -253,12 +322,18 @@ static void finish_initial_state(Machine *m, const Rest *rest)
     const Task *t = (const Task *)rest;
     State s = {{0}};
     check_new_values(m, state_registers(m), NULL);
-    pack(m, state_registers(m), NULL, program.variables, (Bundle *)s.w);
+    pack(m, state_registers(m), NULL, program.variables, s.w);
+    Task start = {.worker = t->worker, .state = &s, .goals = roots.state_goals, .values = state_registers(m)};
     bool is_inside = first_cut(m, roots.constraints) < 0;
-    if (is_inside) emit_initial(t->worker, &s);
+    if (is_inside && complete_state(start, &s)) emit_initial(t->worker, &s);
+#ifdef FLAT
+    check_goals(start);
+#elif !defined FAIRNESS
+    if (!is_inside) check_goals(start);
+#endif
 #ifndef FAIRNESS
-    if (!is_inside) check_state(t->worker, ALL_TOUCHED, &s);
-    check_goals((Task){.worker = t->worker, .state = &s, .goals = roots.initial_goals});
+    start.goals = roots.initial_goals;
+    check_goals(start);
 #endif
 }
 

@@ -70,8 +70,9 @@ static void finish_cut_step(Machine *m, const Rest *rest)
     check_new_values(m, values, now);
     if (first_cut(m, roots.step_constraints) < 0 || same_words(values, now, program.variables)) return;
     State next = *t->state;
-    pack(m, values, now, program.variables, (Bundle *)next.w);
-    check_cut_step(t, 0, &next);
+    pack(m, values, now, program.variables, next.w);
+    check_goals(task_of_step(m, t, 0, &next, false));
+    check_goals(task_of_step(m, t, 0, &next, true));
 }
 
 static inline void check_beyond(Worker *w, const State *s)

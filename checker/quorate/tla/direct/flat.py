@@ -1,0 +1,105 @@
+"""The evaluator on a shard of a search on disk. Its states are flat, so no word of a heap leaves the process.
+
+No table refers to the heap either. So the heap is emptied whenever it is nearly full.
+"""
+
+from __future__ import annotations
+
+import threading
+from array import array
+from collections.abc import Callable, Iterator, Sequence
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager
+from typing import TypeVar
+
+from quorate.native.build import BREADTH_FIRST
+from quorate.native.disk.errors import Suspended, no_cluster
+from quorate.native.kernels import including, own_copy
+from quorate.native.library import Library
+from quorate.search.answer import End
+from quorate.support.budget import UNLIMITED, Stopped
+from quorate.support.frozen import frozen
+from quorate.tla.direct.image import SOURCE, Atoms, Evaluator, Image
+
+_T = TypeVar("_T")
+
+
+@frozen
+class FlatModel:
+    """An `EvaluatedModel`. `room` has the bytes for a state, and as many for a view. `source` includes the evaluator.
+
+    `node_keys` has a number for each node, to which the bits of its remarks are added.
+    """
+
+    source: str
+    atoms: Atoms
+    image: Image
+    findings: int
+    permutations: array[int]
+    node_keys: Sequence[int]
+    has_view: bool
+    room: int
+
+    @contextmanager
+    def opened(self, memory: int) -> Iterator[FlatEvaluator]:
+        if including(SOURCE) != self.source:
+            raise no_cluster("a machine has another version of Quorate", "install the same version on all machines")
+        defines = f"FLAT={self.room}", *[f"VIEW_AT={self.room // 8}"] * self.has_view
+        with own_copy(self.source, defines, "-O2", BREADTH_FIRST, UNLIMITED) as library:
+            try:
+                yield FlatEvaluator(self, Evaluator(library, self.atoms), memory)
+            finally:
+                library.module_close()
+
+
+class FlatEvaluator:
+    """An `OpenEvaluator` whose heap has so much `memory`."""
+
+    def __init__(self, model: FlatModel, evaluator: Evaluator, memory: int) -> None:
+        self._model, self._evaluator, self._memory = model, evaluator, memory
+        self._changed, self._users, self._is_stopped = threading.Condition(), 0, False
+        self._load()
+        self.library = Library(evaluator.c, "sized_kernel")
+
+    def run(self, task: Callable[[], _T]) -> _T:
+        with self._heap(), ThreadPoolExecutor(1) as thread:  # a thread of Ray has a small stack
+            return thread.submit(task).result()
+
+    def remarks(self) -> tuple[int, ...]:
+        return tuple(self._model.node_keys[number] + found for number, found in self._evaluator.remarks())
+
+    def set_stopped(self, is_stopped: bool) -> None:
+        with self._changed:
+            self._is_stopped = is_stopped
+            self._evaluator.set_stopped(is_stopped)
+
+    @contextmanager
+    def _heap(self) -> Iterator[None]:
+        """A block that begins with a quarter of the heap free."""
+        with self._changed:
+            self._changed.wait_for(lambda: not (self._users and self._is_full()))
+            if self._is_full():
+                self._load()
+            self._users += 1
+        try:
+            yield
+        finally:
+            with self._changed:
+                self._users -= 1
+                self._changed.notify_all()
+
+    def _is_full(self) -> bool:
+        return not self._is_loaded or bool(4 * self._evaluator.c.module_bytes() > 3 * self._memory)
+
+    def _load(self) -> None:
+        model, evaluator, self._is_loaded = self._model, self._evaluator, False
+        try:
+            evaluator.open(self._memory)
+            evaluator.load(model.image)
+            evaluator.c.module_set_roots(model.findings)
+            if model.permutations:
+                evaluator.permute(model.permutations)
+        except Stopped:
+            raise Suspended(End.MEMORY) from None
+        evaluator.set_stopped(self._is_stopped)
+        self._is_loaded = True

@@ -1,0 +1,28 @@
+"""The states of a search of a module that has ended, for `--dump`."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import ExitStack
+
+from quorate.search.answer import Answer
+from quorate.support.frozen import frozen
+from quorate.tla.direct.runtime import Row
+from quorate.tla.resolve.model import Model
+from quorate.tla.shown import shown
+from quorate.verdict import ShownValue
+
+
+@frozen
+class KeptStates:
+    """The search has its memory until `resources` are closed."""
+
+    answer: Answer
+    model: Model
+    rows: Iterator[Row]
+    resources: ExitStack
+
+    def states(self) -> Iterator[dict[str, ShownValue]]:
+        """Each with the values of the variables. They can be read once."""
+        for row in self.rows:
+            yield {name: shown(each, self.model.order) for name, each in zip(self.model.variables, row, strict=False)}

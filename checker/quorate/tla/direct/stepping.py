@@ -1,0 +1,95 @@
+"""Single steps of a module, for those who do not search all of its states: graphs, simulations and `explore`."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from typing import NamedTuple
+
+from quorate.bounds import Bound, Constraint
+from quorate.native.library import Stop
+from quorate.search.answer import ERROR as ERROR_SUBJECT
+from quorate.search.answer import Answer, Found
+from quorate.search.problem import Options
+from quorate.search.progress import OnProgress
+from quorate.tla.direct.graph import Node
+from quorate.tla.direct.replay import Replay, no_initial_state
+from quorate.tla.direct.runtime import Row, Runtime, Successor
+from quorate.tla.direct.safety import ERROR, FIRST_GOAL, Goal, Searched, searched, with_goals
+from quorate.tla.direct.system import Occasion, System
+from quorate.tla.direct.traces import Traces
+from quorate.tla.reference import Evaluator
+from quorate.tla.values import LEVEL
+
+
+class Expansion(NamedTuple):
+    """The different steps from a state, also those that a constraint cuts. With an error, some are missing."""
+
+    steps: Sequence[Successor]
+    has_error: bool
+
+
+class Stepper:
+    """It loads its model into a runtime with the plain kernel. Its methods raise a Refusal, NoValue and Stopped."""
+
+    def __init__(self, system: System, reference: Evaluator, runtime: Runtime) -> None:
+        self.system, self._reference, self._runtime = system, reference, runtime
+        self.replay = Replay(system, reference, Traces(system, runtime))
+        self._load()
+
+    def _load(self) -> None:
+        system, roots = self.system, self.system.roots()
+        occasions = (
+            Occasion.IN_STEPS if x.occasion is Occasion.IN_STEPS else Occasion.IN_STATES for x in system.safety
+        )
+        goals = [Goal(occasion, each.formula) for occasion, each in zip(occasions, system.safety, strict=True)]
+        goals += (Goal(Occasion.IN_STEPS, each) for each in roots.step_constraints)
+        self._runtime.load_model(system.root_node(with_goals(system, roots, goals)), system.variables, FIRST_GOAL)
+
+    def initial(self) -> Iterator[Row]:
+        """The different initial states within the constraints. Raises Undefined if there is none."""
+        seen = set[Row]()
+        for state in self._reference.initial_states():
+            row = (*state.values(), *[1] * (LEVEL in self.system.names))
+            if row not in seen and self.replay.is_within_constraints(row, None):
+                seen.add(row)
+                yield row
+        if not seen:
+            raise no_initial_state(self.system.model)
+
+    def expansion(self, row: Row) -> Expansion:
+        steps = self._runtime.successors(row)
+        return Expansion([*dict.fromkeys(steps)], self._runtime.has_failed)
+
+    def cutting_constraint(self, row: Row, after: Row) -> str | None:
+        """The name of the first constraint that is not true for a step."""
+        numbered = enumerate(self.system.constraints, FIRST_GOAL + len(self.system.safety))
+        return next(
+            (each.name for number, each in numbered if not self._runtime.meets_goal(number, [row, after])), None
+        )
+
+    def findings(self, run: Sequence[Row]) -> Iterator[int]:
+        """Those of the claims that the last state or step of a run violates, and `ERROR` for each undefined one."""
+        for number, claim in enumerate(self.system.safety, FIRST_GOAL):
+            is_of_step = claim.occasion is Occasion.IN_STEPS
+            if len(run) > 1 if is_of_step else claim.occasion is Occasion.IN_STATES or len(run) == 1:
+                holds = self._runtime.meets_goal(number, run[-1 - is_of_step :])
+                yield from () if holds else [ERROR if holds is None else number]
+
+    def nearest(self, start: Row, condition: Node, options: Options, progress: OnProgress) -> tuple[Answer, list[Row]]:
+        """A search from a state, and a shortest run to a state within the constraints in which a condition is true."""
+        system, runtime, g = self.system, self._runtime, self.system.graph
+        roots = system.roots()
+        goal = Goal(Occasion.IN_STATES, g.conjunction([*roots.constraints, condition]), Stop.ALONE)
+        stops = [Stop.IGNORED, Stop.NEVER, goal.stop]
+        try:
+            runtime.load_model(system.root_node(with_goals(system, roots, [goal])), system.variables, len(stops))
+            with searched(runtime, stops, options, progress, [runtime.packed(start)]) as (search, end):
+                counts, found = search.counts(), Searched.in_memory(runtime, search, end)
+                run = found.run_to(FIRST_GOAL) or []
+                subjects = {0: run, ERROR_SUBJECT: search.finding(ERROR)}
+                cuts = zip(system.constraints, search.by_action()[2], strict=False)
+                bounds: dict[Bound, int] = {Constraint(each.name): count for each, count in cuts if count}
+                sizes = counts.states, counts.transitions, counts.depth, 0
+                return Answer(end, *sizes, (), (), bounds, tuple(Found(n, ()) for n in subjects if subjects[n])), run
+        finally:
+            self._load()

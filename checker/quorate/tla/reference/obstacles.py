@@ -1,0 +1,73 @@
+"""Why the actions of a module are disabled in a state: the conjunct at which each of their choices fails."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import suppress
+from typing import NamedTuple
+
+from quorate.tla.errors import Refusal
+from quorate.tla.reference.calls import TRANSPARENT, entry, unfolded, variable
+from quorate.tla.reference.machine import Machine
+from quorate.tla.reference.reasons import Reason, reason_for
+from quorate.tla.reference.sets import bindings
+from quorate.tla.reference.steps import step
+from quorate.tla.reference.temporal import Witnesses, bound_values
+from quorate.tla.reference.terms import Frame, Term
+from quorate.tla.values import State
+
+
+class Choice(NamedTuple):
+    """An action with its arguments and later choices. While it `is_open`, a definition within it gives the name."""
+
+    action: str
+    arguments: Witnesses = ()
+    is_open: bool = True
+
+
+class Blocked(NamedTuple):
+    choice: Choice
+    reason: Reason
+
+
+def blocked_choices(m: Machine, t: Term, frame: Frame, choice: Choice, known: State) -> Iterator[Blocked]:
+    """`known` has the values of the new state so far."""
+    m.after = known
+    if t.kind in TRANSPARENT and not variable(m, t) and not t.scope.module.in_library:
+        choice = _called(m, t, frame) if t.kind == "definition" and choice.is_open else choice
+        yield from blocked_choices(m, *entry(m, t)(frame), choice, known)
+    elif t.kind == "\\lor":
+        yield from (found for each in t.parts for found in blocked_choices(m, each, frame, choice, known))
+    elif t.kind == "exists" and (frames := [*bindings(m, t)(frame)]):
+        for each in frames:
+            inner = choice._replace(arguments=choice.arguments + bound_values(t.parts[-1], each))
+            yield from blocked_choices(m, t.parts[-1], each, inner, known)
+    elif t.kind == "\\land":
+        yield from _in_conjunction(m, t, frame, choice, known)
+    elif not any(True for _ in step(m, t)(frame, known)):
+        reason = Reason(t.span, (), t.span)
+        with suppress(Refusal):
+            m.after = known
+            reason = reason_for(m, t, frame, ())
+        yield Blocked(choice, reason)
+
+
+def _in_conjunction(m: Machine, t: Term, frame: Frame, choice: Choice, known: State) -> Iterator[Blocked]:
+    """A conjunct of `Next` itself can choose among actions."""
+    states = [known]
+    for part in t.parts:
+        following = [after for each in states for after in step(m, part)(frame, each)]
+        is_choice = unfolded(m, part, frame)[0].kind in ("\\lor", "exists")
+        is_open = choice.is_open and (len(t.parts) == 1 or (choice == Choice("Next") and is_choice))
+        if is_open or not following:
+            yield from blocked_choices(m, part, frame, choice._replace(is_open=is_open), states[0])
+        if not (states := following):
+            return
+
+
+def _called(m: Machine, t: Term, frame: Frame) -> Choice:
+    arguments: Witnesses = ()
+    for name, part in zip(t.detail.parameters or (), t.parts, strict=False):
+        with suppress(Refusal):
+            arguments += ((name, m.code(part)(frame)),)
+    return Choice(t.path[-1][0] if t.path else "Next", arguments)

@@ -1,0 +1,63 @@
+"""What the user asks for with a module of TLA+. Importing this file loads no parser."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import field, replace
+from pathlib import Path
+
+from quorate.source import INSTANCE_OF_MODULES
+from quorate.support.frozen import frozen
+
+
+@frozen
+class Request:
+    """A module, its configuration (by default beside it), and the directories with further modules.
+
+    `invariants` are written in TLA+, and `spec_invariants` in the notation of the translation. `instance` names the
+    configuration in reports, and `expected` has the properties that it must violate.
+    A spec that `is_kept` is for the user to edit and prove. Otherwise it has TLC's states, also under symmetry.
+    """
+
+    path: str
+    config: str | None = None
+    libraries: Sequence[str] = ()
+    without: Sequence[str] = ()
+    overrides: Mapping[str, str] = field(default_factory=dict)
+    invariants: Sequence[str] = ()
+    is_kept: bool = False
+    unbounded: bool = False
+    spec_invariants: Sequence[str] = ()
+    instance: str = INSTANCE_OF_MODULES
+    deadlock: bool = True
+    expected: Sequence[str] = ()
+
+    @property
+    def config_path(self) -> Path:
+        return Path(self.config) if self.config else Path(self.path).with_suffix(".cfg")
+
+    @property
+    def words(self) -> list[str]:
+        """The arguments that name these files in a command."""
+        pairs = [("--config", each) for each in filter(None, [self.config])]
+        pairs += (("--library", each) for each in self.libraries)
+        pairs += (("--without", each) for each in self.without)
+        return [self.path, *(word for pair in pairs for word in pair)]
+
+
+@frozen
+class ModuleChoice:
+    """What a command or a call says about modules. It adds to the settings of their project."""
+
+    configs: Sequence[str] = ()
+    libraries: Sequence[str] = ()
+    without: Sequence[str] = ()
+    instances: Sequence[str] = ()
+    overrides: Mapping[str, str] = field(default_factory=dict)
+    invariants: Sequence[str] = ()
+
+    def added_to(self, request: Request) -> Request:
+        libraries, without = (*self.libraries, *request.libraries), (*request.without, *self.without)
+        return replace(
+            request, libraries=libraries, without=without, overrides=self.overrides, invariants=self.invariants
+        )

@@ -1,0 +1,188 @@
+"""The commands that show runs and states of a module, in the words of its author."""
+
+import io
+import json
+import re
+import shlex
+from pathlib import Path
+
+import pytest
+from quorate.cli import run
+from quorate.report.arrivals import marks
+from quorate.report.html.page import page
+from quorate.report.processes import with_processes
+
+from tests.tla.importing import direct_verdict_of, written
+
+pytestmark = [pytest.mark.compiler, pytest.mark.slow, pytest.mark.every_commit]
+
+LEASE = r"""CONSTANTS Client, Boss
+VARIABLES holds, msgs, turn
+Init == holds = [c \in Client |-> FALSE] /\ msgs = {} /\ turn = 0
+Send(kind, c) == msgs' = msgs \cup {[type |-> kind, from |-> Boss, to |-> c]} /\ turn' = turn + 1 /\ UNCHANGED holds
+Grant(c) == turn = 0 /\ Send("Grant", c)
+Revoke == \E m \in msgs : turn = 1 /\ Send("Revoke", m.to)
+Hear(c) == \E m \in msgs :
+    /\ m.to = c
+    /\ IF m.type = "Grant" THEN holds' = [holds EXCEPT ![c] = TRUE] ELSE holds' = [holds EXCEPT ![c] = FALSE]
+    /\ \/ msgs' = msgs \ {m}
+       \/ turn > 2 /\ msgs' = {}
+    /\ UNCHANGED turn
+Next == Revoke \/ \E c \in Client : Grant(c) \/ Hear(c)
+Holders == {c \in Client : holds[c]}
+Revoked == turn = 2 /\ msgs = {} => Holders = {}
+Shown == [turn |-> turn, holders |-> Holders, next |-> turn']
+Symmetry == Permutations(Client)
+-- CONSTANTS Client = {ann, bob} Boss = Boss
+"""
+
+
+@pytest.fixture
+def quorate(tmp_path, monkeypatch, capsys):
+    monkeypatch.chdir(tmp_path)
+
+    def command(line, config="INVARIANT Revoked", typed="", module=LEASE):
+        written(Path(), f"{module}-- {config}\n")
+        monkeypatch.setattr("sys.stdin", io.StringIO(typed))
+        verb, *words = shlex.split(line)
+        return run([verb, "Main.tla", *words]), *capsys.readouterr()
+
+    return command
+
+
+def trace_of(out):
+    return next(each["trace"] for each in json.loads(out)["verdicts"][0]["properties"] if each["trace"])
+
+
+def test_a_watch_has_the_definitions_and_the_model_values(quorate):
+    _, out, _ = quorate("""check --json --watch 'Cardinality(Holders \\cap {ann, bob})' --watch "turn' - turn" """)
+    assert [each["values"] for each in trace_of(out)["watched"]] == [[0, 0, 0, 0, 1], [1, 1, 0, 0, 0]]
+
+
+@pytest.mark.parametrize(
+    ("invariant", "result"),
+    [
+        ("Revoked", "violated: Revoked after 4 steps"),
+        ("~holds[ann]", "violated: Invariant1 after 2 steps"),
+        ("~holds[bob]", "violated: Invariant1 after 2 steps"),
+        ("LET most == 2 IN\n turn <= most", "holds"),
+        ("not (turn == 2)", "violated: Invariant1 after 2 steps"),
+    ],
+)
+def test_an_invariant_is_in_tla_or_in_the_notation_of_a_spec(invariant, result, quorate):
+    assert result in quorate(f"check --invariant '{invariant}'", "SYMMETRY Symmetry")[1]
+
+
+@pytest.mark.parametrize(
+    "text", ["holds[eve]", "turn +", "TRUE Other == 1", "TRUE ====", "LET f == g IN f", "true # turn", ""]
+)
+@pytest.mark.parametrize("option", ["--watch", "--invariant"])
+def test_a_wrong_expression_is_an_error_in_its_option(option, text, quorate):
+    code, _, err = quorate(f"check {option} '{text}'")
+    assert code == 2 and f"--> {option}:1:" in err
+
+
+def test_an_alias_chooses_what_a_run_shows(quorate):
+    code, out, _ = quorate("check", "INVARIANT Revoked ALIAS Shown")
+    steps = out.partition("fails:")[0]
+    assert code == 1 and "turn: 0 → 1" in steps and "watch holders: {" in steps and "holds[" not in steps
+    assert "holds[" in quorate("check --full", "INVARIANT Revoked ALIAS Shown")[1].partition("fails:")[0]
+    assert quorate("check", "INVARIANT Revoked ALIAS Missing")[0] == 1
+
+
+def test_all_states_are_dumped_and_drawn(quorate):
+    _, out, err = quorate("check --continue --dump - --dot graph.dot", "INVARIANT Revoked SYMMETRY Symmetry")
+    states = [*map(json.loads, out.splitlines())]
+    assert len({*out.splitlines()}) == len(states) == 14 and "all that this instance reaches" in err
+    assert states[0] == {"holds": {"map": [["ann", False], ["bob", False]]}, "msgs": {"set": []}, "turn": 0}
+    assert len(re.findall(r"(?m)^  s\d+ \[", graph := Path("graph.dot").read_text())) == 14 and "Revoked" in graph
+
+
+def test_coverage_names_the_branch_that_no_step_takes(quorate):
+    coverage = json.loads(quorate("check --coverage --continue --json")[1])["verdicts"][0]["coverage"]
+    assert [(each["kind"], each["taken"]) for each in coverage["branches"]] == [
+        ("then", True), ("else", True), ("disjunct", True), ("disjunct", False)
+    ]  # fmt: skip
+    assert {each["name"]: each["values"] for each in coverage["spread"]["variables"]} == {
+        "holds": 3,
+        "msgs": 7,
+        "turn": 3,
+    }
+
+
+def test_a_simulation_finds_a_violation_and_proves_nothing(quorate):
+    assert "violated: Revoked after 4 steps" in quorate("simulate --seed 1")[1]
+    code, out, _ = quorate("simulate --seed 1 --length 3 --json")
+    assert (code, json.loads(out)["verdicts"][0]["assurance"]) == (0, "sampled")
+    assert "Deadlock" in quorate("simulate --seed 1 -q", "CHECK_DEADLOCK TRUE")[1]
+
+
+def test_explore_takes_steps_and_evaluates_tla(quorate):
+    typed = "why Revoke\nGrant(bob)\nwhy Grant(ann)\nHolders\nuntil ~Revoked\ncheck\nsave run.json\nuntil turn = 5\n"
+    code, out, _ = quorate("explore", typed=typed)
+    assert code == 0 and "fails:   turn = 0" in out and "with turn = 1" in out and "Revoked is false" in out
+    assert "not reachable from here" in out
+    _, out, _ = quorate("explore --from run.json", typed="Holders\nback 4\nreload\nsteps\n")
+    assert "state 4: all steps were repeated\n  {bob}" in out and "2  Grant(c: bob)" in out
+
+
+def test_lint_reads_a_module_with_or_without_a_configuration(quorate):
+    assert "invariant Revoked" in quorate("lint --outline")[1]
+    assert quorate("lint", "INVARIANT Revokd")[0] == 2
+    Path("Main.cfg").unlink()
+    assert run(["lint", "Main.tla"]) == 0
+
+
+@pytest.mark.parametrize(
+    ("flag", "form"), [("-deadlock", "--no-deadlock"), ("-workers 4", "--jobs"), ("-Xmx4g", "--memory")]
+)
+def test_a_flag_of_tlc_gets_its_form(flag, form, quorate):
+    code, _, err = quorate(f"check {flag}")
+    assert code == 2 and "is a flag of TLC" in err and form in err
+
+
+@pytest.mark.parametrize("head", ["--algorithm", "--fair algorithm"])
+def test_pluscal_without_its_translation_says_what_to_run(head, quorate):
+    code, _, err = quorate("check", "", module=f"(* {head} A {{ variable x = 0; {{ skip }} }} *)\n")
+    assert code == 2 and "PlusCal is not translated" in err and "pcal.trans -nocfg Main.tla" in err
+
+
+# --- lanes ------------------------------------------------------------------------------------------
+
+QUEUE = r"""VARIABLES pc, inbox, got
+Init == pc = [p \in 0..1 |-> IF p = 0 THEN "Read" ELSE "Write"] /\ inbox = <<>> /\ got = 0
+Write(self) == pc[self] = "Write" /\ pc' = [pc EXCEPT ![self] = "Done"] /\ inbox' = Append(inbox, 7) /\ UNCHANGED got
+Read == inbox # <<>> /\ got' = Head(inbox) /\ inbox' = Tail(inbox) /\ UNCHANGED pc
+Next == Read \/ Write(1)
+Inv == got = 0
+-- INVARIANT Inv"""
+SWAP = r"""VARIABLE cell
+Init == cell = <<1, 2>>
+Swap(i) == cell' = [cell EXCEPT ![i] = cell[3 - i], ![3 - i] = @ + 2]
+Next == \E i \in 1..2 : Swap(i)
+Inv == cell = <<1, 2>>
+-- INVARIANT Inv"""
+
+
+def drawn(tmp_path, text):
+    verdict = direct_verdict_of(written(tmp_path, text))
+    return with_processes(verdict.violations[0].trace), page([verdict])
+
+
+def test_the_ends_of_messages_are_the_lanes(tmp_path):
+    trace, html = drawn(tmp_path, LEASE + "-- INVARIANT Revoked")
+    client = trace.steps[-1].node
+    assert [each.node for each in trace.steps] == ["Boss", "Boss", client, client]
+    assert [each.received and each.received.name for each in trace.steps] == [None, None, "Revoke", "Grant"]
+    assert marks(trace) == {4: "late: sent in step 1, overtaken by Revoke in step 3"} and marks(trace)[4] in html
+
+
+def test_a_process_of_pluscal_without_a_parameter_has_its_lane(tmp_path):
+    trace, html = drawn(tmp_path, QUEUE)
+    assert [each.node for each in trace.steps] == ["1", "0"] and "received by 0 in step 2" in html
+
+
+@pytest.mark.parametrize("text", [SWAP, "VARIABLE x\nInit == x = 0\nNext == x' = 1\nInv == x = 0\n-- INVARIANT Inv"])
+def test_a_run_without_evident_processes_has_no_lanes(text, tmp_path):
+    trace, html = drawn(tmp_path, text)
+    assert trace is None and 'class="lane"' not in html and "How to read the diagram" not in html
