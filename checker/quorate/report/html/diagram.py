@@ -118,6 +118,10 @@ class Diagram:
         return [(role, len(list(lanes))) for role, lanes in groupby(lane.role for lane in self.lanes)]
 
 
+def without_lanes(trace: Trace) -> Diagram:
+    return Diagram((), (DiagramRow(),) * len(trace.states), (), (), (), ())
+
+
 def diagram(trace: Trace, clauses: Sequence[Clause] = (), handled: frozenset[str] | None = None) -> Diagram:
     """The diagram of a trace. Its last row marks the nodes that are witnesses of `clauses`.
 

@@ -16,8 +16,9 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from quorate.report.arrivals import marks
-from quorate.report.html.diagram import NOWHERE, Diagram, DiagramRow, diagram
+from quorate.report.html.diagram import NOWHERE, Diagram, DiagramRow, diagram, without_lanes
 from quorate.report.html.openings import TONES, Opening, openings
+from quorate.report.processes import is_of_module, with_processes
 from quorate.report.results import KNOWN_GAP, Report, Result, of_verdict
 from quorate.report.shared_runs import SharedRun, length, shared_runs
 from quorate.report.stored_names import handled_by
@@ -358,16 +359,18 @@ def _tone(verdict: Verdict, result: Result) -> str:
 
 
 def _section(key: str, run: _Run) -> RunSection:
-    drawn = diagram(run.trace, run.why, run.handled)
+    is_tla = is_of_module(run.trace)
+    of_nodes = with_processes(run.trace) if is_tla else run.trace
+    drawn = diagram(of_nodes, run.why, None if is_tla else run.handled) if of_nodes else without_lanes(run.trace)
+    rows = tuple(_rows(run, of_nodes or run.trace, drawn))
     mentioned = " ".join(exploration.texts(sum((each.why for each in run.several), run.why)))
     variables = tuple((i, v, View().shows(v, mentioned)) for i, v in enumerate(run.trace.variables))
-    return RunSection(
-        key, run, story(run.trace, run.why, width=None), variables, drawn, tuple(_rows(run, drawn)), tables(run.trace)
-    )
+    return RunSection(key, run, story(run.trace, run.why, width=None), variables, drawn, rows, tables(run.trace))
 
 
-def _rows(run: _Run, drawn: Diagram) -> Iterator[StoryRow]:
-    trace, colors, marked = run.trace, dict(drawn.colors), marks(run.trace)
+def _rows(run: _Run, of_nodes: Trace, drawn: Diagram) -> Iterator[StoryRow]:
+    """`of_nodes` has the messages of the steps."""
+    trace, colors, marked = run.trace, dict(drawn.colors), marks(of_nodes)
     opening = [(-1, fact) for fact in run.given]
     opening += [(-1, f"{name} = {brief(value)}") for name, value in trace.constants]
     opening += [
@@ -382,7 +385,7 @@ def _rows(run: _Run, drawn: Diagram) -> Iterator[StoryRow]:
             for line in changed(trace, n, i)
         )
         sent = tuple((line, colors.get(name, 0)) for name, line in sends(step))
-        color = colors.get(step.received.name) if step.received is not None else None
+        color = colors.get(received.name) if (received := of_nodes.steps[n - 1].received) is not None else None
         yield StoryRow(
             n, event(step), changes, sent, exploration.location(step.place), drawn.slices[n], color, marked.get(n, "")
         )

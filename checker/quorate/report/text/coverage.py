@@ -16,6 +16,7 @@ _BRANCHES = {
     "then": "`then` after `{}`",
     "else": "`else` after `{}`",
     "no else": "the case that `{}` is false",
+    "disjunct": "the disjunct `{}`",
 }
 
 

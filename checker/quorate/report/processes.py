@@ -1,0 +1,185 @@
+"""The processes and the messages in a run of TLA+, which declares neither. They only shape a drawing.
+
+A variable holds messages if it has records with a receiver, or if its name says so. The processes are the keys of `pc`,
+the ends of the messages, or the keys of functions of which each step changes only the entry for one of its arguments.
+"""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
+
+from quorate.source import is_module
+from quorate.verdict import MapValue, RecordValue, SetValue, ShownValue, Step, Trace, Variable, show
+from quorate.verdict.values import TlaFunction, TlaLiteral, TlaSequence
+
+_ROLE = "process"
+_RECEIVER = re.compile(r"m?_?(?:to|dest|dst|destination|receiver|recipient)", re.I)
+_SENDER = re.compile(r"m?_?(?:from|src|source|sender)", re.I)
+_KIND = re.compile(r"(?:m|msg)?_?(?:type|kind|tag)", re.I)
+_NETWORK = re.compile(r"msgs|messages|network|chan|inbox|mailbox|^net$", re.I)
+_LOSS = re.compile(r"^(?:[Ll]ose|[Dd]rop)(?:[A-Z_]|$)|Loss|Lost")
+_COPY = re.compile(r"^[Dd]uplicate")
+_COLLECTIONS = SetValue, TlaSequence, TlaFunction
+
+
+def is_of_module(trace: Trace) -> bool:
+    """Whether a run has steps of a module, or values in the notation of TLA+."""
+    has_steps = any(step.place and is_module(step.place.file) for step in trace.steps)
+    return has_steps or any(map(_is_tla, (*trace.states[0], *trace.states[-1])))
+
+
+def _is_tla(value: ShownValue) -> bool:
+    is_own = isinstance(value, TlaLiteral | TlaSequence | TlaFunction)
+    return is_own or (isinstance(value, SetValue) and any(map(_is_tla, value.items)))
+
+
+def with_processes(trace: Trace) -> Trace | None:
+    """The run as that of a spec with one role and a network, or None if no process is evident."""
+    held = _messages_in_states(trace)
+    steps = [_with_messages(step, held[n], held[n + 1]) for n, step in enumerate(trace.steps)]
+    ends = [x for state in held for message in state for name, x in message.fields if name in ("from", "to")]
+    processes = _processes(trace, [each for each in ends if _is_atom(each)])
+    actors = [_actor(trace, n, step, processes) for n, step in enumerate(steps)]
+    if all(each is None for each in actors):
+        return None
+    steps = [_taken_by(step, actor) for step, actor in zip(steps, actors, strict=True)]
+    state = MapValue(tuple((each, None) for each in processes)), SetValue((*held[0],))
+    variables = Variable(_ROLE, _ROLE), Variable("network", network=True)
+    return replace(trace, variables=variables, states=(state,) * len(trace.states), steps=(*_without_doubts(steps),))
+
+
+# --- messages ---------------------------------------------------------------------------------------
+
+
+def _messages_in_states(trace: Trace) -> list[Counter[RecordValue]]:
+    found = [Counter[RecordValue]() for _ in trace.states]
+    for at, variable in enumerate(trace.variables):
+        own = [[*_items(trace.states[0][at], state[at], variable.name)] for state in trace.states]
+        has_receivers = all(any(map(_RECEIVER.fullmatch, _fields(item))) for state in own for _, item in state)
+        if has_receivers or _NETWORK.search(variable.name):
+            for counts, state in zip(found, own, strict=True):
+                counts.update(_message(item, variable.name, path) for path, item in state)
+    return found
+
+
+def _items(first: ShownValue, value: ShownValue, path: str) -> Iterator[tuple[str, ShownValue]]:
+    """The elements of the sets, queues and bags in a value. The `first` value of the run shows where these are."""
+    if not isinstance(first, _COLLECTIONS):
+        return
+    table, channels = _entries(value), _entries(first)
+    if isinstance(value, TlaFunction) and all(type(n) is int and not _is_atom(key) for key, n in table.items()):
+        yield from ((path, key) for key, n in table.items() if isinstance(n, int) for _ in range(min(n, 9)))
+    elif channels and not any(any(map(_RECEIVER.fullmatch, _fields(each))) for each in channels.values()):
+        for key in (each for each in channels if each in table):
+            yield from _items(channels[key], table[key], f"{path}[{show(key)}]")
+    elif isinstance(value, SetValue | TlaSequence):
+        yield from ((path, item) for item in value.items)
+
+
+def _message(item: ShownValue, variable: str, path: str) -> RecordValue:
+    fields = _fields(item) or {"value": item}
+    kind = next((name for name in fields if _KIND.fullmatch(name) and _is_atom(fields[name])), None)
+    ends = {end: next(filter(names.fullmatch, fields), None) for end, names in (("from", _SENDER), ("to", _RECEIVER))}
+    renamed = {name: end for end, name in ends.items() if name and _is_atom(fields[name])}
+    kept = [(renamed.get(name, f"{name} " * (name in ends) or name), x) for name, x in fields.items() if name != kind]
+    place = [("in", path)] * (path != variable and "to" not in renamed.values())
+    return RecordValue(variable if kind is None else show(fields[kind]).strip('"'), (*kept, *place))
+
+
+def _with_messages(step: Step, before: Counter[RecordValue], after: Counter[RecordValue]) -> Step:
+    """A step receives a message that it removes, or one of its arguments that its own sender could receive."""
+    if _COPY.search(step.action):
+        return step
+    named = (_message(value, "", "") for _, value in step.arguments if _fields(value))
+    read = (
+        x for own in named for x in before if own.name in ("", x.name) and x.fields[: len(own.fields)] == own.fields
+    )
+    removed = [*(before - after)]
+    senders = {dict(each.fields).get("from") for each in after - before} - {None}
+    read = (each for each in read if senders <= {dict(each.fields).get("to")} or "to" not in dict(each.fields))
+    received = removed[0] if len(removed) == 1 else next(read, None)
+    is_lost = len(removed) == 1 and not after - before and _LOSS.search(step.action)
+    kind = "lose" if is_lost else "on" if received else step.kind
+    return replace(step, kind=kind, received=received, sent=(*(after - before),))
+
+
+def _without_doubts(steps: Sequence[Step]) -> Iterator[Step]:
+    """A message is not drawn as waiting if a later step may have read it unseen."""
+    received = {step.received: n for n, step in enumerate(steps)}
+    readers = {step.node: n for n, step in enumerate(steps) if step.received is None}
+
+    def is_clear(message: RecordValue, n: int) -> bool:
+        to = dict(message.fields).get("to")
+        last = max(readers.values(), default=0) if to is None else readers.get(show(to), 0)
+        return received.get(message, 0) > n or last <= n
+
+    return (replace(step, sent=tuple(x for x in step.sent if is_clear(x, n))) for n, step in enumerate(steps))
+
+
+# --- processes --------------------------------------------------------------------------------------
+
+
+def _processes(trace: Trace, ends: Sequence[ShownValue]) -> list[ShownValue]:
+    domains = [[*_entries(value)] for value in trace.states[0] if all(map(_is_atom, _entries(value)))]
+    if counters := _entries(_counters(trace, 0)):
+        return [*dict.fromkeys((*counters, *ends))]
+    if ends:
+        return [*dict.fromkeys((*next((x for x in domains if not {*ends}.isdisjoint(x)), ()), *ends))]
+
+    def own_steps(keys: Sequence[ShownValue]) -> int:
+        changed = [(_changed_keys(trace, n, keys), step) for n, step in enumerate(trace.steps)]
+        is_local = all(len(own) < 2 and own <= {x for _, x in step.arguments} for own, step in changed)
+        return sum(len(own) for own, _ in changed) * is_local
+
+    return max(filter(own_steps, domains), key=own_steps, default=[])
+
+
+def _actor(trace: Trace, n: int, step: Step, processes: Sequence[ShownValue]) -> ShownValue:
+    """The process that takes the step after state `n`. The first kind of evidence that names only one decides."""
+    if step.kind == "lose" or _COPY.search(step.action):
+        return None
+    before, after = (_entries(_counters(trace, each)) for each in (n, n + 1))
+    evidence = (
+        {value for name, value in step.arguments if name == "self"},
+        {key for key, label in before.items() if after.get(key) != label},
+        {key for key, label in before.items() if label == TlaLiteral(step.action)},
+        {value for name, value in (step.received.fields if step.received else ()) if name == "to"},
+        {value for message in step.sent for name, value in message.fields if name == "from"},
+        _changed_keys(trace, n, processes),
+    )
+    return next((key for keys in evidence if len(keys) == 1 for key in keys if key in processes), None)
+
+
+def _taken_by(step: Step, actor: ShownValue) -> Step:
+    """Without a process, a step receives nothing."""
+    if actor is None and step.kind != "lose":
+        return replace(step, kind="action", received=None, arguments=())
+    return replace(step, action=f"{_ROLE}.{step.action}", node=None if actor is None else show(actor))
+
+
+def _counters(trace: Trace, n: int) -> ShownValue:
+    return next((value for x, value in zip(trace.variables, trace.states[n], strict=True) if x.name == "pc"), None)
+
+
+def _changed_keys(trace: Trace, n: int, keys: Sequence[ShownValue]) -> set[ShownValue]:
+    """Those whose entries the step after state `n` changes, in the functions that are only about these keys."""
+    tables = zip(map(_entries, trace.states[n]), map(_entries, trace.states[n + 1]), strict=True)
+    own = ((old, new) for old, new in tables if old.keys() == new.keys() <= {*keys})
+    return {key for old, new in own for key in old if old[key] != new[key]}
+
+
+def _entries(value: ShownValue) -> Mapping[ShownValue, ShownValue]:
+    if isinstance(value, TlaSequence):
+        return dict(enumerate(value.items, 1))
+    return dict(value.entries) if isinstance(value, TlaFunction) else {}
+
+
+def _fields(value: ShownValue) -> dict[str, ShownValue]:
+    return value.fields if isinstance(value, TlaFunction) else {}
+
+
+def _is_atom(value: ShownValue) -> bool:
+    return isinstance(value, int | str | TlaLiteral)
