@@ -1,1 +1,4 @@
-"""A run that a person extends step by step, for `quorate explore`. The entry point is `session`."""
+"""A run that a person extends step by step, for `quorate explore`.
+
+The entry points are `session` and `module_session`.
+"""

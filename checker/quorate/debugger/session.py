@@ -6,18 +6,19 @@ A `Session` does not read commands or print. So tests and editors can use it in 
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable
+from contextlib import AbstractContextManager
 from functools import cached_property
 from itertools import islice
 
-from quorate.bounds import Bound
 from quorate.check.steering.saved_runs import SavedRun, repeat
 from quorate.check.steering.waypoints import unrecorded
 from quorate.conform.stepping.single_step import Driver
-from quorate.debugger.step_names import actions_named, matching, notation_of
+from quorate.debugger.step_names import actions_named
 from quorate.debugger.until import nearest
-from quorate.debugger.why import Reasons, why
+from quorate.debugger.walk import Disabled, NamedStep, Reasons, Walk, refusal
+from quorate.debugger.why import why
 from quorate.interpret.display import to_value
-from quorate.interpret.evaluation_errors import EvaluationError
+from quorate.interpret.evaluation_errors import EvaluationError, shallow
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import CutStep, FailedStep, Interpreter, State, Taken
 from quorate.interpret.replay import TraceWriter, place, trace_of_steps
@@ -28,56 +29,38 @@ from quorate.language import types as ty
 from quorate.language.load import expressions_about
 from quorate.language.passes.claims import without_liveness
 from quorate.language.passes.pipelines import for_stepping
-from quorate.report.text.trace import event
 from quorate.search.answer import Answer
 from quorate.search.problem import first_state
 from quorate.search.progress import Progress
-from quorate.source import Diagnostic, SpecError
-from quorate.support.frozen import frozen
-from quorate.verdict import Clause, PropertyResult, ShownValue, Status, Step, Trace
+from quorate.source import SpecError
+from quorate.verdict import Clause, PropertyResult, ShownValue, Status, Trace
+from quorate.verdict.values import sizes_text
 
 
-@frozen
-class NamedStep:
-    """An enabled step and its name, as reports print it."""
-
-    taken: Taken
-    shown: Step
-
-    @property
-    def name(self) -> str:
-        return event(self.shown)
-
-
-@frozen
-class Disabled:
-    """The steps that are disabled by bounds of the instance, by name of the bound, and the errors of undefined ones."""
-
-    bounds: tuple[Bound, ...]
-    errors: tuple[EvaluationError, ...]
-
-
-class Session:
-    """A run, a position in it, and expressions to watch. The run is kept when going back, until another step is taken.
-
-    Methods raise SpecError with a diagnostic for each error in their arguments, and then change nothing.
-    """
+class Session(Walk[Taken]):
+    """A run of a spec."""
 
     def __init__(self, spec: ir.Spec, decl: ir.InstanceDecl) -> None:
+        super().__init__()
         self.spec, self.decl = spec, decl
         # Ghost state is kept, unlike in a search, so that expressions can use it.
         bounded = without_liveness(for_stepping(spec, decl))
         self._interpreter = Interpreter(instantiate(bounded, decl))
         self._start = first_state(self._interpreter)
-        self._taken: tuple[Taken, ...] = ()
-        self.position = 0
         self._cut_off: tuple[State, tuple[Taken, ...]] | None = None
-        self.watched: tuple[str, ...] = ()
 
     @property
     def sizes(self) -> tuple[tuple[str, str], ...]:
         """The sizes, constants and limits of the instance, as text."""
         return self._interpreter.instance.sizes
+
+    @property
+    def title(self) -> str:
+        return f"{self.spec.name}, instance {self.decl.name}: {sizes_text(self.sizes)}"
+
+    def guarded(self) -> AbstractContextManager[object]:
+        """The block for a command, in which too deep a recursion is an error."""
+        return shallow(self.spec)
 
     @property
     def names(self) -> frozenset[str]:
@@ -86,11 +69,6 @@ class Session:
         types = (*spec.sorts, *spec.orders, *spec.records, *spec.messages)
         declared = (*types, *spec.variables, *spec.constants, *spec.definitions, *spec.actions)
         return frozenset(word for each in declared for word in each.name.replace(".", " ").split())
-
-    @property
-    def length(self) -> int:
-        """The number of steps of the run, including those after the current position."""
-        return len(self._taken)
 
     @property
     def trace(self) -> Trace:
@@ -117,7 +95,7 @@ class Session:
 
     # --- steps --------------------------------------------------------------------------------------
 
-    def steps(self) -> tuple[NamedStep, ...]:
+    def steps(self) -> tuple[NamedStep[Taken], ...]:
         """The enabled steps, always in the same order."""
         if self._is_cut_off:
             return ()
@@ -131,30 +109,13 @@ class Session:
         bounds = dict.fromkeys(each.bound for each in found if isinstance(each, CutStep))
         return Disabled(tuple(bounds), tuple(each.error for each in found if isinstance(each, FailedStep)))
 
-    def preview(self, step: NamedStep) -> Trace:
+    def preview(self, step: NamedStep[Taken]) -> Trace:
         """The trace of this step alone, from the current state."""
         return trace_of_steps(self._interpreter, self._state, [step.taken], from_anywhere=True)
 
     def is_step(self, text: str) -> bool:
         """Whether the text names steps of the spec, enabled or not."""
         return bool(actions_named(self._interpreter.spec, text))
-
-    def named(self, text: str) -> tuple[NamedStep, ...]:
-        """The enabled steps that the text fits: a name such as `propose(b: 1)`, or a part of it."""
-        steps = self.steps()
-        return tuple(steps[i] for i in matching(text, [notation_of(text)(step.shown) for step in steps]))
-
-    def take(self, step: NamedStep) -> None:
-        """Take an enabled step."""
-        if self._taken[self.position : self.position + 1] != (step.taken,):
-            self._taken = (*self._taken[: self.position], step.taken)
-        self.position += 1
-
-    def go_to(self, position: int) -> None:
-        """Go to a state of the run; 0 is its initial state."""
-        if not 0 <= position <= self.length:
-            raise refusal(f"there is no state {position}", f"the run has the states 0 to {self.length}")
-        self.position = position
 
     def restart(self, number: int) -> None:
         """Begin a new run in the initial state with this number, from 1."""
@@ -234,23 +195,13 @@ class Session:
         condition = self._expression(text, ty.Bool())
         self._require_steps()
         answer, steps = nearest(self.spec, self._interpreter, self._state, condition, most, progress)
-        if steps:
-            self._taken = (*self._taken[: self.position], *steps)
-            self.position = self.length
+        self._extend(steps)
         return answer
 
     # --- expressions --------------------------------------------------------------------------------
 
     def watch(self, text: str) -> None:
-        """Add an expression to those that are shown after each step."""
-        self._expression(text)
-        self.watched = (*self.watched, text)
-
-    def unwatch(self, number: int) -> None:
-        """Remove the watched expression with this number, from 1."""
-        if not 0 < number <= len(self.watched):
-            raise refusal(f"there is no watched expression {number}", "`watch` lists them")
-        self.watched = (*self.watched[: number - 1], *self.watched[number:])
+        super().watch(text.strip())
 
     @cached_property
     def _read_expression(self) -> Callable[[str, ty.Type | None], ir.Expr]:
@@ -263,6 +214,10 @@ class Session:
         return expr
 
     # --- saved runs ---------------------------------------------------------------------------------
+
+    def adapted(self, run: SavedRun) -> SavedRun:
+        """A saved run without the steps that only fair runs have."""
+        return run.for_spec(self.spec)
 
     def repeat(self, run: SavedRun) -> int:
         """Repeat the steps of a saved run as far as possible, and return their number."""
@@ -284,8 +239,3 @@ def _valid_results(function: Callable[[int], Reasons], arguments: Iterable[int])
     if not found:
         raise errors[0]
     return tuple(found)
-
-
-def refusal(message: str, hint: str) -> SpecError:
-    """The error (Q0741) for a command or an argument that cannot be used."""
-    return SpecError([Diagnostic("Q0741", message, hint=hint)])

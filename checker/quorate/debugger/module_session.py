@@ -1,0 +1,210 @@
+"""A run of a module of TLA+ that a person extends step by step. Its expressions are in TLA+."""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from collections.abc import Iterable, Mapping
+from contextlib import AbstractContextManager, ExitStack
+from dataclasses import replace
+from functools import cached_property
+from itertools import islice
+
+from quorate.bounds import Constraint
+from quorate.check.modules import ModuleInstance
+from quorate.check.steering.saved_runs import SavedRun, run_of
+from quorate.debugger.step_names import matching
+from quorate.debugger.until import COMPILED_STATES
+from quorate.debugger.walk import Disabled, NamedStep, Reasons, Walk, refusal
+from quorate.report.formats.step_names import stored_event
+from quorate.report.text.trace import event
+from quorate.search.answer import Answer
+from quorate.search.problem import Options
+from quorate.search.progress import OnProgress
+from quorate.tla.configuration import Word
+from quorate.tla.direct.replay import DEADLOCK_RESULT, open_result
+from quorate.tla.direct.runtime import Row, Successor
+from quorate.tla.direct.stepping import Stepper
+from quorate.tla.direct.system import Claim, Occasion
+from quorate.tla.errors import Undefined
+from quorate.tla.loading import deep_calls
+from quorate.tla.reference.temporal import Form
+from quorate.tla.shown import shown
+from quorate.tla.values import State
+from quorate.tla.watching import ModuleWatcher
+from quorate.verdict import Clause, Obstacle, PropertyResult, ShownValue, Status, Step, Trace
+from quorate.verdict.values import sizes_text
+
+_MOST_STARTS = 100_000  # among which the start of a saved run is sought
+
+
+class ModuleSession(Walk[Successor]):
+    """It loads the evaluator at its first use, and keeps it until `close`."""
+
+    def __init__(self, instance: ModuleInstance) -> None:
+        super().__init__()
+        self._instance, self._module, self._resources = instance, instance.module, ExitStack()
+        self._model, self._reference = instance.module.model, instance.module.reference
+        self._expressions: dict[str, Word] = {}
+        self._model.behaviour()
+
+    @cached_property
+    def _stepper(self) -> Stepper:
+        return self._resources.enter_context(self._instance.stepping("explore", Options()))
+
+    @cached_property
+    def _start(self) -> Row:
+        return next(self._stepper.initial())
+
+    def close(self) -> None:
+        self._resources.close()
+
+    def guarded(self) -> AbstractContextManager[object]:
+        return deep_calls(self._instance.request.path)
+
+    @property
+    def title(self) -> str:
+        sizes = sizes_text(self._model.sizes())
+        return f"{self._instance.name}, instance {self._instance.request.instance}" + f": {sizes}" * bool(sizes)
+
+    @property
+    def names(self) -> frozenset[str]:
+        values = (each.name for each in self._model.config.model_values(self._model.order))
+        added = {each.text for each in self._expressions.values()}
+        return frozenset(each for each in (*self._model.root.names, *values) if each.isidentifier()) - added
+
+    @property
+    def _run(self) -> list[Row]:
+        return [self._start, *(each.values for each in self._taken[: self.position])]
+
+    @property
+    def _state(self) -> State:
+        return self._stepper.replay.state(self._run[-1])
+
+    @property
+    def trace(self) -> Trace:
+        return self._stepper.replay.traces.trace_of(self._run, self._taken[: self.position])
+
+    @property
+    def watched_trace(self) -> Trace:
+        return ModuleWatcher(self._module, self.watched).trace(self.trace)
+
+    # --- steps --------------------------------------------------------------------------------------
+
+    def _all_steps(self) -> list[tuple[Successor, str | None]]:
+        """Each with the constraint that cuts it. None follows a step that is cut, with which a saved run can end."""
+        stepper, (*earlier, row) = self._stepper, self._run
+        if earlier and stepper.cutting_constraint(earlier[-1], row):
+            return []
+        return [(each, stepper.cutting_constraint(row, each.values)) for each in stepper.expansion(row).steps]
+
+    def steps(self) -> tuple[NamedStep[Successor], ...]:
+        traces = self._stepper.replay.traces
+        return tuple(NamedStep(each, traces.step(each)) for each, cut in self._all_steps() if not cut)
+
+    def disabled(self) -> Disabled:
+        bounds = tuple(dict.fromkeys(Constraint(cut) for _, cut in self._all_steps() if cut))
+        try:
+            if self._stepper.expansion(self._run[-1]).has_error:
+                list(self._reference.successors(self._state))
+        except Undefined as error:
+            return Disabled(bounds, (error,))
+        return Disabled(bounds, ())
+
+    def preview(self, step: NamedStep[Successor]) -> Trace:
+        return self._stepper.replay.traces.trace_of([self._run[-1], step.taken.values], [step.taken])
+
+    def is_step(self, text: str) -> bool:
+        return any(label.name == re.split(r"\W", text)[0] for label in self._stepper.system.actions.labels)
+
+    def restart(self, number: int) -> None:
+        found = next(islice(self._stepper.initial(), number - 1, None), None) if number > 0 else None
+        if found is None:
+            raise refusal(f"there is no initial state {number}", "`start` goes to the start of the run")
+        self._start, self._taken, self.position = found, (), 0
+
+    @property
+    def has_other_starts(self) -> bool:
+        return len([*islice(self._stepper.initial(), 2)]) > 1
+
+    # --- questions ----------------------------------------------------------------------------------
+
+    def _expression(self, text: str) -> Word:
+        if text not in self._expressions:
+            self._expressions[text] = self._module.define("<command>", text)
+        return self._expressions[text]
+
+    def value(self, text: str) -> tuple[ShownValue, tuple[Clause, ...]]:
+        name, state, traces = self._expression(text).text, self._state, self._stepper.replay.traces
+        value = self._reference.value(name, state)
+        reason = self._reference.why_false(name, [state], 0, {Form.NOW}) if value is False else None
+        return shown(value, self._model.order), () if reason is None else (traces.clause(reason, is_of_step=False),)
+
+    def why(self, text: str = "") -> tuple[Reasons, ...]:
+        if text and not self.is_step(text):
+            known = ", ".join(dict.fromkeys(f"`{x.name}`" for x in islice(self._stepper.system.actions.labels, 8)))
+            raise refusal(f"`{text}` does not name a step", f"the steps are {known}")
+        enabled = self.named(text) if text else self.steps()
+        groups: dict[tuple[str, object], list[Obstacle]] = defaultdict(list)
+        for (action, arguments, _), reason in self._reference.blocked(self._state):
+            step = Step(action, "action", tuple((name, shown(x, self._model.order)) for name, x in arguments))
+            if matching(text, [event(step)]) if text else all(each.shown.action != action for each in enabled):
+                clause = self._stepper.replay.traces.clause(reason, is_of_step=False)
+                groups[action, clause.place].append(Obstacle(event(step), "guard", clause=clause))
+        obstacles = tuple(replace(first, others=len(others)) for first, *others in groups.values())
+        names = tuple(dict.fromkeys(each.name for each in enabled if text))
+        if text and not (names or obstacles):
+            raise refusal(
+                f"`{text}` is not a possible step in this state", "`steps` lists those that a constraint cuts"
+            )
+        return (Reasons(names, obstacles),) if names or obstacles else ()
+
+    def properties(self) -> tuple[PropertyResult, ...]:
+        skipped = Occasion.INITIALLY if self.position else Occasion.IN_STEPS
+        found = [self._result(each) for each in self._stepper.system.safety if each.occasion is not skipped]
+        steps, has_error = self._stepper.expansion(self._run[-1])
+        is_stuck = self._model.config.check_deadlock and not (steps or has_error)
+        return *found, *[replace(DEADLOCK_RESULT, status=Status.VIOLATED)] * is_stuck
+
+    def _result(self, claim: Claim) -> PropertyResult:
+        try:
+            violated = self._stepper.replay.violated_part(claim, self._run)
+        except Undefined as error:
+            return replace(open_result(claim), message=error.message)
+        return violated or replace(open_result(claim), status=Status.HOLDS)
+
+    def until(self, text: str, most: int | None, progress: OnProgress = None) -> Answer:
+        stepper, options = self._stepper, Options(states=most or COMPILED_STATES)
+        if not isinstance(self._reference.value((word := self._expression(text)).text, self._state), bool):
+            raise refusal(f"`{text}` is not a condition", "compare it with a value")
+        answer, run = stepper.nearest(self._run[-1], stepper.system.state_formula(word), options, progress)
+        self._extend(stepper.replay.traces.steps_of(run))
+        return answer
+
+    # --- saved runs ---------------------------------------------------------------------------------
+
+    def adapted(self, run: SavedRun) -> SavedRun:
+        return run
+
+    def repeat(self, run: SavedRun) -> int:
+        traces = self._stepper.replay.traces
+        self._start = self._closest(islice(self._stepper.initial(), _MOST_STARTS), run.states[0])
+        self._taken, self.position = (), 0
+        for name, saved in zip(run.steps, run.states[1:], strict=True):
+            named = {each.values: each for each, _ in self._all_steps() if stored_event(traces.step(each)) == name}
+            if not named:
+                break
+            self._extend([named[self._closest(named, saved)]])
+        return self.position
+
+    def _closest(self, rows: Iterable[Row], saved: Mapping[str, object]) -> Row:
+        """The first state with the fewest differences from a saved one."""
+        best: tuple[int, Row] | None = None
+        for row in rows:
+            (own,) = run_of(self._stepper.replay.traces.trace_of([row], ())).states
+            differences = sum(saved.get(name, value) != value for name, value in own.items())
+            best = (differences, row) if best is None or differences < best[0] else best
+            if not differences:
+                break
+        assert best is not None
+        return best[1]

@@ -1,0 +1,180 @@
+"""What the sessions for specs and for modules share: a run that a person extends, and a position in it."""
+
+from __future__ import annotations
+
+from abc import ABC, abstractmethod
+from collections.abc import Sequence
+from contextlib import AbstractContextManager
+from typing import Generic, Protocol, TypeVar
+
+from quorate.bounds import Bound
+from quorate.check.steering.saved_runs import SavedRun
+from quorate.debugger.step_names import matching, notation_of
+from quorate.report.text.trace import event
+from quorate.search.answer import Answer
+from quorate.search.progress import OnProgress
+from quorate.source import Diagnostic, Span, SpecError
+from quorate.support.frozen import frozen
+from quorate.verdict import Clause, Obstacle, PropertyResult, ShownValue, Step, Trace
+
+_T = TypeVar("_T")
+
+
+class StepError(Protocol):
+    @property
+    def message(self) -> str: ...
+
+    @property
+    def span(self) -> Span | None: ...
+
+
+@frozen
+class NamedStep(Generic[_T]):
+    """An enabled step and its name, as reports print it."""
+
+    taken: _T
+    shown: Step
+
+    @property
+    def name(self) -> str:
+        return event(self.shown)
+
+
+@frozen
+class Disabled:
+    """The steps that are disabled by bounds of the instance, by name of the bound, and the errors of undefined ones."""
+
+    bounds: tuple[Bound, ...]
+    errors: tuple[StepError, ...]
+
+
+@frozen
+class Reasons:
+    """The names of the steps that are `enabled`, and the obstacles of the others.
+
+    There is one obstacle for each reason. The obstacles that an action checks last are listed first.
+    """
+
+    enabled: tuple[str, ...]
+    obstacles: tuple[Obstacle, ...]
+
+
+class Walk(ABC, Generic[_T]):
+    """A run, a position in it, and expressions to watch. The run is kept when going back, until another step is taken.
+
+    Methods raise SpecError with a diagnostic for each error in their arguments, and then change nothing.
+    """
+
+    def __init__(self) -> None:
+        self._taken: tuple[_T, ...] = ()
+        self.position = 0
+        self.watched: tuple[str, ...] = ()
+
+    @property
+    def length(self) -> int:
+        """The number of steps of the run, including those after the current position."""
+        return len(self._taken)
+
+    def named(self, text: str) -> tuple[NamedStep[_T], ...]:
+        """The enabled steps that the text fits: a name such as `propose(b: 1)`, or a part of it."""
+        steps = self.steps()
+        return tuple(steps[i] for i in matching(text, [notation_of(text)(step.shown) for step in steps]))
+
+    def take(self, step: NamedStep[_T]) -> None:
+        """Take an enabled step."""
+        if self._taken[self.position : self.position + 1] != (step.taken,):
+            self._taken = (*self._taken[: self.position], step.taken)
+        self.position += 1
+
+    def go_to(self, position: int) -> None:
+        """Go to a state of the run; 0 is its initial state."""
+        if not 0 <= position <= self.length:
+            raise refusal(f"there is no state {position}", f"the run has the states 0 to {self.length}")
+        self.position = position
+
+    def watch(self, text: str) -> None:
+        """Add an expression to those that are shown after each step."""
+        self._expression(text)
+        self.watched = (*self.watched, text)
+
+    def unwatch(self, number: int) -> None:
+        """Remove the watched expression with this number, from 1."""
+        if not 0 < number <= len(self.watched):
+            raise refusal(f"there is no watched expression {number}", "`watch` lists them")
+        self.watched = (*self.watched[: number - 1], *self.watched[number:])
+
+    def _extend(self, steps: Sequence[_T]) -> None:
+        """Take several steps."""
+        if steps:
+            self._taken = (*self._taken[: self.position], *steps)
+            self.position = self.length
+
+    def close(self) -> None:
+        """Free what the session holds."""
+        self._taken = ()
+
+    # --- what a spec and a module do in their own ways; see `Session` ----------------------------------
+
+    @property
+    @abstractmethod
+    def title(self) -> str: ...
+
+    @property
+    @abstractmethod
+    def names(self) -> frozenset[str]: ...
+
+    @property
+    @abstractmethod
+    def trace(self) -> Trace: ...
+
+    @property
+    @abstractmethod
+    def watched_trace(self) -> Trace: ...
+
+    @property
+    @abstractmethod
+    def has_other_starts(self) -> bool: ...
+
+    @abstractmethod
+    def guarded(self) -> AbstractContextManager[object]: ...
+
+    @abstractmethod
+    def steps(self) -> tuple[NamedStep[_T], ...]: ...
+
+    @abstractmethod
+    def disabled(self) -> Disabled: ...
+
+    @abstractmethod
+    def preview(self, step: NamedStep[_T]) -> Trace: ...
+
+    @abstractmethod
+    def is_step(self, text: str) -> bool: ...
+
+    @abstractmethod
+    def restart(self, number: int) -> None: ...
+
+    @abstractmethod
+    def value(self, text: str) -> tuple[ShownValue, tuple[Clause, ...]]: ...
+
+    @abstractmethod
+    def why(self, text: str = "") -> tuple[Reasons, ...]: ...
+
+    @abstractmethod
+    def properties(self) -> tuple[PropertyResult, ...]: ...
+
+    @abstractmethod
+    def until(self, text: str, most: int | None, progress: OnProgress = None) -> Answer: ...
+
+    @abstractmethod
+    def adapted(self, run: SavedRun) -> SavedRun: ...
+
+    @abstractmethod
+    def repeat(self, run: SavedRun) -> int: ...
+
+    @abstractmethod
+    def _expression(self, text: str) -> object: ...
+
+
+def refusal(message: str, hint: str) -> SpecError:
+    """The error (Q0741) for a command or an argument that cannot be used."""
+    return SpecError([Diagnostic("Q0741", message, hint=hint)])
