@@ -7,16 +7,21 @@ import os
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 from dataclasses import replace
+from functools import cached_property
 from pathlib import Path
 from typing import Any
 
 import pytest
 
+from quorate.ci.checked import Checked
 from quorate.ci.job_results import is_failure, result_of
 from quorate.ci.jobs import Job
+from quorate.ci.model_jobs import plan_models
+from quorate.ci.models import ProjectModel, listed_models, models_of
 from quorate.ci.plan import plan
 from quorate.ci.run_job import agenda, perform
 from quorate.ci.settings import find_settings
+from quorate.ci.spec_files import shown_path
 from quorate.language import ir
 from quorate.language.load import load
 from quorate.report.cases import NOT_DECIDED, Case, cases, numbers, whole
@@ -24,7 +29,7 @@ from quorate.report.formats.cache import VerdictCache, distrusted
 from quorate.report.results import Result
 from quorate.report.text.style import clean
 from quorate.report.text.unchecked import not_checked
-from quorate.source import SpecError
+from quorate.source import Diagnostic, SpecError
 from quorate.support.machine import cores
 from quorate.verdict import Assurance, Outcome
 from quorate.verdict.agenda import REPEATED_LIES, Standing
@@ -52,22 +57,29 @@ class SharedResults:
         for warning in distrusted() if keep else ():
             config.issue_config_time_warning(pytest.PytestWarning(warning.render()), stacklevel=2)
         self.results: dict[str, Result] = {}
+        self.warnings: dict[str, tuple[Diagnostic, ...]] = {}
         workers = int(os.environ.get("PYTEST_XDIST_WORKER_COUNT", "1"))
         self.threads = max(1, cores() // workers)
+
+    @cached_property
+    def models(self) -> list[ProjectModel]:
+        """Raises SpecError."""
+        return listed_models(self.settings)
 
     def result(self, job: Job) -> Result:
         """The result of a job, which runs at the first call. Raises KeyboardInterrupt if it was interrupted."""
         if job.key in self.results:
             return self.results[job.key]
         with _locked(self.cache.place, job.key):
-            known = self.cache.verdict(job.key)
+            known = Checked.cached(self.cache, job.key)
             try:
                 answer = perform(job, self.threads) if known is None else known
             except SpecError as error:
                 result = result_of(self.settings, job, error)
             else:
                 result = result_of(self.settings, job, answer, cached=known is not None)
-                self.cache.keep_verdict(job.key, answer, result.known)
+                answer.keep(self.cache, job.key, result.known)
+                self.warnings[job.key] = answer.warnings
         if result.outcome is Outcome.INTERRUPTED:
             raise KeyboardInterrupt
         self.results[job.key] = result
@@ -132,6 +144,30 @@ class SpecFile(pytest.File):
         for gap in planned.gaps:
             text = f"{gap.name} is {gap.message}"
             yield LeftOut.from_parent(self, name=gap.name, text=text, fails=is_failure(gap))
+
+
+class ModuleFile(pytest.File):
+    """A module of TLA+, which contains an `InstanceTests` for each configuration, if it is listed or named."""
+
+    def collect(self) -> Iterable[InstanceTests]:
+        try:
+            yield from self._instances(_session(self.config))
+        except SpecError as error:
+            raise self.CollectError(clean("\n".join(d.render() for d in error.diagnostics))) from None
+
+    def _instances(self, session: SharedResults) -> Iterator[InstanceTests]:
+        models = models_of(shown_path(self.path), session.models)
+        if models[0].request.config is None and not self.session.isinitpath(self.path):
+            return
+        from quorate.check.modules import ModuleInstance
+
+        planned = plan_models(session.settings, models, session.cache)
+        for refused in planned.refused:
+            raise SpecError(refused.diagnostics)
+        for job in planned.jobs:
+            items = ModuleInstance(job.request).agenda() if job.request and not job.skipped else ()
+            lines = {each.name: each.place.line if each.place else 1 for each in items} | {WHOLE: 1}
+            yield InstanceTests.from_parent(self, name=job.name, job=job, cases=lines)
 
 
 class LeftOut(pytest.Item):
@@ -221,9 +257,18 @@ class PropertyTest(pytest.Item):
             if case.answer == "failure":
                 pytest.fail(_report(case), pytrace=False)
         self._warn_if_unchecked()
+        self._warn_about_search()
         for case in answers:
             if case.answer == "skipped":
                 pytest.skip(clean(case.line))
+
+    def _warn_about_search(self) -> None:
+        session = _session(self.config)
+        if self.name == WHOLE and (warnings := session.warnings.get(self.parent.job.key)):
+            text = clean("\n".join(each.render() for each in warnings))
+            if session.settings.deny_warnings:
+                pytest.fail(text, pytrace=False)
+            self.warn(pytest.PytestWarning(text))
 
     def _warn_if_unchecked(self) -> None:
         session = _session(self.config)

@@ -7,6 +7,7 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
+from quorate.ci.checked import Checked
 from quorate.ci.git_changes import changed_since
 from quorate.ci.job_results import result_of
 from quorate.ci.plan import plan
@@ -50,9 +51,9 @@ def result(file: str, cache: VerdictCache, *baseline: str) -> Result:
     settings = replace(ProjectSettings(Path.cwd()), baseline=baseline)
     (job,) = plan(settings, [file], cache).jobs
     known = cache.verdict(job.key)
-    verdict = perform(job) if known is None else known
+    verdict = perform(job).verdict if known is None else known
     cache.keep_verdict(job.key, verdict)
-    return result_of(settings, job, verdict, cached=known is not None)
+    return result_of(settings, job, Checked(verdict), cached=known is not None)
 
 
 def test_a_change_in_an_extended_file_invalidates_the_verdict(project: Project) -> None:

@@ -11,6 +11,7 @@ from pathlib import Path
 
 import jsonschema
 import pytest
+from quorate.ci.checked import Checked
 from quorate.ci.job_events import Overrun
 from quorate.ci.job_results import result_of
 from quorate.ci.plan import plan
@@ -238,7 +239,7 @@ def test_a_baseline_excuses_undecided_liveness_but_no_limit() -> None:
     assert (result("Low").outcome, result("Low").message) == (Outcome.UNKNOWN, "`baseline` does not list Ends")
     settings = ProjectSettings(baseline=("a.spec",))
     (job,) = plan(settings, ["a.spec"], VerdictCache(None)).jobs
-    for answer in (replace(result().verdict, cut="time"), Overrun("out of time")):
+    for answer in (Checked(replace(result().verdict, cut="time")), Overrun("out of time")):
         late = result_of(settings, job, answer)
         assert late.outcome is Outcome.BUDGET and "cannot excuse a limit" in late.message
 
@@ -250,7 +251,7 @@ def test_a_baseline_excuses_liveness_that_may_be_violated() -> None:
     doubted, settings = replace(verdict, properties=properties), ProjectSettings(baseline=("a.spec:one:Ends",))
     (job,) = plan(settings, ["a.spec"], VerdictCache(None)).jobs
     assert doubted.doubts
-    assert_is_excused(result_of(settings, job, doubted))
+    assert_is_excused(result_of(settings, job, Checked(doubted)))
 
 
 @pytest.mark.every_commit

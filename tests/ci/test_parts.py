@@ -7,6 +7,7 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
+from quorate.ci.checked import Checked
 from quorate.ci.job_events import Crash, Finished, Interrupted, Overrun
 from quorate.ci.job_results import result_of
 from quorate.ci.jobs import Job
@@ -114,7 +115,7 @@ def test_a_key_depends_on_the_text_the_options_and_the_program(here: Path, monke
 def test_only_conclusive_results_are_cached(here: Path) -> None:
     cache = VerdictCache(here / "cache")
     (job,) = jobs(here, good(3), cache)
-    verdict = perform(job)
+    verdict = perform(job).verdict
     assert is_answer(verdict) and verdict.outcome is Outcome.PASSED
     for other in (
         replace(verdict, assurance=Assurance.INCONCLUSIVE),
@@ -133,7 +134,7 @@ def test_only_conclusive_results_are_cached(here: Path) -> None:
 def test_a_damaged_cache_is_ignored(here: Path, damage: str) -> None:
     cache = VerdictCache(here / "cache")
     (job,) = jobs(here, good(3), cache)
-    cache.keep_verdict(job.key, perform(job))
+    cache.keep_verdict(job.key, perform(job).verdict)
     for path in (here / "cache").iterdir():
         path.write_text(damage)
     assert cache.verdict(job.key) is None
@@ -144,7 +145,7 @@ def test_a_cache_that_cannot_be_written_is_not_an_error(here: Path) -> None:
     (here / "cache").write_text("a file")
     cache = VerdictCache(here / "cache")
     (job,) = jobs(here, good(3), cache)
-    cache.keep_verdict(job.key, perform(job))
+    cache.keep_verdict(job.key, perform(job).verdict)
     assert cache.verdict(job.key) is None
 
 
@@ -154,9 +155,9 @@ def test_a_cache_that_cannot_be_written_is_not_an_error(here: Path) -> None:
 def test_each_result_has_its_outcome(here: Path) -> None:
     (job,) = jobs(here, BROKEN)
     settings = ProjectSettings(here)
-    verdict = perform(job)
+    verdict = perform(job).verdict
     answers = {
-        Outcome.VIOLATED: verdict,
+        Outcome.VIOLATED: Checked(verdict),
         Outcome.INTERNAL: Crash("KeyError: 3"),
         Outcome.BUDGET: Overrun("out of time"),
         Outcome.INTERRUPTED: Interrupted(),
@@ -165,11 +166,11 @@ def test_each_result_has_its_outcome(here: Path) -> None:
         outcome: outcome for outcome in answers
     }
     known = replace(settings, baseline=("a.spec:two:Alone",))
-    assert result_of(known, job, verdict).outcome is Outcome.UNKNOWN, "the search ended with the violation"
+    assert result_of(known, job, Checked(verdict)).outcome is Outcome.UNKNOWN, "the search ended with the violation"
     (job,) = jobs(here, BROKEN, settings=known)
     assert result_of(known, job, perform(job)).outcome is Outcome.KNOWN
     other = replace(settings, baseline=("a.spec:two:SomethingElse",))
-    assert result_of(other, job, verdict).outcome is Outcome.VIOLATED
+    assert result_of(other, job, Checked(verdict)).outcome is Outcome.VIOLATED
 
 
 def test_a_known_violation_does_not_excuse_an_unmet_expectation(here: Path) -> None:
@@ -250,9 +251,9 @@ def test_show_reads_the_documents_of_a_project(here: Path) -> None:
     from quorate.report.results import Report
 
     (job,) = jobs(here, BROKEN)
-    verdict = perform(job)
+    verdict = perform(job).verdict
     assert isinstance(verdict, Verdict)
-    data = json.loads(json.dumps(document(Report((result_of(ProjectSettings(here), job, verdict),)))))
+    data = json.loads(json.dumps(document(Report((result_of(ProjectSettings(here), job, Checked(verdict)),)))))
     assert [(r.file, r.verdict) for r in read_results(data)] == [("a.spec", verdict)]
 
 

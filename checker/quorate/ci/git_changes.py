@@ -34,7 +34,7 @@ def changed_since(revision: str, directory: Path) -> frozenset[Path]:
     # Renamed files must be listed under both names, and `.gitmodules` can hide changes of submodules.
     names = _git(root, "diff", "--name-only", "--no-renames", "--ignore-submodules=none", "-z", start, "--")
     names += _git(root, "ls-files", "--others", "--exclude-standard", "-z")
-    specs = [f":(icase)*{suffix}" for suffix in SUFFIXES]
+    specs = [f":(icase)*{suffix}" for suffix in (*SUFFIXES, ".tla", ".cfg")]
     names += _git(root, "ls-files", "--others", "-z", "--", *specs)  # a spec can extend one that git ignores
     return frozenset((root / name).resolve() for name in names.split("\0") if name)
 

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from typing import TypeAlias
 
+from quorate.ci.checked import Checked
 from quorate.ci.jobs import Job
 from quorate.search.progress import Progress
 from quorate.source import SpecError
 from quorate.support.frozen import frozen
-from quorate.verdict import Verdict
 
 
 @frozen
@@ -30,7 +30,7 @@ class Interrupted:
     """The job was interrupted before it had an answer."""
 
 
-JobAnswer: TypeAlias = "Verdict | SpecError | Crash | Overrun | Interrupted"
+JobAnswer: TypeAlias = "Checked | SpecError | Crash | Overrun | Interrupted"
 
 
 @frozen

@@ -9,8 +9,10 @@ import glob
 from collections.abc import Collection, Iterable, Iterator
 from dataclasses import replace
 
+from quorate.ci.checked import Checked
 from quorate.ci.job_events import Crash, Interrupted, JobAnswer, Overrun
 from quorate.ci.jobs import Job
+from quorate.ci.model_jobs import is_of_tla
 from quorate.ci.plan import from_root
 from quorate.ci.settings import JobLimits, ProjectSettings, Required, matches
 from quorate.report.findings import findings
@@ -53,8 +55,8 @@ def _result(settings: ProjectSettings, job: Job, answer: JobAnswer, *, cached: b
             return replace(plain, outcome=Outcome.BUDGET, message=answer.message)
         case Interrupted():
             return replace(plain, outcome=Outcome.INTERRUPTED, message="interrupted")
-        case Verdict():
-            return _assessed(settings, job, replace(plain, verdict=answer), answer)
+        case Checked(verdict):
+            return _assessed(settings, job, replace(plain, verdict=verdict), verdict)
 
 
 def _internal_error(crash: Crash, job: Job) -> Diagnostic:
@@ -165,7 +167,8 @@ def stale(
         places = [(from_root(settings, job.file), job.name) for job in jobs]
         patterns = [("skip", p) for p in settings.skip] + [("override", o.match) for o in settings.overrides]
         for setting, pattern in patterns:
-            if not any(matches(pattern, path, name) for path, name in places):
+            is_left_out = setting == "skip" and is_of_tla(pattern) and glob.glob(pattern, root_dir=settings.root)
+            if not is_left_out and not any(matches(pattern, path, name) for path, name in places):
                 yield _stale(settings, f"`{pattern}` in `{setting}` has no match", "write FILE or FILE:INSTANCE")
 
 

@@ -12,6 +12,7 @@ from quorate.ci.settings import JobLimits
 from quorate.source import SUFFIXES, Diagnostic
 from quorate.support.digests import digest
 from quorate.support.frozen import frozen
+from quorate.tla.request import Request
 from quorate.verdict import Place
 
 
@@ -77,7 +78,8 @@ class Job:
     """The exploration of an instance of a file, or the proof of the file. `key` is the key of its verdict in the cache.
 
     `known` has patterns for properties with a known violation, after which the search continues.
-    `left_out` names the liveness properties that a proof leaves to the instances.
+    `left_out` names the liveness properties that a proof leaves to the instances. The instance of a module has a
+    `request`.
     """
 
     file: str
@@ -91,6 +93,7 @@ class Job:
     skipped: bool = False
     denies_warnings: bool = False
     left_out: tuple[str, ...] = ()
+    request: Request | None = field(default=None, compare=False)
 
     @property
     def thorough(self) -> Job:

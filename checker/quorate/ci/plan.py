@@ -43,6 +43,11 @@ class JobPlan:
     names: frozenset[str] | None
     gaps: tuple[Result, ...]
 
+    def __add__(self, other: JobPlan) -> JobPlan:
+        names = None if self.names is None or other.names is None else self.names | other.names
+        lists = self.jobs + other.jobs, self.refused + other.refused, self.warnings + other.warnings
+        return JobPlan(*lists, names, self.gaps + other.gaps)
+
 
 # --- files ------------------------------------------------------------------------------------------
 

@@ -67,7 +67,7 @@ class Pool:
         self.context: ForkServerContext | SpawnContext = ForkServerContext()  # so Python starts only once
         if len(os.fsencode(tempfile.gettempdir())) > _LONGEST_TMPDIR:
             self.context = SpawnContext()
-        needed = Counter(module for job in jobs for module in MODULES[job.kind])
+        needed = Counter(module for job in jobs for module in MODULES["model" if job.request else job.kind])
         shared = [module for module, count in needed.items() if count > 1]
         self.context.set_forkserver_preload(["quorate.ci.job_process", *shared])
 

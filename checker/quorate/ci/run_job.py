@@ -2,18 +2,20 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from dataclasses import replace
 from fnmatch import fnmatchcase
 
+from quorate.ci.checked import Checked
 from quorate.ci.jobs import Job
 from quorate.interpret.instance import find_instance
 from quorate.language.ir import Spec
 from quorate.search.agenda import instance_agenda, proof_agenda
 from quorate.search.progress import Progress
-from quorate.source import Diagnostic, SpecError, digests
+from quorate.source import Diagnostic, Source, SpecError, digests
 from quorate.support.budget import Budget
 from quorate.support.machine import cores
+from quorate.tla.request import Request
 from quorate.verdict import Verdict
 from quorate.verdict.agenda import Item
 from quorate.verdict.check import ERROR_NAMES
@@ -21,23 +23,48 @@ from quorate.verdict.check import ERROR_NAMES
 MODULES = {
     "proof": ("quorate.language.load", "quorate.prove.prove"),
     "instance": ("quorate.language.load", "quorate.check.instance", "quorate.native.engine"),
+    "model": ("quorate.check.modules",),
 }
 """The large modules that each kind of job imports. For a small job, this takes longer than the job itself."""
 
 
-def perform(job: Job, threads: int | None = None, progress: Callable[[Progress], None] | None = None) -> Verdict:
+def perform(job: Job, threads: int | None = None, progress: Callable[[Progress], None] | None = None) -> Checked:
     """The verdict of a job. Raises SpecError if the spec or its instance has errors.
 
     Also raises SpecError (Q0734) if the spec has changed since the job was planned, because the verdict is cached under
     the old digest.
     """
+    if job.request is not None:
+        return _check_model(job, job.request, threads, progress)
     from quorate.language.load import load
 
     loaded = load(job.file)
-    if digests(loaded.sources) != job.outline.sources:
+    _require_unchanged(job, loaded.sources)
+    return Checked(replace(_verdict(loaded.spec, job, threads, progress), agenda=agenda(loaded.spec, job)))
+
+
+def _require_unchanged(job: Job, sources: Iterable[Source]) -> None:
+    if digests(sources) != job.outline.sources:
         hint = "run the command again"
         raise SpecError([Diagnostic("Q0734", f"`{job.file}` changed while the command was running", hint=hint)])
-    return replace(_verdict(loaded.spec, job, threads, progress), agenda=agenda(loaded.spec, job))
+
+
+def _check_model(
+    job: Job, request: Request, threads: int | None, progress: Callable[[Progress], None] | None
+) -> Checked:
+    from quorate.check.modules import ModuleInstance
+    from quorate.search.problem import Options
+
+    limits, instance = job.limits, ModuleInstance(request)
+    known = _known((each.name for each in instance.agenda()), job)
+    options = Options(limits.depth, Budget(limits.timeout, limits.memory), known=known, threads=threads)
+    if limits.hunt:
+        verdict = instance.sample(limits.hunt, replace(options, depth=None), progress)
+        verdict = replace(verdict, agenda=verdict.agenda or instance.agenda())
+    else:
+        verdict = instance.check(options, progress)
+    _require_unchanged(job, instance.module.sources)
+    return Checked(verdict, instance.warnings)
 
 
 def agenda(spec: Spec, job: Job) -> tuple[Item, ...]:
@@ -60,7 +87,8 @@ def _verdict(spec: Spec, job: Job, threads: int | None, progress: Callable[[Prog
 
     decl = find_instance(spec, job.name)
     depth = None if decl.is_hunted else limits.depth  # the settings give one depth for many instances
-    options = Options(depth, Budget(limits.timeout, limits.memory), known=_known(spec, job), threads=threads)
+    known = _known((p.name for p in spec.claims), job)
+    options = Options(depth, Budget(limits.timeout, limits.memory), known=known, threads=threads)
     if limits.hunt:
         from quorate.hunt.sampled import sample
 
@@ -68,7 +96,7 @@ def _verdict(spec: Spec, job: Job, threads: int | None, progress: Callable[[Prog
     return check_instance(spec, decl, replace(options, denies_warnings=job.denies_warnings), progress)
 
 
-def _known(spec: Spec, job: Job) -> frozenset[str]:
+def _known(properties: Iterable[str], job: Job) -> frozenset[str]:
     """The properties with a known violation, and the known errors."""
-    names = [*(p.name for p in spec.claims), "Deadlock", *ERROR_NAMES.values()]
+    names = [*properties, "Deadlock", *ERROR_NAMES.values()]
     return frozenset(name for name in names if any(fnmatchcase(name, pattern) for pattern in job.known))

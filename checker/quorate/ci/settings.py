@@ -15,7 +15,7 @@ from pathlib import Path
 from typing import Any, Literal, get_args
 
 from quorate.files import read_toml
-from quorate.source import Diagnostic, SpecError, most_similar
+from quorate.source import Diagnostic, SpecError, is_configuration, is_module, most_similar
 from quorate.support.frozen import frozen
 from quorate.support.units import bytes_of, seconds_of
 
@@ -50,6 +50,19 @@ class Override:
 
 
 @frozen
+class ModuleTable:
+    """Modules of TLA+ and their configurations, as patterns. Without any, a module has the one of its own name."""
+
+    path: str
+    configs: tuple[str, ...] = ()
+    libraries: tuple[str, ...] = ()
+    without: tuple[str, ...] = ()
+    deadlock: bool = True
+    expect_violated: tuple[str, ...] = ()
+    limits: Mapping[str, Any] = field(default_factory=dict)
+
+
+@frozen
 class ProjectSettings:
     """The settings of a project. Paths and patterns are relative to `root`.
 
@@ -65,10 +78,11 @@ class ProjectSettings:
     deny_warnings: bool = False
     limits: JobLimits = JobLimits()
     overrides: tuple[Override, ...] = ()
+    modules: tuple[ModuleTable, ...] = ()
 
-    def limits_of(self, path: str, name: str) -> JobLimits:
-        """The limits of an instance. `path` is relative to the root. Later overrides take precedence."""
-        limits = self.limits
+    def limits_of(self, path: str, name: str, own: Mapping[str, Any] | None = None) -> JobLimits:
+        """The limits of an instance. `path` is relative to the root. The last override wins, also over its `own`."""
+        limits = replace(self.limits, **own or {})
         for override in self.overrides:
             if matches(override.match, path, name):
                 limits = replace(limits, **override.values)
@@ -140,7 +154,8 @@ def read_settings(path: Path, table: Mapping[str, Any]) -> ProjectSettings:
     """The settings in a table of a file. Raises SpecError (Q0731) with all its errors."""
     problems: list[Diagnostic] = []
     known = {"paths": _texts, "skip": _texts, "baseline": _texts, "deny-warnings": _flag, "override": _tables}
-    values = _read(path, table, {**known, **_LIMITS}, problems)
+    values = _read(path, table, {**known, "module": _tables, **_LIMITS}, problems)
+    values["modules"] = tuple(_module_table(path, each, problems) for each in values.pop("module", ()))
     overrides = []
     for each in values.pop("override", ()):
         given = _read(path, each, {"match": _text, **_LIMITS}, problems)
@@ -152,6 +167,17 @@ def read_settings(path: Path, table: Mapping[str, Any]) -> ProjectSettings:
         raise SpecError(problems)
     limits = JobLimits(**{name: values.pop(name) for name in map(_field, _LIMITS) if name in values})
     return ProjectSettings(path.resolve().parent, path, limits=limits, overrides=tuple(overrides), **values)
+
+
+def _module_table(path: Path, table: Mapping[str, Any], problems: list[Diagnostic]) -> ModuleTable:
+    lists = dict.fromkeys(("configs", "libraries", "without", "expect-violated"), _texts)
+    given = _read(path, table, {"path": _text, **lists, "deadlock": _flag, **_LIMITS}, problems)
+    if not is_module(module := given.pop("path", "")):
+        problems.append(_problem(path, 'each `module` needs the `path` of a module, such as `path = "tla/Raft.tla"`'))
+    for each in (each for each in given.get("configs", ()) if not is_configuration(each)):
+        problems.append(_problem(path, f"the configuration `{each}` does not end in `.cfg`", "rename it, as for TLC"))
+    limits = {name: given.pop(name) for name in map(_field, _LIMITS) if name in given}
+    return ModuleTable(module, limits=limits, **given)
 
 
 def _read(
@@ -207,7 +233,7 @@ def _texts(value: object) -> tuple[str, ...]:
 
 def _tables(value: object) -> tuple[dict[str, Any], ...]:
     if not isinstance(value, list) or not all(isinstance(each, dict) for each in value):
-        raise ValueError("write each as a table `[[tool.quorate.override]]`")
+        raise ValueError("write each as a table in double brackets, such as `[[tool.quorate.override]]`")
     return tuple(value)
 
 

@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator
 from pathlib import Path
 
 from quorate.ci.digests import start_of
-from quorate.source import Diagnostic, SpecError, has_spec_suffix, is_module
+from quorate.source import Diagnostic, SpecError, has_spec_suffix, is_configuration
 from quorate.support.cache_directory import is_tracked
 
 _HEAD = re.compile(r"\s*+(?:#[^\n]*+\s*+)*+spec[^\S\n]+[^\W\d]")
@@ -16,6 +16,7 @@ _DECLARATION = re.compile(
     r"^(?:(?i:spec)|role|action|invariant|instance)[^\S\n]+\w+(?:[^\S\n]+extends .*|[^\S\n]*)$", re.M
 )
 _RPM = re.compile(r"^%(?:description|package)\b", re.M)
+_SECTION_OF_TLC = re.compile(r"^[^\S\n]*(?:SPECIFICATION|NEXT|CONSTANTS?)(?:\s+[\w\\(]|\s*\Z)", re.M)
 _SKIPPED = ("node_modules", "__pycache__", "venv")
 
 
@@ -28,21 +29,28 @@ def specs_at(paths: Iterable[Path]) -> tuple[str, ...]:
     found: dict[str, None] = {}
     for path in paths:
         if path.is_dir():
-            found |= dict.fromkeys(map(_shown, filter(looks_like_spec, filter(has_spec_suffix, _files_in(path)))))
+            found |= dict.fromkeys(map(shown_path, filter(looks_like_spec, filter(has_spec_suffix, files_in(path)))))
         elif path.exists():
-            found[_shown(path)] = None
+            found[shown_path(path)] = None
         else:
-            raise SpecError([Diagnostic("Q0701", f"there is no file `{_shown(path)}`", hint="check the path")])
+            raise SpecError([Diagnostic("Q0701", f"there is no file `{shown_path(path)}`", hint="check the path")])
     return tuple(found)
 
 
-def modules_in(directories: Iterable[Path]) -> list[str]:
-    """The modules of TLA+ that have a configuration of their name."""
-    found = (file for each in directories for file in _files_in(each) if is_module(file.name))
-    return [_shown(each) for each in found if os.path.isfile(each.with_suffix(".cfg"))]
+def configurations_in(directories: Iterable[Path]) -> list[str]:
+    """The files that look like configurations of TLC. Other tools use the suffix too."""
+    found = (file for each in directories for file in files_in(each) if is_configuration(file) and os.path.isfile(file))
+    return [shown_path(each) for each in found if each.with_suffix(".tla").exists() or _has_section_of_tlc(each)]
 
 
-def _files_in(directory: Path) -> Iterator[Path]:
+def _has_section_of_tlc(path: Path) -> bool:
+    try:
+        return bool(_SECTION_OF_TLC.search(start_of(path)))
+    except SpecError:
+        return False
+
+
+def files_in(directory: Path) -> Iterator[Path]:
     for here, directories, files in os.walk(directory):
         place = Path(here)
         directories[:] = sorted(
@@ -78,7 +86,7 @@ def without_foreign(names: Iterable[str]) -> tuple[str, ...]:
     return tuple(name for name in names if not os.path.isfile(name) or looks_like_spec(Path(name)))
 
 
-def _shown(path: Path) -> str:
+def shown_path(path: Path) -> str:
     """The path relative to the working directory if it is in there, otherwise unchanged."""
     absolute = Path(os.path.abspath(path))
     here = Path.cwd()

@@ -1,20 +1,15 @@
-"""The Python API: loads specs, and checks, hunts in, simulates, proves and repairs them.
-
-The package `quorate` exports the public names. All others may change.
-"""
+"""A spec in the Python API."""
 
 from __future__ import annotations
 
 import os
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import field
-from pathlib import Path
 from typing import TYPE_CHECKING, TypeAlias
 
 from quorate.language import ir
 from quorate.language.canonical import canonical_form
-from quorate.language.load import Loaded, extended, load_source
-from quorate.language.load import load as load_file
+from quorate.language.load import Loaded, extended
 from quorate.source import Diagnostic, Source, SpecError
 from quorate.support.budget import Budget
 from quorate.support.frozen import frozen
@@ -24,36 +19,31 @@ from quorate.verdict.repair import ProofRepair
 
 if TYPE_CHECKING:
     from quorate.check.steering.route import Route
+    from quorate.hunt.rounds import Hunt
     from quorate.infer.results import RepairProgress
-    from quorate.search.progress import Progress
+    from quorate.search.interpreted.simulate import Walks
+    from quorate.search.problem import Options
+    from quorate.search.progress import OnProgress, Progress
 
 EngineName: TypeAlias = ir.EngineChoice
 
 
-def load(path: str | os.PathLike[str]) -> Spec:
-    """Reads a spec file. Raises SpecError with all diagnostics if it has errors."""
-    return _spec(load_file(Path(path)))
-
-
-def loads(text: str, name: str = "text.spec") -> Spec:
-    """Reads a spec from a text. Diagnostics use `name` as the file name. Raises SpecError like `load`."""
-    return _spec(load_source(Source(name, text)))
-
-
-def as_text(verdict: Verdict | ProofRepair, *, full: bool = False, width: int = 100) -> str:
-    """A verdict as the command line prints it, without colour. With `full`, traces show complete states."""
-    from quorate.report.text import repair
-    from quorate.report.text.style import Style
-    from quorate.report.text.trace import View
-    from quorate.report.text.verdicts import report
-
-    if isinstance(verdict, ProofRepair):
-        return repair.report(verdict, Style(width), View(full))
-    return report(verdict, Style(width), View(full))
-
-
-def _spec(loaded: Loaded) -> Spec:
+def spec_of(loaded: Loaded) -> Spec:
     return Spec(loaded.spec.name, loaded.warnings, loaded.spec)
+
+
+@frozen
+class Subject:
+    """What a search is about: an instance with other sizes, and where it begins and passes."""
+
+    instance: str | None
+    sizes: Mapping[str, object] | None
+    start: Trace | Verdict | str | os.PathLike[str] | None = None
+    via: Sequence[str] = ()
+
+    @property
+    def is_steered(self) -> bool:
+        return self.start is not None or bool(self.via)
 
 
 @frozen
@@ -81,7 +71,7 @@ class Spec:
 
     def with_invariants(self, *formulas: str) -> Spec:
         """The spec with more invariants, like `--invariant`. Raises SpecError if one has an error."""
-        return _spec(extended(self.typed, formulas))
+        return spec_of(extended(self.typed, formulas))
 
     def watch(self, verdict: Verdict, *expressions: str) -> Verdict:
         """A verdict of this spec with the values of the expressions in each `Trace.watched`, like `--watch`.
@@ -120,7 +110,6 @@ class Spec:
         `start` and `via` steer the search, like `--from` and `--via`: it then covers only some of the states.
         With `coverage`, the verdict has the `coverage` that `--coverage` shows.
         """
-        from quorate.check.instance import Invocation, check_instance
         from quorate.search.problem import Options
 
         options = Options(
@@ -133,9 +122,14 @@ class Spec:
             hash_compact=hash_compact,
             coverage=coverage,
         )
-        decl = self._instance(instance, sizes)
-        sets = [word for name, size in (sizes or {}).items() for word in ("--set", f"{name}={_text(size)}")]
-        route = None if start is None and not via else _route(decl, start, via)
+        return self._check(Subject(instance, sizes, start, via), options, progress, engine)
+
+    def _check(self, subject: Subject, options: Options, progress: OnProgress, engine: EngineName) -> Verdict:
+        from quorate.check.instance import Invocation, check_instance
+
+        decl = self._instance(subject.instance, subject.sizes)
+        sets = [word for name, size in (subject.sizes or {}).items() for word in ("--set", f"{name}={_text(size)}")]
+        route = _route(decl, subject.start, subject.via) if subject.is_steered else None
         return check_instance(
             self.typed, decl, options, progress, engine=engine, route=route, invocation=Invocation(decl.name, sets)
         )
@@ -160,7 +154,6 @@ class Spec:
         Without a violation, the verdict is inconclusive. It contains the seed, with which the hunt can be repeated.
         Raises SpecError like `check`, and if there is no C compiler.
         """
-        from quorate.hunt.hunt import hunt
         from quorate.hunt.rounds import Hunt
         from quorate.search.interpreted.simulate import fresh_seed
         from quorate.search.problem import Options
@@ -169,12 +162,17 @@ class Spec:
             budget=Budget(timeout, memory), stop_at_first=stop_at_first, deadlock=deadlock, threads=threads
         )
         plan = Hunt(fresh_seed() if seed is None else seed)
-        decl = self._instance(instance, sizes)
-        if start is None and not via:
+        return self._hunt(Subject(instance, sizes, start, via), plan, options, progress)
+
+    def _hunt(self, subject: Subject, plan: Hunt, options: Options, progress: OnProgress) -> Verdict:
+        from quorate.hunt.hunt import hunt
+
+        decl = self._instance(subject.instance, subject.sizes)
+        if not subject.is_steered:
             return hunt(self.typed, decl, plan, options, progress)
         from quorate.check.steering.hunting import hunt_along
 
-        return hunt_along(self.typed, decl, _route(decl, start, via), plan, options, progress)
+        return hunt_along(self.typed, decl, _route(decl, subject.start, subject.via), plan, options, progress)
 
     def simulate(
         self,
@@ -189,13 +187,17 @@ class Spec:
         """Takes random walks through an instance. The verdict contains the seed, with which the walks can be
         repeated.
         """
-        from quorate.native.walks.sampling import sample
-        from quorate.search.interpreted.simulate import Walks, fresh_seed, simulate
+        from quorate.search.interpreted.simulate import Walks, fresh_seed
         from quorate.search.problem import Options
 
         chosen = Walks(walks, length, fresh_seed() if seed is None else seed)
-        options = Options(budget=Budget(timeout))
-        return simulate(self.typed, self._instance(instance, sizes), chosen, options, sampler=sample)
+        return self._simulate(Subject(instance, sizes), chosen, Options(budget=Budget(timeout)))
+
+    def _simulate(self, subject: Subject, walks: Walks, options: Options) -> Verdict:
+        from quorate.native.walks.sampling import sample
+        from quorate.search.interpreted.simulate import simulate
+
+        return simulate(self.typed, self._instance(subject.instance, subject.sizes), walks, options, sampler=sample)
 
     def prove(
         self,

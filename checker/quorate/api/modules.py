@@ -1,0 +1,114 @@
+"""A module of TLA+ in the Python API. Its configurations are its instances."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from dataclasses import replace
+from typing import TYPE_CHECKING
+
+from quorate.api.specs import EngineName, Spec, Subject
+from quorate.check.modules import ModuleInstance
+from quorate.ci.models import chosen_requests
+from quorate.language import ir
+from quorate.search.problem import Options
+from quorate.search.progress import OnProgress
+from quorate.source import Diagnostic, SpecError, did_you_mean, digests
+from quorate.tla.request import ModuleChoice, Request
+from quorate.tla.watching import ModuleWatcher
+from quorate.verdict import Verdict
+
+if TYPE_CHECKING:
+    from quorate.hunt.rounds import Hunt
+    from quorate.search.interpreted.simulate import Walks
+
+
+class Module(Spec):
+    """It has no typed form, so it is neither proved nor steered. Its `warnings` grow with those of its searches."""
+
+    _loaded: Sequence[ModuleInstance]
+    _warnings: dict[object, Diagnostic]
+
+    def __init__(self, loaded: Sequence[ModuleInstance], warnings: Sequence[Diagnostic]) -> None:
+        vars(self).update(name=loaded[0].name, _loaded=loaded, _warnings={})
+        self._note([*warnings, *(warning for each in loaded for warning in each.warnings)])
+
+    @staticmethod
+    def read(path: str, configs: Sequence[str], libraries: Sequence[str]) -> Module:
+        requests, warnings = chosen_requests(path, ModuleChoice(configs, libraries))
+        return Module([*map(ModuleInstance, requests)], warnings)
+
+    def __eq__(self, other: object) -> bool:
+        return self is other
+
+    def __hash__(self) -> int:
+        return id(self)
+
+    @property
+    def warnings(self) -> tuple[Diagnostic, ...]:
+        return tuple(self._warnings.values())
+
+    @property
+    def typed(self) -> ir.Spec:
+        hint = "write a spec with `quorate import`, and load that"
+        raise SpecError([Diagnostic("Q1107", f"`{self.name}` is a module of TLA+, and this needs a spec", hint=hint)])
+
+    @property
+    def instances(self) -> tuple[str, ...]:
+        return tuple(each.request.instance for each in self._loaded)
+
+    @property
+    def properties(self) -> tuple[str, ...]:
+        results = (result for each in self._loaded for result in each.open_results(Options(deadlock=False)))
+        return tuple(dict.fromkeys(each.name for each in results))
+
+    def with_invariants(self, *formulas: str) -> Spec:
+        added = (replace(each.request, invariants=(*each.request.invariants, *formulas)) for each in self._loaded)
+        return Module([*map(_reloaded, self._loaded, added)], self.warnings)
+
+    def watch(self, verdict: Verdict, *expressions: str) -> Verdict:
+        return ModuleWatcher(self._chosen(Subject(verdict.instance, None)).module, expressions).verdict(verdict)
+
+    def _check(self, subject: Subject, options: Options, progress: OnProgress, engine: EngineName) -> Verdict:
+        return self._verdict(subject, lambda instance: instance.check(options, progress, engine=engine))
+
+    def _hunt(self, subject: Subject, plan: Hunt, options: Options, progress: OnProgress) -> Verdict:
+        return self._verdict(subject, lambda instance: instance.hunt(plan, options, progress))
+
+    def _simulate(self, subject: Subject, walks: Walks, options: Options) -> Verdict:
+        return self._verdict(subject, lambda instance: instance.simulate(walks, options))
+
+    def _verdict(self, subject: Subject, search: Callable[[ModuleInstance], Verdict]) -> Verdict:
+        """Each search has a module of its own, because it changes that."""
+        if subject.is_steered:
+            hint = "remove them, or load a spec that `quorate import` has written"
+            raise SpecError([Diagnostic("Q1107", "`start` and `via` need a spec", hint=hint)])
+        sizes = {name: _value_text(value) for name, value in (subject.sizes or {}).items()}
+        instance = _reloaded(chosen := self._chosen(subject), replace(chosen.request, overrides=sizes))
+        verdict = search(instance)
+        self._note(instance.warnings)
+        return verdict
+
+    def _note(self, warnings: Sequence[Diagnostic]) -> None:
+        self._warnings.update((each.order, each) for each in warnings)
+
+    def _chosen(self, subject: Subject) -> ModuleInstance:
+        name, names = subject.instance, self.instances
+        for each in self._loaded:
+            if name == each.request.instance or (name is None and len(names) == 1):
+                return each
+        hint = (name and did_you_mean(name, names)) or f"the instances are {', '.join(names)}"
+        message = "has several instances: name one" if name is None else f"has no instance `{name}`"
+        raise SpecError([Diagnostic("Q0501", f"`{self.name}` {message}", hint=hint)])
+
+
+def _reloaded(loaded: ModuleInstance, request: Request) -> ModuleInstance:
+    """Raises SpecError (Q0734) if its files are no longer the same."""
+    if digests((found := ModuleInstance(request)).module.sources) != digests(loaded.module.sources):
+        message = f"`{request.path}` or a file that it reads has changed since it was loaded"
+        raise SpecError([Diagnostic("Q0734", message, hint="load it again")])
+    return found
+
+
+def _value_text(value: object) -> str:
+    """As a configuration writes it."""
+    return str(value).upper() if isinstance(value, bool) else str(value)

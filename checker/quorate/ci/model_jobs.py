@@ -1,0 +1,107 @@
+"""Chooses the models of TLA+ that a run of `quorate ci` checks, and plans their jobs."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Iterable, Sequence
+from dataclasses import replace
+from pathlib import Path
+
+from quorate.ci.git_changes import is_affected
+from quorate.ci.jobs import Job, Outline
+from quorate.ci.models import ProjectModel, listed_models, models_of
+from quorate.ci.plan import PROOF, JobPlan, find_specs, from_root
+from quorate.ci.settings import ProjectSettings, matches
+from quorate.ci.spec_files import configurations_in, shown_path
+from quorate.report.formats.cache import VerdictCache
+from quorate.report.results import Result, invalid
+from quorate.source import SpecError, digests, is_configuration, is_module
+from quorate.tla.request import Request
+from quorate.verdict import Place
+
+
+def is_of_tla(path: str | Path) -> bool:
+    return (is_module(path) or is_configuration(path)) and not os.path.isdir(path)
+
+
+def project_models(settings: ProjectSettings, paths: Sequence[str]) -> list[ProjectModel]:
+    """Those of the settings. A project without settings and specs has each module with a configuration of its name."""
+    if settings.file is not None:
+        return listed_models(settings)
+    modules = (Path(each).with_suffix(".tla") for each in configurations_in([*map(Path, paths)] or [settings.root]))
+    found = [ProjectModel(Request(str(each))) for each in modules if each.is_file()]
+    return [] if not found or find_specs(settings, ()) or find_specs(settings, paths) else found
+
+
+def models_at(models: Sequence[ProjectModel], paths: Sequence[str]) -> list[ProjectModel]:
+    """The models in some directories, and those of modules and configurations that are named. Without a path, all."""
+    found = [] if paths else [*models]
+    for path in map(Path, paths):
+        place = frozenset([path.resolve()])
+        own = [x for x in models if is_affected(x.request.path, place) or is_affected(x.request.config_path, place)]
+        if not own and is_of_tla(path):
+            module = path if is_module(path) else path.with_suffix(".tla")
+            own = models_of(shown_path(module), ())
+        found += [each for each in own if each not in found]
+    return found
+
+
+def unchecked_configurations(
+    settings: ProjectSettings, models: Iterable[ProjectModel], paths: Sequence[str]
+) -> list[str]:
+    """Those of no model, unless `skip` has them. One that has the name of a module is given as this module."""
+    used = {each.request.config_path.resolve() for each in models}
+    places = [*map(Path, paths)] or [settings.root / each for each in settings.paths]
+    defaults = [shown_path(x) for each in paths if is_module(each) and (x := Request(each).config_path).is_file()]
+    others = (each for each in (*configurations_in(places), *defaults) if Path(each).resolve() not in used)
+    pairs = ((each, str(Path(each).with_suffix(".tla"))) for each in others)
+    return [
+        module if os.path.isfile(module) else config
+        for config, module in pairs
+        if not any(matches(each, from_root(settings, file), "") for each in settings.skip for file in (config, module))
+    ]
+
+
+def plan_models(
+    settings: ProjectSettings,
+    models: Iterable[ProjectModel],
+    cache: VerdictCache,
+    changed: frozenset[Path] | None = None,
+) -> JobPlan:
+    """A job for each model. With `changed`, only for those that may depend on one of these absolute paths."""
+    jobs, refused, names = list[Job](), list[Result](), set[str]()
+    for model in models:
+        request, path = model.request, from_root(settings, model.request.path)
+        names.add(name := request.instance)
+        limits, known = settings.limits_of(path, name, model.limits), settings.known_in(path, name)
+        skipped = any(matches(pattern, path, name) for pattern in settings.skip)
+        place = Place(str(request.config_path), 1, 1)
+        try:
+            outline = Outline(() if skipped else _sources(request), ((name, place),), False)
+        except SpecError as error:
+            if changed is None or any(is_of_tla(each) or not each.suffix for each in changed):
+                refused.append(invalid(error.diagnostics, request.path, name))
+            continue
+        if changed is not None and not any(_may_differ(Path(file), changed) for file, _ in outline.sources):
+            continue
+        key = cache.key("model", request, limits.depth, limits.hunt, known, outline.digest)
+        jobs.append(Job(request.path, name, "instance", limits, outline, key, known, place, skipped, request=request))
+        if limits.assurance == "proved" and not any(job.file == request.path and job.kind == "proof" for job in jobs):
+            jobs += [replace(jobs[-1], name=PROOF, kind="proof", key=cache.key(key, PROOF), request=None)] * (
+                not skipped
+            )
+    return JobPlan(tuple(jobs), tuple(refused), (), None if refused else frozenset(names), ())
+
+
+def _sources(request: Request) -> tuple[tuple[str, str], ...]:
+    """They are found anew in each run, because a new file can hide a module of a library."""
+    from quorate.tla.loading import deep_calls, read_configuration, sources_of
+    from quorate.tla.modules import Modules
+
+    with deep_calls(request.path):
+        return digests(sources_of(Modules(request.path, request.libraries), read_configuration(request)))
+
+
+def _may_differ(source: Path, changed: frozenset[Path]) -> bool:
+    """A deleted module may have hidden the source, or one of Quorate's library."""
+    return is_affected(source, changed) or any(is_module(each) and not each.exists() for each in changed)

@@ -1,0 +1,127 @@
+"""Proposes the settings for the modules of TLA+ in a directory, from its files.
+
+A guess that could hide a violation is only a comment, which the user can turn into a setting.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from itertools import takewhile
+from operator import eq
+from pathlib import Path
+
+from quorate.ci.digests import start_of
+from quorate.ci.spec_files import configurations_in, files_in
+from quorate.source import SpecError, is_module
+from quorate.tla.configuration import Configuration
+from quorate.tla.errors import MissingModule
+from quorate.tla.loading import deep_calls, read_configuration
+from quorate.tla.modules import Modules
+from quorate.tla.request import Request
+from quorate.tla.resolve.model import Model
+from quorate.tla.values import Order
+
+_SCRIPTS = (".sh", ".yml", ".yaml", ".mk", "makefile", "justfile")
+_NO_DEADLOCK = re.compile(r"(?<![\w-])-deadlock\b")
+_FAULTY = re.compile(r"bug|broken|wrong|unsafe|fail|violat|witness|counterexample", re.I)
+_EXPECTED = re.compile(r"violat|counterexample|expect\w* (?:to )?fail", re.I)
+
+
+class Proposal:
+    """`tables` has a text for each configuration. For the `strays`, no module fits."""
+
+    def __init__(self, directory: Path, heading: str) -> None:
+        self._directory, self._heading = directory, heading
+        files = [
+            *files_in(directory),
+            *sorted(directory.glob(".github/workflows/*")),
+            *directory.glob(".gitlab-ci.yml"),
+        ]
+        self._modules = [each for each in files if is_module(each)]
+        scripts = (each for each in files if each.name.lower().endswith(_SCRIPTS) and self._modules)
+        self._scripts = {each: text for each in scripts if re.search(r"tlc|tla2tools", text := _text_of(each), re.I)}
+        self.tables: list[str] = []
+        self.strays: list[str] = []
+        for config in map(Path, configurations_in([directory]) if self._modules else ()):
+            if (request := self._request_for(config)) is None:
+                self.strays.append(self._relative(config))
+            else:
+                self.tables.append("\n".join(self._lines(request)) + "\n")
+
+    def _request_for(self, config: Path) -> Request | None:
+        """The module of the same name; or else a near one that fits, and whose name begins most like that name."""
+        if (own := config.with_suffix(".tla")).is_file():
+            return self._fitting(own, config) or Request(str(own), str(config))
+        home = Path(os.path.abspath(config)).parent
+        near = (each for each in self._modules if Path(os.path.abspath(each)).parent in (home, home.parent))
+
+        def likeness(module: Path) -> tuple[int, int]:
+            return -_common_start(module.stem, config.stem), len(module.stem)
+
+        return next(filter(None, (self._fitting(each, config) for each in sorted(near, key=likeness))), None)
+
+    def _fitting(self, module: Path, config: Path, libraries: Sequence[str] = ()) -> Request | None:
+        """The request with the libraries that it needs, if the module has all that the configuration names."""
+        request = Request(str(module), str(config), libraries)
+        try:
+            with deep_calls(request.path):
+                found = read_configuration(request)
+                model = Model(Modules(request.path, libraries), found, Order([]))
+                for word in filter(None, (found.specification, found.init, *found.invariants, *found.properties)):
+                    model.named(word)
+        except MissingModule as error:
+            homes = [str(each.parent) for each in self._modules if each.stem == error.name]
+            nearest = max(homes, key=lambda each: _common_start(each, str(module)), default=None)
+            return None if nearest in (None, *libraries) else self._fitting(module, config, (*libraries, str(nearest)))
+        except SpecError:
+            return None
+        return request
+
+    def _lines(self, request: Request) -> Iterator[str]:
+        yield from (f"[[{self._heading}]]", f"path = {_toml(self._relative(request.path))}")
+        if request.config_path != Path(request.path).with_suffix(".cfg"):
+            yield f"configs = {_toml([self._relative(request.config_path)])}"
+        if request.libraries:
+            yield f"libraries = {_toml([*map(self._relative, request.libraries)])}"
+        with suppress(SpecError):
+            config = read_configuration(request)
+            yield from self._guesses(request.config_path, config)
+
+    def _guesses(self, path: Path, config: Configuration) -> Iterator[str]:
+        texts = {path: config.source.text, **self._scripts}
+        if config.check_deadlock and (file := next((x for x in texts if _NO_DEADLOCK.search(texts[x])), None)):
+            yield f"# deadlock = false  # {_toml(self._relative(file))} has `-deadlock`"
+        names = [each.text for each in (*config.invariants, *config.properties)]
+        is_variant = not path.with_suffix(".tla").exists()
+        mentions = re.compile(rf"(?<![\w.-]){re.escape(path.stem)}(?:\.cfg){'?' * is_variant}(?![\w.-])")
+        lines = [line for text in self._scripts.values() for line in text.split("\n") if mentions.search(line)]
+        lines += filter(_EXPECTED.search, config.source.lines) if is_variant and not lines else ()
+        if expected := [name for name in names if any(re.search(rf"\b{re.escape(name)}\b", line) for line in lines)]:
+            yield f"# expect-violated = {_toml(expected)}"
+        elif _FAULTY.search(path.stem) and names:
+            yield f"# expect-violated = {_toml(names)}  # keep those that it must violate"
+        if config.postcondition:
+            yield f"# without = {_toml([each.text for each in config.postcondition])}  # not supported"
+
+    def _relative(self, path: str | Path) -> str:
+        return Path(os.path.relpath(path, self._directory)).as_posix()
+
+
+def _common_start(first: str, second: str) -> int:
+    return len([*takewhile(bool, map(eq, first.lower(), second.lower()))])
+
+
+def _text_of(path: Path) -> str:
+    try:
+        return start_of(path) if path.is_file() else ""
+    except SpecError:
+        return ""
+
+
+def _toml(value: str | list[str]) -> str:
+    """The JSON of strings is also TOML."""
+    return json.dumps(value, ensure_ascii=False)

@@ -1,0 +1,264 @@
+"""Modules of TLA+ in a project: its settings, `ci`, `init`, pytest, and the commands that read the settings."""
+
+import json
+import subprocess
+import tomllib
+from pathlib import Path
+
+import pytest
+import quorate as api
+from quorate.cli import run
+
+from tests.ci.projects import good
+
+pytest_plugins = ["pytester"]
+pytestmark = [pytest.mark.compiler, pytest.mark.slow, pytest.mark.every_commit]
+
+TANK = r"""---- MODULE Tank ----
+EXTENDS Naturals, Limits
+CONSTANT Most
+VARIABLE fill
+Init == fill = 0
+Next == fill < Most /\ fill' = fill + 1
+Dry == fill < Rim
+Low == fill < Rim + 1
+Rising == Dry /\ [][fill' > fill /\ fill < Rim]_fill
+Tied == (CHOOSE word \in {"a", "b"} : TRUE) # ""
+====
+"""
+SAFE = '[[module]]\npath = "tla/Tank.tla"\nlibraries = ["lib"]\ndeadlock = false\n'
+BUG = SAFE + 'configs = ["tla/Tank_bug.cfg"]\n'
+
+
+def configuration(most, checked="INVARIANT Dry"):
+    return f"INIT Init\nNEXT Next\nCONSTANT Most = {most}\n{checked}\n"
+
+
+def write(name, text):
+    Path(name).parent.mkdir(exist_ok=True, parents=True)
+    Path(name).write_text(text)
+
+
+@pytest.fixture
+def quorate(tmp_path, monkeypatch, capfd):
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.delenv("GITHUB_ACTIONS", raising=False)
+    Path(".git").mkdir()
+    write("tla/Tank.tla", TANK + str(tmp_path))  # so that no other test has cached its verdicts
+    write("lib/Limits.tla", "---- MODULE Limits ----\nRim == 3\n====\n")
+    write("tla/Tank.cfg", configuration(2))
+    write("tla/Tank_bug.cfg", configuration(3))
+
+    def command(line, settings=None):
+        if settings is not None:
+            write("quorate.toml", settings)
+        return run(line.split()), *capfd.readouterr()
+
+    return command
+
+
+def outcomes(quorate, line, settings=None):
+    code, out, _ = quorate(f"{line} --json", settings)
+    return code, {each["name"]: each["outcome"] + "*" * each["cached"] for each in json.loads(out)["results"]}
+
+
+@pytest.mark.parametrize("command", ["ci", "check tla/Tank.tla"])
+def test_each_configuration_is_an_instance(command, quorate):
+    assert outcomes(quorate, command, SAFE + BUG) == (1, {"model": "passed", "Tank_bug": "violated"})
+    assert outcomes(quorate, f"{command} -i model")[0] == 0
+    assert outcomes(quorate, command, SAFE + BUG + 'expect-violated = ["Dry"]')[0] == 0
+    assert outcomes(quorate, command, SAFE + 'expect-violated = ["Dry"]') == (1, {"model": "violated"})
+    assert outcomes(quorate, command, SAFE.replace("false", "true")) == (1, {"model": "violated"})
+
+
+def test_several_configurations_on_the_command_line_are_all_checked(quorate):
+    line = "check tla/Tank.tla --library lib --no-deadlock"
+    both = outcomes(quorate, f"{line} --config tla/Tank_bug.cfg --config tla/Tank.cfg")
+    assert both == (1, {"Tank_bug": "violated", "model": "passed"})
+    assert outcomes(quorate, f"{line} --config tla/Tank_bug.cfg") == (1, {"model": "violated"})
+    assert outcomes(quorate, f"{line} -i Tank_bug") == (1, {"Tank_bug": "violated"})
+
+
+@pytest.mark.parametrize(
+    ("checked", "expected", "code"),
+    [
+        ("INVARIANT Dry Low", '"Dry"', 1),
+        ("INVARIANT Dry Low", '"Dry", "Low"', 0),
+        ("PROPERTY Rising", '"Rising"', 0),
+        ("INVARIANT Dry", '"Dyr"', 2),
+        ("INVARIANT Dry", '"Deadlock"', 2),
+    ],
+)
+def test_an_expected_violation_hides_no_other(checked, expected, code, quorate):
+    write("tla/Tank_bug.cfg", configuration(5, checked))
+    assert quorate("ci", f"{BUG}expect-violated = [{expected}]")[0] == code
+
+
+def test_an_invariant_that_is_asked_for_is_not_left_out(quorate):
+    assert quorate("check tla/Tank.tla --invariant Dry", BUG + 'without = ["Dry"]')[0] == 1
+
+
+def test_a_property_is_not_confused_with_a_deadlock(quorate):
+    write("tla/Tank.tla", TANK.replace("Low", "Deadlock"))
+    write("tla/Tank.cfg", configuration(2, "INVARIANT Deadlock"))
+    assert quorate("ci", SAFE.replace("false", "true") + 'expect-violated = ["Deadlock"]')[0] == 2
+
+
+def test_a_property_is_not_confused_with_a_part_of_another(quorate):
+    write("tla/Tank.tla", TANK.replace("Low", "Rising_step"))
+    write("tla/Tank.cfg", configuration(5, "INVARIANT Rising_step PROPERTY Rising"))
+    assert quorate("ci", SAFE + 'expect-violated = ["Rising_step"]')[0] == 2
+
+
+def test_a_name_selects_each_configuration_that_has_it(quorate):
+    write("tla/a/Big.cfg", configuration(2))
+    write("tla/b/Big.cfg", configuration(3))
+    found = outcomes(quorate, "check tla/Tank.tla -i Big", SAFE + 'configs = ["tla/*/Big.cfg"]')
+    assert found == (1, {"a/Big": "passed", "b/Big": "violated"})
+
+
+@pytest.mark.parametrize("command", ["check", "ci"])
+def test_the_default_configuration_is_not_left_out_in_silence(command, quorate):
+    assert "not checked" in quorate(f"{command} tla/Tank.tla", BUG)[2]
+    assert "not checked" not in quorate(f"{command} tla/Tank.tla", SAFE)[2]
+
+
+def test_an_error_after_an_expected_violation_is_found(quorate):
+    write("tla/Tank.tla", TANK.replace("fill + 1", r"fill + 1 + 0 * (1 \div (7 - fill))"))
+    write("tla/Tank_bug.cfg", configuration(9))
+    code, out, _ = quorate("ci", BUG + 'expect-violated = ["Dry"]')
+    assert code == 1 and "undefined operation" in out
+
+
+def test_a_baseline_and_limits_apply(quorate):
+    assert outcomes(quorate, "ci", 'baseline = ["tla/Tank.tla:Tank_bug:Dry"]\n' + BUG) == (0, {"Tank_bug": "known"})
+    assert outcomes(quorate, "ci", BUG + "depth = 2") == (4, {"Tank_bug": "weak"})
+    assert outcomes(quorate, "ci", BUG + 'depth = 2\nassurance = "bounded"')[0] == 0
+    assert outcomes(quorate, "ci", SAFE + 'hunt = 1\nassurance = "sampled"')[0] == 0
+    assert outcomes(quorate, "ci", BUG + 'hunt = 1\nassurance = "sampled"')[0] == 1
+    assert outcomes(quorate, "ci", SAFE + 'assurance = "proved"')[0] == 2
+
+
+@pytest.mark.parametrize(
+    ("name", "text"),
+    [
+        ("lib/Limits.tla", "---- MODULE Limits ----\nRim == 1\n====\n"),
+        ("tla/Limits.tla", "---- MODULE Limits ----\nRim == 1\n====\n"),
+        ("tla/Tank.cfg", configuration(3)),
+        ("quorate.toml", SAFE.replace("false", "true")),
+    ],
+)
+def test_the_cache_depends_on_all_that_is_read(name, text, quorate):
+    assert outcomes(quorate, "ci", SAFE) == (0, {"model": "passed"})
+    assert outcomes(quorate, "ci") == (0, {"model": "passed*"})
+    write(name, text)
+    assert outcomes(quorate, "ci") == (1, {"model": "violated"})
+
+
+def test_a_warning_of_the_search_survives_the_cache(quorate):
+    write("tla/Tank.cfg", configuration(2, "INVARIANT Tied"))
+    for _ in range(2):
+        code, _, err = quorate("ci", "deny-warnings = true\n" + SAFE)
+        assert code == 1 and "Q1108" in err and "Tank.tla:10" in err
+    assert outcomes(quorate, "ci")[1]["model"] == "passed*"
+
+
+@pytest.mark.parametrize("settings", [None, 'paths = ["."]'])
+def test_a_project_of_specs_keeps_its_result_and_names_its_modules(settings, quorate):
+    write("good.spec", good(2))
+    write("setup.cfg", "[metadata]\nname = tank\n")
+    code, _, err = quorate("ci", settings)
+    assert code == 0 and "lists them: tla/Tank.tla, tla/Tank_bug.cfg;" in err
+    assert "lists them" not in quorate("ci", 'skip = ["tla/*.cfg"]\ndeny-warnings = true')[2]
+
+
+def test_a_project_with_only_modules_needs_no_settings(quorate):
+    Path("lib/Limits.tla").rename("tla/Limits.tla")
+    assert outcomes(quorate, "ci") == (1, {"model": "violated"})
+
+
+@pytest.mark.parametrize(
+    "table",
+    [
+        'path = "tla/Tnak.tla"',
+        'path = "lib/*.tla"',
+        'path = "a.spec"',
+        "paht = 1",
+        'path = "tla/Tank.tla"\nconfigs = ["tla/*"]',
+    ],
+)
+def test_a_wrong_table_is_an_error(table, quorate):
+    code, _, err = quorate("ci", f"[[module]]\n{table}")
+    assert code == 2 and "Q0731" in err
+    code, _, err = quorate("check tla/Tank.tla --library lib --no-deadlock")
+    assert code == 0 and "the settings are ignored" in err
+
+
+def test_the_hook_checks_the_models_that_read_a_file(quorate):
+    write("quorate.toml", SAFE + BUG)
+    write("setup.cfg", "")
+    assert outcomes(quorate, "ci --only-specs tla/Tank.cfg") == (0, {"model": "passed"})
+    assert outcomes(quorate, "ci --only-specs lib/Limits.tla")[1].keys() == {"model", "Tank_bug"}
+    assert outcomes(quorate, "ci --only-specs setup.cfg") == (0, {})
+    assert outcomes(quorate, "ci --only-specs . setup.cfg")[1].keys() == {"model", "Tank_bug"}
+
+
+def test_changed_follows_the_configurations(quorate):
+    write("quorate.toml", SAFE + BUG)
+    for words in (
+        "init -q",
+        "add .",
+        "-c user.name=t -c user.email=t@example.org -c commit.gpgsign=false commit -qm t",
+    ):
+        subprocess.run(["git", *words.split()], check=True)
+    assert outcomes(quorate, "ci --changed HEAD") == (0, {})
+    write("tla/Tank.cfg", configuration(1))
+    assert outcomes(quorate, "ci --changed HEAD") == (0, {"model": "passed"})
+
+
+def test_init_proposes_the_settings_and_no_spec(quorate):
+    write("check.sh", "tlc -deadlock Tank.tla\ntlc -deadlock -config Tank_bug.cfg Tank.tla | grep Dry\n")
+    write("tla/Other.cfg", "SPECIFICATION Gone\n")
+    code, _, err = quorate("init --ci github")
+    assert code == 0 and "tla/Other.cfg" in err and not Path("lock.spec").exists()
+    text = Path("quorate.toml").read_text()
+    own = {"path": "tla/Tank.tla", "libraries": ["lib"]}
+    assert tomllib.loads(text)["module"] == [own, own | {"configs": ["tla/Tank_bug.cfg"]}]
+    assert quorate("ci")[0] == 1
+    assert quorate("ci", text.replace("# deadlock", "deadlock").replace("# expect", "expect"))[0] == 0
+    assert "[[module]]" in quorate("init")[1]
+
+
+def test_init_adds_no_faulty_spec_to_a_project_of_specs(tmp_path):
+    (tmp_path / "good.spec").write_text(good(2))
+    assert run(["init", str(tmp_path)]) == 0
+    assert {each.name for each in tmp_path.iterdir()} == {"good.spec", "quorate.toml"}
+
+
+def test_pytest_has_a_test_for_each_property_of_a_listed_module(quorate, pytester, tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    assert pytester.runpytest_inprocess("-p", "no:xdist", str(tmp_path)).ret == pytest.ExitCode.NO_TESTS_COLLECTED
+    write("quorate.toml", SAFE + BUG)
+    result = pytester.runpytest_inprocess("-v", "-p", "no:xdist", str(tmp_path))
+    result.stdout.fnmatch_lines(["*Tank.tla::model::Dry PASSED*", "*Tank.tla::Tank_bug::Dry FAILED*", "*fill = 3*"])
+
+
+def test_the_api_loads_a_module(quorate):
+    write("quorate.toml", SAFE + BUG)
+    module = api.load("tla/Tank.tla")
+    assert (module.name, module.instances, module.properties) == ("Tank", ("model", "Tank_bug"), ("Dry",))
+    assert module.check("model").census.states == 3
+    assert module.check("model", sizes={"Most": 1}).census.states == 2
+    for verdict in (module.check("Tank_bug"), module.simulate("Tank_bug"), module.hunt("Tank_bug", seed=0)):
+        assert module.watch(verdict, "Rim - fill").violations[0].trace.watched[0].values == (3, 2, 1, 0)
+    for text in ("fill # 1", "fill != 1", "\n  /\\ fill > 9 => Dry\n  /\\ fill < 2\n"):
+        assert module.with_invariants(text).check("model").outcome is api.Outcome.VIOLATED
+    assert module.with_invariants("fill != 1").with_invariants("true").check("model").outcome is api.Outcome.VIOLATED
+    assert api.load("tla/Tank.tla", configs=["tla/Tank_bug.cfg"]).instances == ("Tank_bug",)
+    for call in (module.check, module.prove, lambda: module.check("model", via=["fill = 1"])):
+        with pytest.raises(api.SpecError):
+            call()
+    write("lib/Limits.tla", "---- MODULE Limits ----\nRim == 9\n====\n")
+    for call in (lambda: module.check("Tank_bug"), lambda: module.with_invariants("Low")):
+        with pytest.raises(api.SpecError, match="has changed"):
+            call()
