@@ -15,7 +15,8 @@ from quorate.cli.app import VERBS
 from quorate.cli.exit_codes import Exit
 from quorate.cli.former_names import Renamed
 from quorate.cli.output.console import Console
-from quorate.source import Diagnostic, SpecError, did_you_mean, has_spec_suffix, most_similar
+from quorate.cli.tlc_flags import flag_of_tlc
+from quorate.source import Diagnostic, SpecError, did_you_mean, has_spec_suffix, is_module, most_similar
 from quorate.support.budget import Stopped
 from quorate.support.resource_limits import is_shortage
 from quorate.support.version import __version__
@@ -43,6 +44,8 @@ def _meaning(error: BaseException, arguments: Sequence[str]) -> tuple[Exit, Sequ
             return Exit.INTERRUPTED, ()
         case SpecError():
             return Exit.USAGE, error.diagnostics
+        case click.NoSuchOption() if not error.option_name.startswith("--") and (flag := flag_of_tlc(arguments)):
+            return Exit.USAGE, [flag]
         case click.ClickException():
             return Exit.USAGE, [usage_diagnostic(error)]
         case Stopped():
@@ -112,7 +115,7 @@ def unknown_command(name: str) -> Diagnostic:
 
 
 def _command_hint(name: str) -> str:
-    if has_spec_suffix(name):
+    if has_spec_suffix(name) or is_module(name):
         return f"did you mean `quorate check {name}`?"
     return did_you_mean(name, VERBS) or "`quorate --help` lists the commands"
 

@@ -3,37 +3,34 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from dataclasses import field
 from functools import partial
 from typing import TYPE_CHECKING, Any, NamedTuple, TypeAlias
 
 from quorate.cli.errors import exceeded, usage
 from quorate.cli.exit_codes import Exit
-from quorate.cli.load_specs import LoadedSpecs, distinct, read
+from quorate.cli.load_specs import LoadedSpecs, read_with_modules
 from quorate.cli.next_command import conclude, expression_options
 from quorate.cli.output.console import Console
 from quorate.cli.output.progress import SearchProgress
 from quorate.cli.output.report_files import Formats
 from quorate.report.results import Result, interrupted, invalid, of_verdict, unknown
-from quorate.source import INSTANCE_OF_MODULES, SpecError, did_you_mean, is_module
+from quorate.source import SpecError, did_you_mean
 from quorate.support.budget import Budget, Stopped
 from quorate.support.frozen import frozen
 from quorate.support.resource_limits import ResourceGuard
+from quorate.tla.request import ModuleChoice
 from quorate.verdict import Outcome, Verdict
 
 if TYPE_CHECKING:
     from quorate.check.instance import Invocation
+    from quorate.check.modules import ModuleInstance
     from quorate.check.steering.route import Route
     from quorate.interpret.watching import Watcher
     from quorate.language.ir import InstanceDecl, Spec
-    from quorate.language.load import Loaded
     from quorate.search.progress import Progress
-    from quorate.tla.direct.check import DirectCheck
-    from quorate.tla.importer import Import
-    from quorate.tla.loading import Request
 
 Explore: TypeAlias = "Callable[[Spec, InstanceDecl, Budget, Callable[[Progress], None]], Verdict]"
-ExploreModule: TypeAlias = "Callable[[DirectCheck, Budget, Callable[[Progress], None]], Verdict]"
+ExploreModule: TypeAlias = "Callable[[ModuleInstance, Budget, Callable[[Progress], None]], Verdict]"
 
 _RULE = "-" * 72
 
@@ -43,6 +40,13 @@ class _Job(NamedTuple):
     spec: str
     instance: str
     search: Callable[[Budget, Any], Verdict]
+
+
+def _watched(
+    explore: Explore, watcher: Watcher | None, spec: Spec, decl: InstanceDecl, budget: Budget, progress: Any
+) -> Verdict:
+    verdict = explore(spec, decl, budget, progress)
+    return watcher.verdict(verdict) if watcher else verdict
 
 
 @frozen
@@ -61,15 +65,9 @@ class Exploration:
     watches: tuple[str, ...] = ()
     route: Route | None = None
     route_options: tuple[str, ...] = ()
-    config: str | None = None
-    libraries: tuple[str, ...] | None = None
-    """None if the command takes no module of TLA+."""
+    configs: tuple[str, ...] = ()
+    libraries: tuple[str, ...] = ()
     without: tuple[str, ...] = ()
-    modules: dict[str, Import] = field(default_factory=dict)
-    """The modules that have been imported, by the names of their specs' sources."""
-    direct: dict[str, DirectCheck] = field(default_factory=dict)
-    refusals: dict[str, Exception] = field(default_factory=dict)
-    """By their paths, the modules that are checked directly, and why others are not."""
 
     @property
     def arguments(self) -> tuple[str, ...]:
@@ -88,45 +86,30 @@ class Exploration:
     def each(
         self,
         explore: Explore,
+        explore_module: ExploreModule,
         *,
-        directly: ExploreModule | None = None,
         single: str = "",
         timeout: float | None = None,
         memory: int | None = None,
     ) -> Exit:
-        """Explores all selected instances. All files are loaded first, and their errors reported.
+        """Explores all selected instances of specs and modules. All files are loaded first, and their errors reported.
 
-        A module of TLA+ is explored `directly` if that is possible, and otherwise as the spec that it is translated to.
         `single` is an option that requires a single instance: several are then an error (Q0713). `timeout` and `memory`
         limit the loading of files and each exploration.
         """
-        is_plain = not single and not self.route
-        needs_spec = self.invariants or self.watches or self.witness or {*self.instances} - {INSTANCE_OF_MODULES}
+        choice = ModuleChoice(
+            self.configs, self.libraries, self.without, self.instances, self.overrides, self.invariants
+        )
         with ResourceGuard(timeout, memory):
-            direct = self._direct_checks() if directly and is_plain and not needs_spec else {}
-            others = [path for path in distinct(self.files) if path not in direct]
-            found = read(others, self.invariants, partial(self._imported, is_plain=is_plain))
-        self.console.diagnose_specs(found.errors, found.warnings)
+            found = read_with_modules(self.files, choice, self.console, self.watches, takes_modules=not self.route)
+        self.console.diagnose_specs(found.errors, first := found.warnings)
         results, jobs = found.results, list[_Job]()
         try:
-            if not results:
-                self._check_witnesses(found)
-                watchers = found.watchers(self.watches)
-                for path, spec, decl in self._chosen(found, single):
-                    jobs.append(
-                        _Job(
-                            path, spec.name, decl.name, partial(self._searched, explore, watchers.get(path), spec, decl)
-                        )
-                    )
-                for path, module in direct.items():
-                    assert directly is not None
-                    jobs.append(
-                        _Job(path, module.name, INSTANCE_OF_MODULES, partial(self._checked, directly, explore, path))
-                    )
+            jobs = [] if results else self._jobs(found, explore, explore_module, single)
         except SpecError as error:
-            results, jobs = [self._refuse(error)], []
+            results = [self._refuse(error)]
         verdicts: list[Verdict] = []
-        for path, name, instance, search in sorted(jobs, key=lambda job: self.files.index(job.path)):
+        for path, name, instance, search in jobs:
             try:
                 with SearchProgress(self.console, f"{name} {instance}") as progress, ResourceGuard(timeout, memory):
                     verdict = search(Budget(timeout, memory), progress)
@@ -140,71 +123,23 @@ class Exploration:
                 break
         if len(verdicts) > 1:
             self._print_recap(verdicts)
-        modules: list[DirectCheck | Import] = [*self.direct.values(), *self.modules.values()]
-        late = [*dict.fromkeys(each for module in modules for each in module.warnings if each not in found.warnings)]
-        self.console.diagnose(late)
-        return conclude(self.console, self.formats, results, (*found.warnings, *late))
+        known = {each.order for each in first}
+        self.console.diagnose(late := [each for each in found.warnings if each.order not in known])
+        return conclude(self.console, self.formats, results, (*first, *late))
 
-    def _request(self, path: str) -> Request:
-        from quorate.tla.loading import Request
-
-        return Request(path, self.config, self.libraries or (), self.without, self.overrides, self.invariants)
-
-    def _direct_checks(self) -> dict[str, DirectCheck]:
-        """The modules that need no translation. The import of any other one reports its errors."""
-        for path in filter(is_module, distinct(self.files)):
-            from quorate.search.engine import Unavailable
-            from quorate.tla.direct.check import DirectCheck
-
-            try:
-                with SearchProgress(self.console, path):
-                    self.direct[path] = DirectCheck(self._request(path))
-            except (SpecError, Unavailable) as reason:
-                self.refusals[path] = reason
-        return self.direct
-
-    def _imported(self, path: str, *, is_plain: bool) -> Loaded | None:
-        """The spec for a module of TLA+. Options that keep or read states need a spec that the user has."""
-        if not (is_module(path) and is_plain and self.libraries is not None):
-            if (self.config or self.libraries or self.without) and not any(map(is_module, self.files)):
-                hint = "delete the option, or name a `.tla` file"
-                raise usage("Q0713", "`--config`, `--library` and `--without` are for modules of TLA+", hint)
-            return None
-        with SearchProgress(self.console, path):
-            module = self._import(path)
-        return module.loaded.with_warnings(module.warnings)
-
-    def _import(self, path: str) -> Import:
-        from quorate.tla.importer import import_instead
-
-        module = import_instead(self._request(path), self.refusals.get(path))
-        self.modules[module.loaded.spec.source.name] = module
-        return module
-
-    def _checked(self, directly: ExploreModule, explore: Explore, path: str, budget: Budget, progress: Any) -> Verdict:
-        """The verdict about a module. If its direct search meets a limit of the evaluator, it is translated."""
-        from quorate.search.engine import Unavailable
-        from quorate.tla.errors import TooLarge, Unsupported
-
-        try:
-            return directly(self.direct[path], budget, progress)
-        except (Unavailable, Unsupported, TooLarge) as reason:
-            self.refusals[path] = reason
-        del self.direct[path]
-        spec = self._import(path).loaded.spec
-        return self._searched(explore, None, spec, spec.instances[0], budget, progress)
-
-    def _searched(
-        self, explore: Explore, watcher: Watcher | None, spec: Spec, decl: InstanceDecl, budget: Budget, progress: Any
-    ) -> Verdict:
-        search, module = partial(self._watched, explore, budget, progress, watcher), self.modules.get(spec.source.name)
-        return module.checked(search) if module else search(spec, decl)
-
-    def _watched(
-        self, explore: Explore, budget: Budget, progress: Any, watcher: Watcher | None, spec: Spec, decl: InstanceDecl
-    ) -> Verdict:
-        verdict = explore(spec, decl, budget, progress)
-        return watcher.verdict(verdict) if watcher else verdict
+    def _jobs(self, found: LoadedSpecs, explore: Explore, explore_module: ExploreModule, single: str) -> list[_Job]:
+        """In the order of the files. Raises SpecError."""
+        self._check_witnesses(found)
+        watchers = found.watchers(self.watches)
+        jobs = [
+            _Job(path, spec.name, decl.name, partial(_watched, explore, watchers.get(path), spec, decl))
+            for path, spec, decl in self._chosen(found)
+        ]
+        jobs += (_Job(x.request.path, x.name, x.request.instance, partial(explore_module, x)) for x in found.modules)
+        if single and len(jobs) != 1:
+            names = ", ".join(f"`{job.instance}`" for job in jobs)
+            raise usage("Q0713", f"`{single}` needs a single instance, got {names}", "select one with `-i NAME`")
+        return sorted(jobs, key=lambda job: self.files.index(job.path))
 
     def _without_verdict(self, reason: SpecError | Stopped | KeyboardInterrupt, path: str, name: str) -> Result:
         """The result of an instance whose search has raised an exception, which is printed."""
@@ -221,7 +156,7 @@ class Exploration:
         self.console.diagnose(error.diagnostics)
         return invalid(error.diagnostics, path, name)
 
-    def _chosen(self, found: LoadedSpecs, single: str) -> list[tuple[str, Spec, InstanceDecl]]:
+    def _chosen(self, found: LoadedSpecs) -> list[tuple[str, Spec, InstanceDecl]]:
         """The selected instances of all files; by default that of a saved run, or else all. Raises SpecError."""
         from quorate.interpret.instance import selected_instances
 
@@ -231,12 +166,8 @@ class Exploration:
             if start is not None:
                 chosen.append((path, loaded.spec, start.instance_in(loaded.spec, None, self.overrides)))
             else:
-                overrides = {} if loaded.spec.source.name in self.modules else self.overrides
-                decls = selected_instances(loaded.spec, self.instances, overrides)
+                decls = selected_instances(loaded.spec, self.instances, self.overrides)
                 chosen += [(path, loaded.spec, decl) for decl in decls]
-        if single and len(chosen) != 1:
-            names = ", ".join(f"`{decl.name}`" for _, _, decl in chosen)
-            raise usage("Q0713", f"`{single}` needs a single instance, got {names}", "select one with `-i NAME`")
         return chosen
 
     def _check_witnesses(self, found: LoadedSpecs) -> None:

@@ -4,12 +4,15 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterator
+from dataclasses import field, replace
+from typing import TYPE_CHECKING, Any
 
 from quorate.check.steering.saved_runs import SavedRun, run_of
 from quorate.cli.output.console import Console
 from quorate.cli.output.output_files import save_document
 from quorate.cli.output.progress import SearchProgress
-from quorate.debugger.session import NamedStep, Session, refusal
+from quorate.debugger.session import Session
+from quorate.debugger.walk import NamedStep, Walk, refusal
 from quorate.interpret.evaluation_errors import shallow
 from quorate.interpret.instance import selected_instances
 from quorate.interpret.watching import Watcher
@@ -23,11 +26,14 @@ from quorate.report.text.state_changes import brief
 from quorate.report.text.style import Cell, printable, table
 from quorate.report.text.trace import View, effects, event, render_trace, state_lines
 from quorate.search.answer import ERROR, Answer, End
-from quorate.source import SpecError, did_you_mean
+from quorate.source import SpecError, did_you_mean, is_module
 from quorate.support.frozen import frozen
 from quorate.support.plurals import count
+from quorate.tla.request import ModuleChoice
 from quorate.verdict import PropertyResult, Status, Trace
-from quorate.verdict.values import sizes_text
+
+if TYPE_CHECKING:
+    from quorate.check.modules import ModuleInstance
 
 
 @frozen
@@ -44,6 +50,20 @@ class Setup:
     recorded: SavedRun | None = None
     invariants: tuple[str, ...] = ()
     watches: tuple[str, ...] = ()
+    modules: ModuleChoice = field(default_factory=ModuleChoice)
+
+    def module(self, console: Console) -> ModuleInstance:
+        """The instance of a module: the one that is named, or else that of the recorded run, or else the first."""
+        from quorate.check.modules import ModuleInstance
+        from quorate.ci.models import chosen_requests
+
+        names = [] if self.instance is None else [self.instance]
+        choice = replace(self.modules, instances=names, overrides=self.overrides, invariants=self.invariants)
+        requests, warnings = chosen_requests(self.path, choice)
+        recorded = (each for each in requests if self.recorded and each.instance == self.recorded.instance)
+        found = ModuleInstance(next(recorded, requests[0]))
+        console.diagnose([*warnings, *found.warnings])
+        return found
 
     def selected(self, spec: Spec) -> InstanceDecl:
         """The instance. If there is a recorded one, it has the same name and sizes, as far as the spec has them."""
@@ -58,14 +78,19 @@ class Commands:
     def __init__(self, console: Console, setup: Setup) -> None:
         self.console, self.setup = console, setup
         self.session = self._opened()
-        if setup.recorded is not None:
-            self._repeat(setup.recorded)
-        for text in setup.watches:
-            self.session.watch(text.strip())
-        self._show_watched()
+        with self.session.guarded():
+            if setup.recorded is not None:
+                self._repeat(setup.recorded)
+            for text in setup.watches:
+                self.session.watch(text)
+            self._show_watched()
 
-    def _opened(self) -> Session:
+    def _opened(self) -> Walk[Any]:
         """A new session, for the file as it is now."""
+        if is_module(self.setup.path):
+            from quorate.debugger.module_session import ModuleSession
+
+            return ModuleSession(self.setup.module(self.console))
         loaded = load(self.setup.path, invariants=self.setup.invariants)
         self.console.diagnose(loaded.warnings)
         spec = Watcher(loaded.spec, self.setup.watches).spec
@@ -76,9 +101,8 @@ class Commands:
     def greeting(self) -> str:
         """The instance, and how to begin."""
         session = self.session
-        title = f"{session.spec.name}, instance {session.decl.name}: {sizes_text(session.sizes)}"
         others = "There are several initial states; `start 2` selects the second.\n" * session.has_other_starts
-        return f"{printable(title)}\n{others}Press Enter for the enabled steps, or type `help`."
+        return f"{printable(session.title)}\n{others}Press Enter for the enabled steps, or type `help`."
 
     def completions(self, text: str) -> list[str]:
         """The commands and names that begin with the text."""
@@ -87,7 +111,7 @@ class Commands:
     def run(self, line: str) -> bool:
         """Run one command, and return whether to continue. Raises SpecError if it is wrong."""
         word, _, rest = line.partition(" ")
-        with shallow(self.session.spec):
+        with self.session.guarded():
             if word in COMMANDS:
                 command = COMMANDS[word]
                 rest = rest.strip()
@@ -124,7 +148,7 @@ class Commands:
         if disabled.bounds:
             self._say(f"bounds of the instance disable more steps: {', '.join(map(str, disabled.bounds))}")
         for error in disabled.errors:
-            self._say(f"a step is undefined: {error.message} ({error.span.place})")
+            self._say(f"a step is undefined: {error.message} ({error.span.place})" if error.span else error.message)
 
     def _effects(self, trace: Trace, n: int) -> str:
         return "; ".join(effects(trace, n, self.console.style))
@@ -154,7 +178,7 @@ class Commands:
                 raise
             raise refusal(f"`{word}` is not a command, a step or a value", near) from None
 
-    def _take(self, step: NamedStep) -> None:
+    def _take(self, step: NamedStep[Any]) -> None:
         self.session.take(step)
         self._show_since(self.session.position - 1)
 
@@ -220,6 +244,7 @@ class Commands:
         old = self.session
         run, watched = run_of(old.trace), old.watched
         self.session = self._opened()
+        old.close()
         self._repeat(run)
         for text in watched:
             try:
@@ -230,7 +255,7 @@ class Commands:
 
     def _repeat(self, run: SavedRun) -> None:
         """Repeat the steps of a run, and print where that ends."""
-        run = run.for_spec(self.session.spec)
+        run = self.session.adapted(run)
         done, steps = self.session.repeat(run), len(run.steps)
         if done == steps:
             self._say(f"state {done}: all steps were repeated")
@@ -269,7 +294,7 @@ class Commands:
                 shown = brief(self.session.value(text)[0])
             except SpecError as error:
                 shown = f"undefined ({error})"
-            self._say(f"watch {number}: {text} = {shown}")
+            self._say(f"watch {number}: {text.strip()} = {shown}")
 
     def check(self, _: str) -> None:
         results = self.session.properties()

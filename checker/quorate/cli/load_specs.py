@@ -1,26 +1,36 @@
-"""Loads the specs that a command names, and collects the errors of all files."""
+"""Loads the specs and modules that a command names, and collects the errors of all files."""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Iterable, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+from quorate.cli.errors import usage
+from quorate.cli.output.console import Console
+from quorate.cli.output.progress import SearchProgress
 from quorate.report.results import Result, invalid
-from quorate.source import Diagnostic, SpecError
+from quorate.source import Diagnostic, SpecError, is_module
 from quorate.support.frozen import frozen
 
 if TYPE_CHECKING:
+    from quorate.check.modules import ModuleInstance
     from quorate.interpret.watching import Watcher
     from quorate.language.load import Loaded
+    from quorate.tla.request import ModuleChoice
 
 
 @frozen
 class LoadedSpecs:
-    """The specs of files that could be loaded, and the errors of the others, in the order of the command line."""
+    """The specs of files that could be loaded, and the errors of the others, in the order of the command line.
+
+    `modules` has the instances of modules of TLA+, and `of_settings` the warnings about their settings.
+    """
 
     loaded: tuple[tuple[str, Loaded], ...]
     refused: tuple[tuple[str, tuple[Diagnostic, ...]], ...]
+    modules: tuple[ModuleInstance, ...] = ()
+    of_settings: tuple[Diagnostic, ...] = ()
 
     @property
     def errors(self) -> tuple[Diagnostic, ...]:
@@ -33,7 +43,9 @@ class LoadedSpecs:
 
     @property
     def warnings(self) -> tuple[Diagnostic, ...]:
-        return tuple(w for _, loaded in self.loaded for w in loaded.warnings)
+        """The search of a module can add some."""
+        of_modules = {w.order: w for w in (*self.of_settings, *(w for each in self.modules for w in each.warnings))}
+        return *(w for _, loaded in self.loaded for w in loaded.warnings), *of_modules.values()
 
     def watchers(self, texts: Sequence[str]) -> dict[str, Watcher]:
         """The expressions of `--watch` for each file, or nothing if there are none. Raises SpecError."""
@@ -52,17 +64,59 @@ def distinct(paths: Iterable[str]) -> list[str]:
     return [*unique.values()]
 
 
-def read(
-    paths: Iterable[str], invariants: Sequence[str] = (), imported: Callable[[str], Loaded | None] = lambda _: None
-) -> LoadedSpecs:
-    """Loads each file that is not `imported`, ignoring repeated names. For `invariants`, see `load`."""
-    from quorate.language.load import load
-
+def read(paths: Iterable[str], invariants: Sequence[str] = ()) -> LoadedSpecs:
+    """Loads each file, ignoring repeated names. For `invariants`, see `load`."""
     loaded: list[tuple[str, Loaded]] = []
     refused: list[tuple[str, tuple[Diagnostic, ...]]] = []
     for path in distinct(paths):
+        from quorate.language.load import load
+
         try:
-            loaded.append((path, imported(path) or load(path, "declared", invariants)))
+            loaded.append((path, load(path, "declared", invariants)))
         except SpecError as error:
             refused.append((path, error.diagnostics))
     return LoadedSpecs(tuple(loaded), tuple(refused))
+
+
+def read_with_modules(
+    paths: Sequence[str],
+    choice: ModuleChoice,
+    console: Console,
+    watches: Sequence[str] = (),
+    *,
+    takes_modules: bool = True,
+    needs_config: bool = True,
+) -> LoadedSpecs:
+    """Also loads the chosen instances of each module. Raises SpecError (Q0713) if the choice fits no file.
+
+    Unless it `needs_config`, a module without a configuration is only read, and has no instance.
+    """
+    of_modules = [each for each in distinct(paths) if is_module(each) and takes_modules]
+    require_module(choice, paths)
+    found = read((each for each in distinct(paths) if each not in of_modules), choice.invariants)
+    modules: list[ModuleInstance] = []
+    refused, warnings = [*found.refused], list[Diagnostic]()
+    for path in of_modules:
+        from quorate.check.modules import ModuleInstance
+        from quorate.ci.models import chosen_requests
+        from quorate.tla.loading import check_syntax
+
+        try:
+            requests, own = chosen_requests(path, choice)
+            warnings += own
+            with SearchProgress(console, path):
+                if needs_config or requests[0].config or requests[0].config_path.exists():
+                    modules += [ModuleInstance(each, watches) for each in requests]
+                else:
+                    check_syntax(requests[0])
+        except SpecError as error:
+            refused.append((path, error.diagnostics))
+    refused.sort(key=lambda pair: paths.index(pair[0]))
+    return LoadedSpecs(found.loaded, tuple(refused), tuple(modules), tuple(warnings))
+
+
+def require_module(choice: ModuleChoice, paths: Iterable[str]) -> None:
+    """Raises SpecError (Q0713) if there are options for modules, and no module."""
+    if (choice.configs or choice.libraries or choice.without) and not any(map(is_module, paths)):
+        hint = "delete the option, or name a `.tla` file"
+        raise usage("Q0713", "`--config`, `--library` and `--without` are for modules of TLA+", hint)

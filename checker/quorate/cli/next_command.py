@@ -18,7 +18,7 @@ from quorate.cli.output.report_files import Formats, report_of
 from quorate.cli.skipping import advice_to_skip
 from quorate.report.results import Result
 from quorate.report.stored_names import is_about_start
-from quorate.source import Diagnostic, SpecError, is_module
+from quorate.source import INSTANCE_OF_MODULES, Diagnostic, SpecError, is_module
 from quorate.verdict import Outcome, Status, Verdict
 from quorate.verdict.check import UNSUPPORTED
 
@@ -109,7 +109,7 @@ def _may_fill_network(verdict: Verdict, file: str) -> bool:
         from quorate.language.load import load
 
         with suppress(SpecError):
-            networks = load(file).written.networks if Path(file).is_file() else ()
+            networks = load(file).written.networks if _is_spec(file) else ()
             return any(each.kind != "set" and not each.synchronous for each in networks)
     return False
 
@@ -221,9 +221,9 @@ def _after_verdict(result: Result, context: click.Context) -> Next | None:
     instance = [result.file, *(["-i", verdict.instance] if verdict.instance != DEFAULT_NAME else []), *sizes]
     instance += _expressions(context)
     if is_module(result.file):
-        return _as_page(verdict, context) or Next(
-            "get a spec for other commands", ["import", *_of_module(result.file, context)]
-        )
+        instance = _of_module(result.file, verdict, context)
+        if verdict.cut and verdict.engine == "hunt":
+            return Next("explore all states", ["check", *instance])
     if result.outcome is Outcome.VIOLATED:
         return _as_page(verdict, context) or Next("take steps by hand", ["explore", *instance])
     if verdict.cut and verdict.engine == "hunt":
@@ -237,13 +237,14 @@ def _after_verdict(result: Result, context: click.Context) -> Next | None:
     return None
 
 
-def _of_module(file: str, context: click.Context) -> list[str]:
+def _of_module(file: str, verdict: Verdict, context: click.Context) -> list[str]:
     given = context.params
-    pairs = [("--config", each) for each in filter(None, [given.get("config")])]
+    pairs = [("--config", each) for each in given.get("configs", ())]
+    pairs += [("-i", verdict.instance)] * (len(pairs) != 1 and (verdict.instance != INSTANCE_OF_MODULES or bool(pairs)))
     pairs += (("--library", each) for each in given.get("libraries", ()))
     pairs += (("--without", each) for each in given.get("without", ()))
     pairs += (("--set", "=".join(each)) for each in given.get("overrides", {}).items())
-    return [file, *(word for pair in pairs for word in pair)]
+    return [file, *(word for pair in pairs for word in pair), *_expressions(context)]
 
 
 def _after_proof(verdict: Verdict, file: str, context: click.Context) -> Next | None:

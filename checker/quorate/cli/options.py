@@ -175,21 +175,14 @@ watch_option = click.option(
 )
 
 
-def _only_configuration(_context: click.Context, _option: click.Parameter, paths: tuple[str, ...]) -> str | None:
-    if len(set(paths)) > 1:
-        names = ", ".join(f"`{each}`" for each in paths)
-        raise usage("Q0713", f"`--config` takes one file, got {names}", "run the command once for each of them")
-    return paths[0] if paths else None
-
-
 module_options = together(
     click.option(
         "--config",
+        "configs",
         type=click.Path(),
         multiple=True,
-        callback=_only_configuration,
         metavar="FILE",
-        help="For a TLA+ module: its TLC configuration.",
+        help="For a TLA+ module: a TLC configuration; repeatable.",
     ),
     click.option(
         "--library", "libraries", multiple=True, metavar="DIR", help="Also look for TLA+ modules here; repeatable."

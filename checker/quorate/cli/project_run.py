@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import signal
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager
@@ -9,10 +10,12 @@ from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+from quorate.ci.checked import Checked
 from quorate.ci.git_changes import changed_since
 from quorate.ci.job_events import Finished, Interrupted
 from quorate.ci.job_results import denied, is_failure, not_run, result_of, skipped, stale
 from quorate.ci.jobs import Job
+from quorate.ci.model_jobs import is_of_tla, models_at, plan_models, project_models, unchecked_configurations
 from quorate.ci.plan import JobPlan, find_specs, in_order, plan
 from quorate.ci.settings import ProjectSettings
 from quorate.cli.errors import usage
@@ -23,10 +26,12 @@ from quorate.cli.output.report_files import now, report_of
 from quorate.report.formats.cache import VerdictCache, distrusted
 from quorate.report.results import Report, Result
 from quorate.source import Diagnostic, did_you_mean
-from quorate.verdict import Outcome, Verdict
+from quorate.verdict import Outcome
 
 if TYPE_CHECKING:
     from quorate.ci.pool import Pool
+
+_MOST_NAMED = 20
 
 
 class ProjectRun:
@@ -35,28 +40,46 @@ class ProjectRun:
     def __init__(self, settings: ProjectSettings, cache: bool, console: Console, slots: int, fail_fast: bool) -> None:
         self.settings, self.console, self.slots, self.fail_fast = settings, console, slots, fail_fast
         self.cache = VerdictCache.default() if cache else VerdictCache(None)
+        self._of_searches: dict[tuple[object, ...], Diagnostic] = {}
         console.diagnose(distrusted() if cache else ())
 
-    def report(self, paths: Sequence[str], revision: str | None, names: Sequence[str] = ()) -> Report:
-        """The results for the specs at these paths, or of the project, that differ from a revision.
+    def report(
+        self, paths: Sequence[str], revision: str | None, names: Sequence[str] = (), edited: Sequence[str] = ()
+    ) -> Report:
+        """The results for the specs and models at these paths, or of the project, that differ from a revision.
 
-        With `names`, jobs of other names are skipped.
+        With `names`, jobs of other names are skipped. With `edited` files of TLA+, only the paths count, and the models
+        of the project that read one of these files.
         """
-        started, settings = now(), self.settings
-        results, warnings = self._run(
-            find_specs(settings, paths), _changed(settings, revision), names, whole=not (paths or names)
-        )
-        if not results and revision is not None:
-            self.console.note(f"no spec differs from {revision}")
-        return _finished(settings, report_of(results, warnings, started=started), nothing_is_fine=revision is not None)
+        started, settings, changed = now(), self.settings, _changed(self.settings, revision)
+        others = [each for each in paths if not is_of_tla(each)]
+        models = project_models(settings, () if edited else others)
+        specs = find_specs(settings, others) if others or not (paths or edited) else ()
+        if edited:
+            touched = frozenset(Path(each).resolve() for each in (*edited, *filter(os.path.isdir, others)))
+            own = plan_models(settings, models, self.cache, touched)
+        else:
+            own = plan_models(settings, chosen := models_at(models, paths), self.cache, changed)
+            self._name_unchecked(unchecked_configurations(settings, chosen, paths))
+        planned = plan(settings, specs, self.cache, changed) + own
+        results, warnings = self._run(planned, names, whole=not (paths or names or edited) and changed is None)
+        if not results and (revision is not None or edited):
+            self.console.note(
+                "no model of the project reads these files" if edited else f"no spec differs from {revision}"
+            )
+        report = report_of(results, warnings, started=started)
+        return _finished(settings, report, nothing_is_fine=revision is not None or bool(edited))
 
-    def _run(
-        self, files: Iterable[str], changed: frozenset[Path] | None, names: Sequence[str], *, whole: bool
-    ) -> tuple[list[Result], list[Diagnostic]]:
-        """The results in order of files and instances, and all warnings. `whole`: these are all files of the
-        project.
-        """
-        planned = plan(self.settings, files, self.cache, changed)
+    def _name_unchecked(self, files: Sequence[str]) -> None:
+        if files:
+            more = f" and {len(files) - _MOST_NAMED} more" * (len(files) > _MOST_NAMED)
+            advice = "`quorate init` proposes settings for them"
+            self.console.note(
+                f"not checked, because no `[[module]]` lists them: {', '.join(files[:_MOST_NAMED])}{more}; {advice}"
+            )
+
+    def _run(self, planned: JobPlan, names: Sequence[str], *, whole: bool) -> tuple[list[Result], list[Diagnostic]]:
+        """The results in order of files and instances, and all warnings. `whole`: these are all jobs of the project."""
         self.console.diagnose([*(d for r in planned.refused for d in r.diagnostics), *planned.warnings])
         found = {job: skipped(job) for job in planned.jobs if job.skipped}
         found |= self._cached(planned)
@@ -69,13 +92,23 @@ class ProjectRun:
         failed = bool(planned.refused) or any(map(is_failure, found.values()))
         found |= self._done(rest, stopped=self.fail_fast and failed)
         results = [*planned.refused, *(found[job] for job in planned.jobs)]
-        unused = list(stale(self.settings, planned.jobs, results, whole and changed is None))
+        unused = list(stale(self.settings, planned.jobs, results, whole))
         self.console.diagnose(unused)
-        return [*results, *planned.gaps], [*planned.warnings, *unused]
+        return [*results, *planned.gaps], [*planned.warnings, *self._of_searches.values(), *unused]
 
     def _cached(self, planned: JobPlan) -> dict[Job, Result]:
-        known = {job: self.cache.verdict(job.key) for job in planned.jobs if not job.skipped}
-        return {job: result_of(self.settings, job, v, cached=True) for job, v in known.items() if v is not None}
+        found = {}
+        for job in (each for each in planned.jobs if not each.skipped):
+            if (known := Checked.cached(self.cache, job.key)) is not None:
+                found[job] = result_of(self.settings, job, known, cached=True)
+                self._warn(known)
+        return found
+
+    def _warn(self, checked: Checked) -> None:
+        """Prints the warnings that no other instance has had."""
+        new = {each.order: each for each in checked.warnings if each.order not in self._of_searches}
+        self._of_searches.update(new.items())
+        self.console.diagnose(new.values())
 
     def _done(self, jobs: list[Job], *, stopped: bool) -> dict[Job, Result]:
         """Runs jobs and returns their results. With `--fail-fast`, stops after the first failure."""
@@ -108,8 +141,9 @@ class ProjectRun:
                     board.advance(event)
                     continue
                 result = result_of(self.settings, event.job, event.answer)
-                if isinstance(event.answer, Verdict):
-                    self.cache.keep_verdict(event.job.key, event.answer, result.known)
+                if isinstance(event.answer, Checked):
+                    event.answer.keep(self.cache, event.job.key, result.known)
+                    self._warn(event.answer)
                 self.console.diagnose(result.diagnostics)
                 board.done(event.job, result)
                 yield event.job, result

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
+from contextlib import AbstractContextManager
 from dataclasses import replace
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 import click
 
@@ -19,12 +21,22 @@ from quorate.cli.steering import steering_options
 from quorate.support.budget import Budget
 
 if TYPE_CHECKING:
+    from quorate.check.modules import ModuleInstance
     from quorate.cli.exploration import Exploration
+    from quorate.cli.output.state_dump import Dump
     from quorate.language.ir import EngineChoice, InstanceDecl, Spec
     from quorate.native.disk.storage import Storage
     from quorate.search.visited import Visited
-    from quorate.tla.direct.check import DirectCheck
-    from quorate.verdict import Verdict
+    from quorate.tla.direct.kept import KeptStates
+    from quorate.verdict import StateGraph, Verdict
+
+
+class _Explored(NamedTuple):
+    """A verdict, and the ways to get the graph and the states of its instance."""
+
+    verdict: Verdict
+    graph: Callable[[int, Any], StateGraph]
+    states: Callable[[], AbstractContextManager[Dump | None]]
 
 
 @run_options("check")
@@ -81,6 +93,7 @@ def command(
     search that is steered by --from, --via or --waypoints covers only some states. FILE can also be a TLA+ module.
     """
     from quorate.check.instance import check_instance, require_compatible, require_plain_search, unsteerable
+    from quorate.cli.output import state_dump
     from quorate.search.agenda import open_results
     from quorate.search.problem import Options
 
@@ -91,8 +104,6 @@ def command(
         raise unsteerable(wanted.option)
     require_compatible(engine, run.route, storage, coverage=options["coverage"])  # one error, not one for each instance
     if dump is not None:
-        from quorate.cli.output import state_dump
-
         require_plain_search("--dump", engine, run.route, storage, hashed=options["hash_compact"])
         run = replace(run, formats=run.formats.beside(dump))
 
@@ -100,18 +111,30 @@ def command(
         check = partial(with_options, budget, progress)
         return check(spec, decl) if liveness else check_without_liveness(check, spec, decl)
 
-    def directly(module: DirectCheck, budget: Budget, progress: Any) -> Verdict:
+    def explore_module(module: ModuleInstance, budget: Budget, progress: Any) -> Verdict:
         chosen = Options(
             budget=budget, stop_at_first=not go_on, deadlock=run.deadlock, arguments=run.arguments, **options
         )
-        progress.wanted = wanted = module.open_results(chosen, liveness=liveness)
-        verdict = module.verdict(chosen, progress, liveness=liveness)
-        return without_liveness_of(verdict, [each.name for each in module.open_results(chosen) if each not in wanted])
+        chosen = replace(chosen, symmetry=bool(chosen.symmetry)) if dump is not None else chosen
+        progress.wanted = checked = module.open_results(chosen, liveness=liveness)
+        keep = None if dump is None else kept_of_module.append
+        verdict = module.check(chosen, progress, engine=engine, liveness=liveness, storage=storage, keep=keep)
+        verdict = without_liveness_of(verdict, [x.name for x in module.open_results(chosen) if x not in checked])
+        explored.append(
+            _Explored(verdict, partial(module_graph, module), partial(state_dump.of_module, kept_of_module))
+        )
+        return verdict
+
+    def module_graph(module: ModuleInstance, most: int, progress: Any) -> StateGraph:
+        return module.state_graph(wanted.option, most, Options(options["depth"], deadlock=run.deadlock), progress)
+
+    def spec_graph(spec: Spec, decl: InstanceDecl, most: int, progress: Any) -> StateGraph:
+        from quorate.search.interpreted.state_graph import state_graph
+
+        return state_graph(spec, decl, most, Options(depth=options["depth"]), progress)
 
     def with_options(budget: Budget, progress: Any, spec: Spec, decl: InstanceDecl) -> Verdict:
         chosen = Options(budget=budget, stop_at_first=not go_on, deadlock=run.deadlock, **options)
-        if chosen.symmetry is None and (module := run.modules.get(spec.source.name)):
-            chosen = replace(chosen, symmetry=module.uses_symmetry)  # so that the states are those of TLC
         if dump is not None:
             symmetry = state_dump.symmetry_for_dump(decl, chosen.symmetry)
             chosen = replace(chosen, symmetry=symmetry, keep_states=kept.append)
@@ -127,19 +150,20 @@ def command(
             invocation=run.invocation(decl),
             may_hunt=not wanted.option,
         )
-        explored.append((spec, decl, verdict))
+        explored.append(_Explored(verdict, partial(spec_graph, spec, decl), partial(state_dump.of_spec, spec, kept)))
         return verdict
 
-    explored: list[tuple[Spec, InstanceDecl, Verdict]] = []
+    explored: list[_Explored] = []
     kept: list[Visited] = []
+    kept_of_module: list[KeptStates] = []
     single = wanted.option or ("--disk" if storage else "--dump" if dump else "")
-    is_plain = engine in ("auto", "plain", "native") and not (options["coverage"] or options["hash_compact"])
-    code = run.each(explore, directly=directly if is_plain else None, single=single, timeout=timeout, memory=memory)
-    for spec, decl, verdict in explored:
+    code = run.each(explore, explore_module, single=single, timeout=timeout, memory=memory)
+    for verdict, graph_of, states in explored:
         if storage is not None:
             advise(run.console, verdict, storage)
         if dump is not None:
-            state_dump.dump(spec, verdict, kept.pop() if kept else None, dump, run.console)
+            with states() as found:
+                state_dump.dump(verdict, found, dump, run.console)
         if wanted.option and code is not Exit.INTERRUPTED:
-            wanted.write(spec, decl, verdict, options["depth"], run.console)
+            wanted.write(graph_of, verdict, run.console)
     return code

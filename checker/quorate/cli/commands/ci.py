@@ -65,20 +65,21 @@ def command(
     """Check all instances and proofs of all specs in each PATH.
 
     Without PATH, checks the specs named in the settings, or all below the working directory. Specs that did not change
-    since the last check are not checked again. For the settings, see `quorate explain ci`.
+    since the last check are not checked again. The settings can also list TLA+ modules, and PATH can be one.
+    For the settings, see `quorate explain ci`.
     """
+    from quorate.ci.model_jobs import is_of_tla
     from quorate.ci.settings import find_settings
-    from quorate.ci.spec_files import modules_in, without_foreign
+    from quorate.ci.spec_files import without_foreign
     from quorate.cli.output.ci_report import publish
     from quorate.cli.project_run import ProjectRun
 
-    if only_specs and paths and not (paths := without_foreign(paths)):
+    edited = [each for each in paths if only_specs and is_of_tla(each)]
+    if only_specs and paths and not (paths := without_foreign(x for x in paths if x not in edited)) and not edited:
         console.note("none of the files is a spec")
         return Exit.OK
     settings = find_settings(Path.cwd(), None if config is None else Path(config)).with_limits(**limits)
-    if modules := modules_in([*map(Path, paths)] or [settings.root / each for each in settings.paths]):
-        console.note(f"`ci` does not check modules of TLA+; use `quorate check` for {', '.join(modules)}")
-    report = ProjectRun(settings, cache, console, jobs or cores(), fail_fast).report(paths, changed, instances)
+    report = ProjectRun(settings, cache, console, jobs or cores(), fail_fast).report(paths, changed, instances, edited)
     publish(console, report, formats, os.environ.get("GITHUB_ACTIONS") == "true" if github is None else github)
     if report.exit_code:
         recommend(console, formats, report.results)

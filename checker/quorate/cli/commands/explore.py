@@ -11,7 +11,14 @@ from typing import TYPE_CHECKING
 import click
 
 from quorate.cli.exit_codes import Exit
-from quorate.cli.options import console_options, invariant_option, max_states_option, set_option, watch_option
+from quorate.cli.options import (
+    console_options,
+    invariant_option,
+    max_states_option,
+    module_options,
+    set_option,
+    watch_option,
+)
 from quorate.cli.output.console import Console
 from quorate.cli.steering import check_run_option, run_option
 from quorate.source import SpecError, printable
@@ -33,6 +40,7 @@ if TYPE_CHECKING:
 )
 @invariant_option
 @watch_option
+@module_options
 @console_options
 def command(
     console: Console,
@@ -44,22 +52,31 @@ def command(
     states: int | None,
     invariants: tuple[str, ...],
     watches: tuple[str, ...],
+    configs: tuple[str, ...],
+    libraries: tuple[str, ...],
+    without: tuple[str, ...],
 ) -> Exit:
     """Take steps of an instance by hand, and see why other steps are disabled.
 
     Type `help` for the commands. They can also come from a pipe; then the first wrong command ends the exploration with
-    exit code 2.
+    exit code 2. SPEC can also be a TLA+ module.
     """
     from quorate.check.steering.saved_runs import read_run
     from quorate.cli.explore_commands import Commands, Setup
+    from quorate.cli.load_specs import require_module
+    from quorate.tla.request import ModuleChoice
 
     check_run_option(saved, about)
     run = None if saved is None else read_run(saved, about, [instance] if instance else [])
-    commands = Commands(console, Setup(spec, instance, overrides, states, run, invariants, watches))
-    if not sys.stdin.isatty():
-        return _script(commands)
-    console.out(commands.greeting())
-    return _dialogue(commands)
+    require_module(choice := ModuleChoice(configs, libraries, without), [spec])
+    commands = Commands(console, Setup(spec, instance, overrides, states, run, invariants, watches, choice))
+    try:
+        if not sys.stdin.isatty():
+            return _script(commands)
+        console.out(commands.greeting())
+        return _dialogue(commands)
+    finally:
+        commands.session.close()
 
 
 def _script(commands: Commands) -> Exit:

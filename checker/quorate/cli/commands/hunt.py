@@ -12,8 +12,8 @@ from quorate.cli.steering import steering_options
 from quorate.support.budget import Budget
 
 if TYPE_CHECKING:
+    from quorate.check.modules import ModuleInstance
     from quorate.cli.exploration import Exploration
-    from quorate.tla.direct.check import DirectCheck
     from quorate.verdict import Verdict
 
 
@@ -40,21 +40,19 @@ def command(
 
     plan = Hunt(fresh_seed() if seed is None else seed)
 
-    def explore(spec: Any, decl: Any, budget: Budget, progress: Any) -> Verdict:
-        arguments = tuple(run.invocation(decl).arguments)
-        options = Options(
-            budget=budget, stop_at_first=not go_on, deadlock=run.deadlock, threads=threads, arguments=arguments
+    def options_for(budget: Budget) -> Options:
+        return Options(
+            budget=budget, stop_at_first=not go_on, deadlock=run.deadlock, threads=threads, arguments=run.arguments
         )
+
+    def explore(spec: Any, decl: Any, budget: Budget, progress: Any) -> Verdict:
         if run.route is not None:
             from quorate.check.steering.hunting import hunt_along
 
-            return hunt_along(spec, decl, run.route, plan, options, progress, run.witness)
-        return hunt(spec, decl, plan, options, progress, run.witness)
+            return hunt_along(spec, decl, run.route, plan, options_for(budget), progress, run.witness)
+        return hunt(spec, decl, plan, options_for(budget), progress, run.witness)
 
-    def directly(module: DirectCheck, budget: Budget, progress: Any) -> Verdict:
-        options = Options(
-            budget=budget, stop_at_first=not go_on, deadlock=run.deadlock, threads=threads, arguments=run.arguments
-        )
-        return module.hunt(plan, options, progress)
+    def explore_module(module: ModuleInstance, budget: Budget, progress: Any) -> Verdict:
+        return module.hunt(plan, options_for(budget), progress)
 
-    return run.each(explore, directly=directly, timeout=timeout or TIMEOUT, memory=memory)
+    return run.each(explore, explore_module, timeout=timeout or TIMEOUT, memory=memory)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import re
+from dataclasses import replace
 from pathlib import Path
 
 import click
@@ -26,7 +27,7 @@ from quorate.cli.output.output_files import create
 def command(
     module: str,
     out: str | None,
-    config: str | None,
+    configs: tuple[str, ...],
     libraries: tuple[str, ...],
     without: tuple[str, ...],
     overrides: dict[str, str],
@@ -38,16 +39,23 @@ def command(
     The spec is compared with the module in its first states and on random runs. An existing file is not overwritten.
     To check a module without keeping a spec, give it to `quorate check`.
     """
+    from quorate.ci.models import chosen_requests
     from quorate.cli.output.progress import SearchProgress
     from quorate.tla.importer import Import
-    from quorate.tla.loading import Request
+    from quorate.tla.request import ModuleChoice
 
-    path = Path(out or _file_name(Path(config or module).stem))
+    requests, warnings = chosen_requests(module, ModuleChoice(configs, libraries, without, overrides=overrides))
+    console.diagnose(warnings)
+    request, *others = requests
+    if others:
+        names = ", ".join(f"`{each.config_path}`" for each in requests)
+        raise usage("Q0713", f"a spec is written for one configuration, got {names}", "name one with `--config`")
+    path = Path(out or _file_name(request.config_path.stem))
     taken = usage("Q0724", f"`{path}` exists, so nothing was written", "delete it, or name another file with `--out`")
     if out != "-" and os.path.lexists(path):
         raise taken
     with SearchProgress(console, module):
-        found = Import(Request(module, config, libraries, without, overrides, is_kept=True, unbounded=unbounded))
+        found = Import(replace(request, is_kept=True, unbounded=unbounded))
     console.diagnose(found.warnings)
     text = found.loaded.spec.source.text
     if out == "-":

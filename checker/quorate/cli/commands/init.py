@@ -9,16 +9,24 @@ from pathlib import Path
 import click
 
 from quorate.bundle.manual import ManualPage
+from quorate.ci.spec_files import files_in, specs_at
 from quorate.cli.exit_codes import Exit
 from quorate.cli.output.console import Console
 from quorate.cli.output.output_files import create
+from quorate.cli.output.progress import SearchProgress
 from quorate.report.text.style import Cell, table
+from quorate.source import is_module
 
 _SETTINGS = """\
 # The settings of `quorate ci` and of pytest. `quorate explain ci` describes all of them.
 paths = ["."]       # where the specs are
 time-limit = "10m"  # for each instance, and for each proof
 """
+_FIRST_STEPS = {
+    "quorate check lock.spec": "find the bug",
+    "quorate explain tutorial": "repair the lock, and prove it correct",
+    "quorate examples": "list Paxos, Raft and other protocols",
+}
 _WORKFLOWS = {"github": ".github/workflows/specs.yml", "gitlab": ".gitlab-ci.yml"}
 
 
@@ -26,9 +34,10 @@ _WORKFLOWS = {"github": ".github/workflows/specs.yml", "gitlab": ".gitlab-ci.yml
 @click.argument("directory", type=click.Path(path_type=Path), default=".", metavar="[DIR]")
 @click.option("--ci", "system", type=click.Choice(list(_WORKFLOWS)), help="Add a workflow that runs `quorate ci`.")
 def command(directory: Path, system: str | None) -> Exit:
-    """Start a project in DIR, by default in this directory: a small spec with a bug, and the settings.
+    """Start a project in DIR, by default in this directory, and write its settings.
 
-    Files that exist are not changed.
+    A directory without specs and TLA+ modules gets a small spec with a bug. For modules, the settings are proposed from
+    the files. Files that exist are not changed.
     """
     console = Console()
 
@@ -37,23 +46,43 @@ def command(directory: Path, system: str | None) -> Exit:
             return [("created", "good"), (str(directory / name), "name"), (remark, "plain")]
         return [("kept", "warn"), (str(directory / name), "name"), ("it exists already", "plain")]
 
-    rows = [add("lock.spec", ManualPage("README.md").listing("lock.spec"), "a lock service with a bug")]
-    if _pyproject_has_settings(directory):  # `quorate.toml` would hide them
+    in_pyproject = _pyproject_has_settings(directory)  # `quorate.toml` would hide them
+    tables = _module_tables(directory, "tool.quorate.module" if in_pyproject else "module", console)
+    others = (each for each in specs_at([directory] * directory.is_dir()) if Path(each).name != "lock.spec")
+    is_new = not any(others) and not any(map(is_module, files_in(directory)))
+    rows = (
+        [add("lock.spec", ManualPage("README.md").listing("lock.spec"), "a lock service with a bug")] if is_new else []
+    )
+    has_settings = in_pyproject or os.path.lexists(directory / "quorate.toml")
+    if in_pyproject:
         rows.append([("kept", "warn"), (str(directory / "pyproject.toml"), "name"), ("it has the settings", "plain")])
     else:
-        rows.append(add("quorate.toml", _SETTINGS, "the settings of `quorate ci`"))
+        remark = "the settings of `quorate ci`" + "; the lines with `#` are guesses" * ("\n# " in tables)
+        rows.append(add("quorate.toml", _SETTINGS + tables, remark))
     if system:
         workflow = ManualPage("docs/ci.md").listing(_WORKFLOWS[system])
         rows.append(add(_WORKFLOWS[system], workflow, "put Quorate's repository and commit into the line with COMMIT"))
-    steps = {
-        "quorate check lock.spec": "find the bug",
-        "quorate explain tutorial": "repair the lock, and prove it correct",
-        "quorate examples": "list Paxos, Raft and other protocols",
-    }
+    steps = _FIRST_STEPS if is_new else {"quorate ci": "check the project", "quorate explain ci": "adjust the settings"}
     next_rows: list[list[Cell]] = [[(step, "strong"), (f"# {why}", "plain")] for step, why in steps.items()]
     change = "" if directory == Path() else f"  cd {shlex.quote(str(directory))}\n"
-    console.out(f"{table(rows, console.style, indent=0)}\n\nNext:\n{change}{table(next_rows, console.style)}")
+    proposal = f"\n\nFor the modules of TLA+, the settings need:\n{tables.rstrip()}" if tables and has_settings else ""
+    console.out(f"{table(rows, console.style, indent=0)}{proposal}\n\nNext:\n{change}{table(next_rows, console.style)}")
     return Exit.OK
+
+
+def _module_tables(directory: Path, heading: str, console: Console) -> str:
+    """The settings for the configurations of TLC in a directory."""
+    if not any(map(is_module, files_in(directory))):
+        return ""
+    from quorate.ci.proposal import Proposal
+
+    with SearchProgress(console, "reading the modules"):
+        proposal = Proposal(directory, heading)
+    if proposal.strays:
+        console.note(
+            f"no module fits these configurations, so they are not listed: {', '.join(proposal.strays)}", "warn"
+        )
+    return "".join(f"\n{each}" for each in proposal.tables)
 
 
 def _pyproject_has_settings(directory: Path) -> bool:

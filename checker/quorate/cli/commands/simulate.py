@@ -7,11 +7,12 @@ from typing import TYPE_CHECKING, Any
 import click
 
 from quorate.cli.exit_codes import Exit
-from quorate.cli.options import run_options, time_limit_option
+from quorate.cli.options import module_options, run_options, time_limit_option
 from quorate.support.budget import Budget
 from quorate.verdict import Verdict
 
 if TYPE_CHECKING:
+    from quorate.check.modules import ModuleInstance
     from quorate.cli.exploration import Exploration
 
 
@@ -28,6 +29,7 @@ if TYPE_CHECKING:
 @click.option("--seed", type=click.IntRange(0), metavar="N", help="Seed of the random numbers, to repeat a run.")
 @time_limit_option("Time limit for each instance: 90, 5m.")
 @click.option("--continue", "go_on", is_flag=True, help="Continue after a violation.")
+@module_options
 def command(run: Exploration, walks: int, length: int, seed: int | None, timeout: float | None, go_on: bool) -> Exit:
     """Take random walks through the instances of each FILE.
 
@@ -44,4 +46,7 @@ def command(run: Exploration, walks: int, length: int, seed: int | None, timeout
         options = Options(budget=budget, stop_at_first=not go_on, deadlock=run.deadlock)
         return simulate(spec, decl, chosen, options, progress, sampler=sample)
 
-    return run.each(explore, timeout=timeout)
+    def explore_module(module: ModuleInstance, budget: Budget, progress: Any) -> Verdict:
+        return module.simulate(chosen, Options(budget=budget, stop_at_first=not go_on, deadlock=run.deadlock), progress)
+
+    return run.each(explore, explore_module, timeout=timeout)

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
+
 from quorate.cli.errors import check_variables, usage
 from quorate.cli.output.console import Console
 from quorate.cli.output.output_files import save_text
-from quorate.language.ir import InstanceDecl, Spec
+from quorate.cli.output.progress import SearchProgress
 from quorate.source import SpecError
 from quorate.support.frozen import frozen
 from quorate.verdict import Assurance, StateGraph, Verdict
@@ -30,28 +32,26 @@ class Graphs:
         """The option that requested a graph, or an empty text."""
         return "--dot" if self.dot else "--graph" if self.page else ""
 
-    def write(self, spec: Spec, decl: InstanceDecl, verdict: Verdict, depth: int | None, console: Console) -> None:
-        """Writes the graphs of an instance. Raises SpecError for too many states (Q0721) or unknown variables
-        (Q0719).
+    def write(self, graph_of: Callable[[int, SearchProgress], StateGraph], verdict: Verdict, console: Console) -> None:
+        """Writes the graphs of an instance. `graph_of` takes the most states.
+
+        Raises SpecError for too many states (Q0721) or unknown variables (Q0719).
         """
-        from quorate.cli.output.progress import SearchProgress
         from quorate.report.html.graph import dot, draw, graph_page
         from quorate.search.answer import TooManyStates
-        from quorate.search.interpreted.state_graph import state_graph
-        from quorate.search.problem import Options
 
         most = VISITED if self.by else DRAWN
         counted = _counted(verdict)
         if counted is not None and counted > most:
-            raise self._too_many(decl.name, f"{counted:,} states", most)
+            raise self._too_many(verdict.instance, f"{counted:,} states", most)
         try:
-            with SearchProgress(console, f"graph of {decl.name}") as progress:
-                graph = state_graph(spec, decl, most, Options(depth=depth), progress)
+            with SearchProgress(console, f"graph of {verdict.instance}") as progress:
+                graph = graph_of(most, progress)
         except TooManyStates as many:
-            raise self._too_many(decl.name, f"more than {many.seen:,} states", most) from None
+            raise self._too_many(verdict.instance, f"more than {many.seen:,} states", most) from None
         drawing = draw(graph, self._names(graph))
         if len(drawing.nodes) > DRAWN:
-            raise self._too_many(decl.name, f"{len(drawing.nodes):,} nodes by {', '.join(drawing.names)}", DRAWN)
+            raise self._too_many(verdict.instance, f"{len(drawing.nodes):,} nodes by {', '.join(drawing.names)}", DRAWN)
         if self.dot is not None:
             save_text(dot(drawing), self.dot)
         if self.page is not None:

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
-from typing import Any
+from collections.abc import Iterable, Iterator
+from typing import TYPE_CHECKING, Any
 
 from quorate.cli.load_specs import LoadedSpecs
 from quorate.language import ir
@@ -12,6 +12,9 @@ from quorate.report.formats.json import JsonObject, diagnostic_to_json
 from quorate.report.text.style import Style
 from quorate.source import Diagnostic
 from quorate.support.frozen import frozen
+
+if TYPE_CHECKING:
+    from quorate.check.modules import ModuleInstance
 
 
 @frozen
@@ -113,10 +116,27 @@ def _binders(binders: list[ir.Binder] | tuple[ir.Binder, ...], *, named_only: bo
     return f"({', '.join(b.name if named_only else f'{b.name}: {show(b.type)}' for b in binders)})"
 
 
+def _module_entries(instance: ModuleInstance) -> Iterator[Entry]:
+    """Its variables, the properties of its configuration, and that configuration."""
+    from quorate.search.problem import Options
+
+    yield from (Entry("state", name, "", span.line) for name, span in instance.module.model.variables.items())
+    yield from (Entry(p.kind, p.name, "", p.place.line) for p in instance.open_results(Options()) if p.place)
+    yield Entry("instance", instance.request.instance, f"({instance.request.config_path})", 1)
+
+
+def module_outline_text(instance: ModuleInstance, style: Style) -> str:
+    return _text(f"module {instance.name}", instance.request.path, _module_entries(instance), style)
+
+
 def outline_text(spec: ir.Spec, style: Style) -> str:
     """The outline as text, with members of a role indented below it."""
-    lines = [style.paint(f"spec {spec.name}", "strong") + style.paint(f"  {spec.source.name}", "soft")]
-    for e in entries(spec):
+    return _text(f"spec {spec.name}", spec.source.name, entries(spec), style)
+
+
+def _text(title: str, file: str, declarations: Iterable[Entry], style: Style) -> str:
+    lines = [style.paint(title, "strong") + style.paint(f"  {file}", "soft")]
+    for e in declarations:
         inside = e.role is not None or "." in e.name
         name = e.name.rsplit(".", 1)[-1]
         glue = "" if e.rest[:1] in ("(", ":", "") else " "
@@ -126,18 +146,24 @@ def outline_text(spec: ir.Spec, style: Style) -> str:
 
 def outline_document(found: LoadedSpecs, diagnostics: Iterable[Diagnostic], exit_code: int) -> JsonObject:
     """The JSON document with the outlines of all specs that could be loaded."""
+    specs = [{"file": path, **outline_to_json(loaded.written)} for path, loaded in found.loaded]
+    specs += ({"file": each.request.path, **_to_json(each.name, _module_entries(each))} for each in found.modules)
     return {
         "format": "quorate.outline",
         "version": 1,
         "exit_code": exit_code,
-        "specs": [{"file": path, **outline_to_json(loaded.written)} for path, loaded in found.loaded],
+        "specs": specs,
         "diagnostics": [diagnostic_to_json(d) for d in diagnostics],
     }
 
 
 def outline_to_json(spec: ir.Spec) -> dict[str, Any]:
     """The outline as JSON: the spec's name and its declarations."""
+    return _to_json(spec.name, entries(spec))
+
+
+def _to_json(name: str, declarations: Iterable[Entry]) -> dict[str, Any]:
     found = [
-        {"kind": e.kind, "name": e.name, "signature": e.rest, "line": e.line, "role": e.role} for e in entries(spec)
+        {"kind": e.kind, "name": e.name, "signature": e.rest, "line": e.line, "role": e.role} for e in declarations
     ]
-    return {"spec": spec.name, "declarations": found}
+    return {"spec": name, "declarations": found}

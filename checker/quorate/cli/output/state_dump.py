@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import ExitStack, contextmanager
 from dataclasses import replace
 from functools import cache, lru_cache
 from itertools import islice
 from operator import call
+from typing import TYPE_CHECKING
 
 from quorate.cli.output.console import Console
 from quorate.cli.output.output_files import save_pieces
@@ -22,8 +24,12 @@ from quorate.search.answer import ERROR, Answer, End
 from quorate.search.check import extent
 from quorate.search.problem import Options
 from quorate.search.visited import Visited
+from quorate.support.frozen import frozen
 from quorate.support.plurals import count
 from quorate.verdict import Outcome, Variable, Verdict, value_to_json
+
+if TYPE_CHECKING:
+    from quorate.tla.direct.kept import KeptStates
 
 _LINES = 1_000  # that are written at once
 _REMEMBERED = 1 << 12  # texts of the values of one variable
@@ -35,37 +41,69 @@ def symmetry_for_dump(decl: ir.InstanceDecl, asked: bool | None) -> bool | None:
     return asked if is_expected else bool(asked)
 
 
-def dump(spec: ir.Spec, verdict: Verdict, visited: Visited | None, target: str, console: Console) -> None:
+@frozen
+class Dump:
+    """The answer of a search, a line for each of its states, and the variables that these lack."""
+
+    answer: Answer
+    lines: Iterator[str]
+    omitted: Sequence[str] = ()
+
+
+@contextmanager
+def of_spec(spec: ir.Spec, kept: list[Visited]) -> Iterator[Dump | None]:
+    """The states of the last search, if there was one."""
+    if not kept:
+        yield None
+        return
+    visited = kept.pop()
+    stored = {v.name for v in visited.interpreter.spec.variables}
+    omitted = [f"`{v.name}`" for v in spec.variables if v.name not in stored and v.kind in ("ghost", "sent")]
+    yield Dump(visited.answer, _lines(visited), omitted)
+
+
+@contextmanager
+def of_module(kept: list[KeptStates]) -> Iterator[Dump | None]:
+    """The same for a module. All of its searches end with the block."""
+    with ExitStack() as stack:
+        for each in kept:
+            stack.enter_context(each.resources)
+        states = (
+            {name: value_to_json(value) for name, value in state.items()} for x in kept[-1:] for state in x.states()
+        )
+        yield Dump(kept[-1].answer, (json.dumps(each, separators=(",", ":")) for each in states)) if kept else None
+
+
+def dump(verdict: Verdict, states: Dump | None, target: str, console: Console) -> None:
     """Writes the states to a file or to stdout. A warning that some are missing is printed also with `--quiet`."""
     loud = replace(console, quiet=False)
     if target == STDOUT:
         console.note(verdict_line(verdict, replace(console.style, color=False)))
-    if visited is None or verdict.outcome is Outcome.INTERRUPTED:
-        why = "ended before it stored a state" if visited is None else "was interrupted"
+    if states is None or verdict.outcome is Outcome.INTERRUPTED:
+        why = "ended before it stored a state" if states is None else "was interrupted"
         loud.note(f"no dump is written: the search {why}", "warn")
         return
     if target == STDOUT:  # a live line would take over stdout
-        if not all(map(console.document, _pieces(visited, lambda _: None))):
+        if not all(map(console.document, _pieces(states, lambda _: None))):
             return
     else:
         with ProgressLine(console, f"dump of {verdict.instance}") as line:
 
             def progress(done: int) -> None:
                 if line.due(elapsed := line.clock.seconds):
-                    line.show(f"{done:,} of {visited.answer.states:,} states", elapsed)
+                    line.show(f"{done:,} of {states.answer.states:,} states", elapsed)
 
-            save_pieces((f"{piece}\n".encode() for piece in _pieces(visited, progress)), target)
-    gaps = list(_gaps(visited.answer))
+            save_pieces((f"{piece}\n".encode() for piece in _pieces(states, progress)), target)
+    gaps = list(_gaps(states.answer, verdict))
     where, whole = "stdout" if target == STDOUT else target, "" if gaps else ": all that this instance reaches"
-    console.note(f"wrote {count(visited.answer.states, 'state')} to {where}{whole}")
+    console.note(f"wrote {count(states.answer.states, 'state')} to {where}{whole}")
     for gap in gaps:
         loud.note(gap, "warn")
-    stored = {v.name for v in visited.interpreter.spec.variables}
-    if omitted := [f"`{v.name}`" for v in spec.variables if v.name not in stored and v.kind in ("ghost", "sent")]:
-        console.note(f"the dump leaves out what no checked property reads: {', '.join(omitted)}")
+    if states.omitted:
+        console.note(f"the dump leaves out what no checked property reads: {', '.join(states.omitted)}")
 
 
-def _gaps(answer: Answer) -> Iterator[str]:
+def _gaps(answer: Answer, verdict: Verdict) -> Iterator[str]:
     if any(found.subject == ERROR for found in answer.found):
         yield "the dump may be incomplete: an operation is undefined"
     elif answer.end is End.FOUND:
@@ -74,17 +112,16 @@ def _gaps(answer: Answer) -> Iterator[str]:
         yield f"the dump may be incomplete: it has the states up to depth {answer.depth:,}"
     elif answer.end is not End.COMPLETE:
         yield f"the dump may be incomplete: {extent(answer, Options()).reason}"
-    if answer.symmetry:
-        yield f"of the states that differ only by a renaming of {', '.join(answer.symmetry)}, the dump has one"
-    if answer.view is not None:
+    if symmetry := answer.symmetry or verdict.census.symmetry:
+        yield f"of the states that differ only by a renaming of {', '.join(symmetry)}, the dump has one"
+    if answer.view is not None or verdict.assumes_view:
         yield "of the states that agree in the view of the instance, the dump has at most one"
 
 
-def _pieces(visited: Visited, progress: Callable[[int], None]) -> Iterator[str]:
-    lines = _lines(visited)
-    for done in range(0, visited.answer.states, _LINES):
+def _pieces(states: Dump, progress: Callable[[int], None]) -> Iterator[str]:
+    for done in range(0, states.answer.states, _LINES):
         progress(done)
-        yield "\n".join(islice(lines, _LINES))
+        yield "\n".join(islice(states.lines, _LINES))
 
 
 def _lines(visited: Visited) -> Iterator[str]:
