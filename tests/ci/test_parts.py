@@ -184,7 +184,7 @@ def test_a_job_that_does_not_stop_is_killed(here: Path, monkeypatch: pytest.Monk
 
     monkeypatch.setattr(module, "_GRACE", -1.5)
     text = replaced(good(9), ("0..9", "0..99999"), ("expect states 10", ""))
-    (job,) = jobs(here, replaced(text, ("x <= 9", "forall i in 0..3000, j in 0..3000: i + j <= 9000")))
+    (job,) = jobs(here, replaced(text, ("x <= 9", "forall i in 0..3000, j in 0..3000: i * j + x != 9000001 + x * x")))
     slow = replace(job, limits=replace(job.limits, timeout=2.0))
     events = [event for event in Pool([slow], 1).events() if isinstance(event, Finished)]
     assert isinstance(events[-1].answer, Overrun)
@@ -194,7 +194,7 @@ def test_a_job_that_does_not_stop_is_killed(here: Path, monkeypatch: pytest.Monk
 def test_an_interrupt_reaches_a_job_that_is_being_started(here: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """The job was not in the list of running jobs yet, so it used to continue until its time limit."""
     text = replaced(good(9), ("0..9", "0..99999"), ("expect states 10", ""))
-    (job,) = jobs(here, replaced(text, ("x <= 9", "forall i in 0..3000, j in 0..3000: i + j <= 9000")))
+    (job,) = jobs(here, replaced(text, ("x <= 9", "forall i in 0..3000, j in 0..3000: i * j + x != 9000001 + x * x")))
     pool = Pool([job], 1)
     monkeypatch.setattr(pool, "context", _Interrupting(pool))
     events = [event for event in pool.events() if isinstance(event, Finished)]

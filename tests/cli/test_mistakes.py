@@ -107,7 +107,7 @@ def test_a_size_has_a_stated_limit(quorate):
 
 
 def test_the_example_of_the_settings_works_in_both_files(tmp_path):
-    (example,) = (block.text for block in blocks(ROOT / "docs" / "ci.md") if block.language == "toml")
+    example = next(block.text for block in blocks(ROOT / "docs" / "ci.md") if block.language == "toml")
     for name in ("pyproject.toml", "quorate.toml"):
         (file := tmp_path / name).write_text(example)
         settings = find_settings(tmp_path, file)

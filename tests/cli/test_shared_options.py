@@ -82,8 +82,8 @@ def test_a_saved_run_is_selected_by_name_or_shown_on_one_line(quorate, monkeypat
 
 
 def test_a_run_in_itf_is_shown_as_it_was_found(quorate):
-    quorate("init")
-    found = quorate("check lock.spec --itf a.json")[1]
+    quorate("init demo")
+    found = quorate("check demo/lock.spec --itf a.json")[1]
     code, shown, _ = quorate("show a.json")
     assert code == 0 and " on " in shown and shown in found
     Path("a.json").write_text('{"vars": ["x"], "states": [{"x": 1}]}')

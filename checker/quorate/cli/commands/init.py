@@ -48,7 +48,7 @@ def command(directory: Path, system: str | None) -> Exit:
 
     in_pyproject = _pyproject_has_settings(directory)  # `quorate.toml` would hide them
     tables = _module_tables(directory, "tool.quorate.module" if in_pyproject else "module", console)
-    others = (each for each in specs_at([directory] * directory.is_dir()) if Path(each).name != "lock.spec")
+    others = (each for each in specs_at([directory] * os.path.isdir(directory)) if Path(each).name != "lock.spec")
     is_new = not any(others) and not any(map(is_module, files_in(directory)))
     rows = (
         [add("lock.spec", ManualPage("README.md").listing("lock.spec"), "a lock service with a bug")] if is_new else []
