@@ -262,3 +262,36 @@ def test_the_api_loads_a_module(quorate):
     for call in (lambda: module.check("Tank_bug"), lambda: module.with_invariants("Low")):
         with pytest.raises(api.SpecError, match="has changed"):
             call()
+
+
+RING = r"""---- MODULE Ring ----
+EXTENDS Naturals
+VARIABLE x
+Next == x' = (x + 1) % 3
+Fair == WF_x(Next)
+Extra == WF_x(x' = x)
+Spec == x = 0 /\ [][Next]_x /\ Fair /\ Extra
+Live == ([]<>(x = 1) => []<>(x = 2)) /\ ([]<>(x = 1) => []<>(x = 7))
+Live_2 == []<>(x = 0)
+Low_ == x < 2
+Low == x < 5
+====
+"""
+
+
+@pytest.mark.parametrize(
+    ("checked", "expected", "code"),
+    [("PROPERTY Live Live_2", "Live_2", 1), ("INVARIANT Low_ Low", "Low", 1), ("INVARIANT Low_ Low", "Low_", 0)],
+)
+def test_an_expectation_names_the_property_of_the_module_in_a_translation(checked, expected, code, quorate):
+    write("ring/Ring.tla", RING)
+    write("ring/Ring.cfg", f"SPECIFICATION Spec\n{checked}\n")
+    settings = f'[[module]]\npath = "ring/Ring.tla"\nwithout = ["Extra"]\nexpect-violated = ["{expected}"]\n'
+    assert quorate("ci ring", settings)[0] == code
+
+
+def test_a_watched_value_has_the_constants_of_its_verdict(quorate):
+    write("quorate.toml", SAFE)
+    tank = api.load("tla/Tank.tla")
+    (violation,) = tank.watch(tank.check(sizes={"Most": 4}), "Most").violations
+    assert set(violation.trace.watched[0].values) == {4}

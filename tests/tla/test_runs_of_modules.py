@@ -186,3 +186,24 @@ def test_a_process_of_pluscal_without_a_parameter_has_its_lane(tmp_path):
 def test_a_run_without_evident_processes_has_no_lanes(text, tmp_path):
     trace, html = drawn(tmp_path, text)
     assert trace is None and 'class="lane"' not in html and "How to read the diagram" not in html
+
+
+NAMESAKES = r"""VARIABLES _x, x
+Init == _x = 0 /\ x = 0
+Limit == x < 5
+Next == LET Ok == Limit IN Ok /\ x' = (x + 1) % 3 /\ _x' = _x
+Ok_ == x < 2
+Fair == WF_x(Next)
+Spec == Init /\ [][Next]_<<x, _x>> /\ Fair
+Back == []<>(x = 1)
+"""
+
+
+@pytest.mark.parametrize("options", ["--invariant Ok_ --watch 'x == 1'", "--invariant 'x != 2'"])
+def test_an_expression_of_a_spec_gives_no_name_another_meaning(quorate, options):
+    assert quorate(f"check {options}", "SPECIFICATION Spec", module=NAMESAKES)[0] == 1
+
+
+@pytest.mark.parametrize("options", ["", "--engine interpreter"])
+def test_a_property_that_is_left_out_stays_a_part_of_the_specification(quorate, options):
+    assert quorate(f"check --without Fair {options}", "SPECIFICATION Spec PROPERTY Fair Back", module=NAMESAKES)[0] == 0

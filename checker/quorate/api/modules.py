@@ -27,9 +27,10 @@ class Module(Spec):
 
     _loaded: Sequence[ModuleInstance]
     _warnings: dict[object, Diagnostic]
+    _searched: dict[object, ModuleInstance]
 
     def __init__(self, loaded: Sequence[ModuleInstance], warnings: Sequence[Diagnostic]) -> None:
-        vars(self).update(name=loaded[0].name, _loaded=loaded, _warnings={})
+        vars(self).update(name=loaded[0].name, _loaded=loaded, _warnings={}, _searched={})
         self._note([*warnings, *(warning for each in loaded for warning in each.warnings)])
 
     @staticmethod
@@ -66,7 +67,13 @@ class Module(Spec):
         return Module([*map(_reloaded, self._loaded, added)], self.warnings)
 
     def watch(self, verdict: Verdict, *expressions: str) -> Verdict:
-        return ModuleWatcher(self._chosen(Subject(verdict.instance, None)).module, expressions).verdict(verdict)
+        loaded = self._chosen(Subject(verdict.instance, None))
+        instance = self._searched.get((verdict.instance, verdict.sizes), loaded)
+        own = dict(instance.module.model.sizes())
+        for name in (name for name, text in verdict.sizes if text.isdigit() and own.get(name, text) != text):
+            message = f"this verdict is about another value of `{name}`"
+            raise SpecError([Diagnostic("Q0501", message, hint="check the module with these sizes first")])
+        return ModuleWatcher(instance.module, expressions).verdict(verdict)
 
     def _check(self, subject: Subject, options: Options, progress: OnProgress, engine: EngineName) -> Verdict:
         return self._verdict(subject, lambda instance: instance.check(options, progress, engine=engine))
@@ -86,6 +93,7 @@ class Module(Spec):
         instance = _reloaded(chosen := self._chosen(subject), replace(chosen.request, overrides=sizes))
         verdict = search(instance)
         self._note(instance.warnings)
+        self._searched[verdict.instance, verdict.sizes] = instance
         return verdict
 
     def _note(self, warnings: Sequence[Diagnostic]) -> None:

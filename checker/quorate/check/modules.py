@@ -41,7 +41,7 @@ _EXPRESSIONS = ("--invariant", "--watch")
 class ModuleInstance:
     """The constructor and the methods raise SpecError.
 
-    The invariants of the request and the `watches` are in TLA+, or else all in the notation of the translation.
+    The invariants of the request and the `watches` are in TLA+. One that is not is in the notation of the translation.
     """
 
     def __init__(self, request: Request, watches: Sequence[str] = ()) -> None:
@@ -74,14 +74,27 @@ class ModuleInstance:
     def _opens_in_spec_notation(self) -> bool:
         from quorate.interpret.watching import Watcher
 
-        if any("#" in each for each in (*self._watches, *self.request.invariants)):
+        given = self.request.invariants
+        invariants, watches = ([x for x in texts if not self._is_of_tla(x)] for texts in (given, self._watches))
+        if any("#" in each for each in (*invariants, *watches)):
             return False  # in a spec, the rest would be a comment
-        texts, self._watches = self._watches, ()
-        self._translated = replace(self.request, invariants=(), spec_invariants=self.request.invariants)
+        self._watches = [each for each in self._watches if each not in watches]
+        of_tla = [each for each in given if each not in invariants]
+        self._translated = replace(self.request, invariants=of_tla, spec_invariants=invariants)
         try:
             found = self._translate(Unavailable("an expression is in the notation of a spec"))
-            self._spec_watcher = Watcher(found.loaded.spec, texts)
+            self._spec_watcher = Watcher(found.loaded.spec, watches)
+            for each in (*invariants, *watches):
+                found.require_root_names(each)
         except SpecError:
+            return False
+        return True
+
+    def _is_of_tla(self, expression: str) -> bool:
+        try:
+            with deep_calls(self.request.path):
+                LoadedModule(replace(self.request, invariants=[expression]), work=0)
+        except Refusal:
             return False
         return True
 
@@ -106,7 +119,7 @@ class ModuleInstance:
 
         spec = self._checker.loaded.spec
         found = open_results(spec, spec.instances[0], deadlock=options.deadlock)
-        return [each for each in found if liveness or each.kind != "liveness"]
+        return [self._checker.runs.with_own_name(each) for each in found if liveness or each.kind != "liveness"]
 
     def agenda(self) -> tuple[Item, ...]:
         """All that a check with the default options must decide."""
@@ -115,7 +128,8 @@ class ModuleInstance:
         from quorate.search.agenda import instance_agenda
 
         spec = self._checker.loaded.spec
-        return tuple(replace(each, place=None) for each in instance_agenda(spec, spec.instances[0]))
+        items = map(self._checker.runs.with_own_name, instance_agenda(spec, spec.instances[0]))
+        return tuple(replace(each, place=None) for each in items)
 
     # --- verdicts -----------------------------------------------------------------------------------
 
@@ -199,7 +213,8 @@ class ModuleInstance:
             raise self._not_direct(direct_option, self._obstacle)
 
         def search(spec: Spec, decl: InstanceDecl) -> Verdict:
-            verdict = translated(spec, decl, options)
+            known = options.known | {name for name, own in checker.runs.property_names.items() if own in options.known}
+            verdict = translated(spec, decl, replace(options, known=known))
             return self._spec_watcher.verdict(verdict) if self._spec_watcher else verdict
 
         return self._watcher.verdict(replace(checker.checked(search), instance=self.request.instance))

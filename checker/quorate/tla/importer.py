@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import replace
@@ -15,6 +16,7 @@ from quorate.source import Diagnostic, Source, Span, SpecError, is_option
 from quorate.tla.comparison import Comparison, Misfit
 from quorate.tla.errors import (
     BadConfiguration,
+    BadModule,
     Difference,
     Refusal,
     TooLarge,
@@ -24,6 +26,7 @@ from quorate.tla.errors import (
 )
 from quorate.tla.loading import Doubt, LoadedModule, deep_calls
 from quorate.tla.request import Request
+from quorate.tla.resolve.expressions import Definition
 from quorate.tla.runs import Runs
 from quorate.tla.samples import Row, Samples
 from quorate.tla.translate.translation import Choices, settled, translate
@@ -72,6 +75,15 @@ class Import:
         clashes = (each for each in self._translation.ty.clashes if each and not self._choices.is_strict(each))
         return *self.module.warnings(), *Doubt.TIE.at(ties), *Doubt.WEAKER.at(weaker), *Doubt.CLASH.at(clashes)
 
+    def require_root_names(self, text: str) -> None:
+        """Raises BadModule if a formula of the spec has a name that the module gives to something else."""
+        words = {*re.findall(r"\w+", text)}
+        for each in (each for each in self.loaded.spec.definitions if each.name in words):
+            own = self._model.root.find(each.name)
+            if isinstance(own, Definition) and own.span != self._origin(each.span):
+                message = f"`{each.name}` is not the same in the module and in its translation"
+                raise BadModule(message, own.span, "write the expression in TLA+")
+
     def checked(self, search: Callable[[Spec, InstanceDecl], Verdict]) -> Verdict:
         """The verdict of a search, about the module. The search is repeated if a guess was wrong."""
         while True:
@@ -79,7 +91,7 @@ class Import:
                 verdict = search(self.loaded.spec, self.loaded.spec.instances[0])
             with self._working():
                 try:
-                    return self._with_notes(self._runs.renamed(self._runs.confirmed(verdict)))
+                    return self._with_notes(self.runs.renamed(self.runs.confirmed(verdict)))
                 except Misfit as misfit:
                     self._correct(misfit)
                     self._settle()
@@ -128,7 +140,7 @@ class Import:
                 self._ranges = self._guessed()
                 continue
             source = Source(f"<translation of {self._request.path}>", written.text)
-            self._runs = Runs(source, written, self._translation, self._samples)
+            self.runs = Runs(source, written, self._translation, self._samples)
             try:
                 with self._in_module():
                     source = replace(source, text=arranged(source)) if self._request.is_kept else source
@@ -177,7 +189,7 @@ class Import:
         self._translate()
 
     def _origin(self, span: Span | None) -> Span | None:
-        return span if span is None or is_option(span.source.name) else self._runs.origin(span.line)
+        return span if span is None or is_option(span.source.name) else self.runs.origin(span.line)
 
     @contextmanager
     def _in_module(self) -> Iterator[None]:

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import re
 from bisect import bisect_left
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import fields, is_dataclass, replace
+from functools import cached_property
 from itertools import pairwise
-from typing import Any
+from typing import Any, TypeVar
 
 from quorate.interpret.replay import place
 from quorate.source import Source, Span
@@ -20,9 +21,13 @@ from quorate.tla.translate.properties import Kind
 from quorate.tla.translate.translation import Translation
 from quorate.tla.write.spec import Written
 from quorate.verdict import Assurance, Clause, Place, PropertyResult, ShownValue, Status, Step, Trace, Verdict, show
+from quorate.verdict.agenda import NO_DEADLOCK, Item
 from quorate.verdict.check import ERROR_NAMES
 from quorate.verdict.notes import NoteKind, note_text, notes_in
 from quorate.verdict.trace import ReadPart, Watched
+
+_Named = TypeVar("_Named", PropertyResult, Item)
+_TAKEN = frozenset({NO_DEADLOCK.name, *ERROR_NAMES.values()})
 
 _ADVICE = {
     NoteKind.DEADLOCK: "if the deadlock is an intended end, add `CHECK_DEADLOCK FALSE` to the configuration",
@@ -170,8 +175,20 @@ class Runs:
         settings = (constants.get(name, (name, self._text(value))) for name, value in verdict.sizes)
         sizes = tuple((name, value) for name, value in settings if name != value)
         notes = tuple(map(_advise_for_module, verdict.notes))
-        renamed: Verdict = self._part(replace(verdict, sizes=sizes, notes=notes))
+        properties = tuple(map(self.with_own_name, verdict.properties))
+        agenda = tuple(map(self.with_own_name, verdict.agenda))
+        renamed: Verdict = self._part(replace(verdict, sizes=sizes, notes=notes, properties=properties, agenda=agenda))
         return renamed
+
+    @cached_property
+    def property_names(self) -> Mapping[str, str]:
+        """The names that the spec has changed, with those of the module. Of several parts, the first gets it."""
+        parts = [*self._written.properties.items()][::-1]
+        first = {part.word: name for name, part in parts if part.word == part.origin not in _TAKEN}
+        return {name: word for word, name in first.items() if name != word}
+
+    def with_own_name(self, named: _Named) -> _Named:
+        return replace(named, name=self.property_names.get(named.name, named.name))
 
     def _part(self, part: Any) -> Any:
         match part:

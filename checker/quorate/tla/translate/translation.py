@@ -154,9 +154,10 @@ class _Pass:
     def _fairness(self, liveness: Sequence[Property]) -> None:
         result, formulas, spec = self._result, self._formulas, self._model.config.specification
         matcher = Matcher(formulas, [case for case, _ in result.actions], self._whole, self._variables)
+        claimed = {each.text for each in self._model.config.properties}  # `without` means these, not the fairness
         whole = (Conjunct(each, (), (spec.text,)) for each in self._temporal if spec)
         for conjunct in (part for each in whole for part in each.parts(formulas)):
-            if names := {*conjunct.names}.intersection(self._choices.without):
+            if names := {*conjunct.names}.intersection(self._choices.without) - claimed:
                 result.left_out |= names
                 result.has_all_fairness = False
             elif liveness or any(each.needs_behaviour for each in result.properties):

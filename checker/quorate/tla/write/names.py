@@ -41,9 +41,13 @@ class Names:
         self.sorts: list[str] = []
 
     def own(self, key: Hashable, word: str, *, may_share: Collection[str] = ()) -> str:
-        """The name of a declaration of the author."""
+        """The name of a declaration of the author. If it must change, it becomes no other word of the author."""
+
+        def is_free(name: str) -> bool:
+            return (name in may_share or self._is_free(name)) and (name == word or name not in self._authors)
+
         if key not in self._of:
-            self._of[key] = self._declare(word, lambda name: name in may_share or self._is_free(name))
+            self._of[key] = self._declare(word, is_free)
         return self._of[key]
 
     def value(self, key: Hashable, word: str) -> str:

@@ -74,7 +74,7 @@ class _Writer:
         sorts = {names.own(("setting", name), name): sort for name, sort in translation.parameters.sorts.items()}
         names.sorts = [*sorts]
         variables = {names.value(("variable", name), name): name for name in model.variables}
-        properties = {names.own(id(each), each.word): each for each in translation.properties}
+        properties = {self._property_name(each): each for each in translation.properties}
         types = {name: self._types.text(translation.ty.variable(name), name, name) for name in model.variables}
         actions: dict[str, Case] = {}
         for case, _ in translation.actions:
@@ -97,6 +97,10 @@ class _Writer:
         by_name = {name: item for item, name in self._elements.items()}
         named = {self._names.value(each, each.word): each for each in self._expressions.constants}
         return Written(text, [span for _, span in found], self._types, variables, by_name, actions, properties, named)
+
+    def _property_name(self, part: Property) -> str:
+        """A part of a property does not take the name of another one."""
+        return self._names.own(id(part), part.word) if part.word == part.origin else self._names.invented(part.word)
 
     def _section(self, fill: Callable[[], None]) -> list[_Line]:
         self._lines = []
