@@ -64,12 +64,16 @@ class Source:
 
     `invariants` are given for a spec from outside the file, and count as if it declared them. The `host` of each
     is the spec as it was then, before any edit.
+
+    A spec that `is_for_proof` is the translation of a module that only proofs use. They cover all bounds of its
+    unbounded types, and the translator has made sure that large ones are exact. So these types can be anywhere.
     """
 
     name: str
     text: str
     invariants: tuple[Source, ...] = field(default=(), compare=False, repr=False)
     host: Source | None = field(default=None, compare=False, repr=False)
+    is_for_proof: bool = field(default=False, compare=False, repr=False)
 
     @cached_property
     def lines(self) -> tuple[str, ...]:

@@ -18,6 +18,7 @@ from quorate.search.progress import OnProgress
 from quorate.search.reporting.forecast import command_line
 from quorate.support.budget import STOPS, Budget, cause_of
 from quorate.verdict import Assurance, ObligationResult, ProofGraph, PropertyResult, Status, Verdict
+from quorate.verdict.notes import Note, NoteKind, note_text
 from quorate.verdict.proof import SpuriousRun
 
 PATIENCE = 60.0
@@ -157,11 +158,14 @@ def _notes(spec: ir.Spec, declared: ir.InstanceDecl, decl: ir.InstanceDecl) -> I
     settings = [f"--set={name}={size}" for name, size in (grown if spec.instances else decl.sizes)]
     settings += [f"--set={each.name}={each.most}" for each in given_bounds(spec, decl)]
     command = command_line("hunt", spec, decl.name, settings)
-    yield f"a proof failed, and a short hunt found this run; to hunt in the same instance: {command}"
+    fact = "a proof failed, and a short hunt found this run"
+    yield note_text(Note(NoteKind.OTHER, fact, f"to hunt in the same instance: {command}"))
     for constraint in (each for each in declared.constraints if each not in decl.constraints):
         yield f"this run ignores the instance's constraint `{text(constraint.span)}`; delete it before you hunt"
     for name in (sort.name for sort in spec.sorts if grown == [(sort.name, 2)]):
-        assumption = f"assume forall a in {name}, b in {name}: a == b"
+        formula = f"forall a in {name}, b in {name}: a == b"
+        assumption = f"assume {formula}"
         if any(role.name == name for role in spec.roles):
             assumption = f"single role {name}"
-        yield f"this run has a second {name}. If there is only one, say so: `{assumption}`"
+        advice = f"this run has a second {name}. If there is only one, say so: `{assumption}`"
+        yield note_text(Note(NoteKind.OTHER, "", advice, formula))

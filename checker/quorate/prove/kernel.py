@@ -69,6 +69,8 @@ class Accepted:
     `safe`: each step is defined and stays within the ranges. A refinement inherits nothing without that.
     `finite_only`: the liveness properties that rest on a property whose proof needs an order to end, with its name.
     `lacks`: the subjects whose side conditions are open.
+    `until_undefined`: further properties of safety whose proofs use nothing that is open, although a step that changes
+    what they read may be undefined. They hold in each state that defined steps reach.
     """
 
     proved: frozenset[str] = frozenset()
@@ -76,6 +78,7 @@ class Accepted:
     complete: bool = False
     finite_only: Mapping[str, str] = field(default_factory=dict)
     lacks: Mapping[str, Lack] = field(default_factory=dict)
+    until_undefined: frozenset[str] = frozenset()
 
     @property
     def inheritable(self) -> frozenset[str]:
@@ -101,10 +104,20 @@ def accept(
         premises |= liveness.get(o.about, set())  # a helpful step must be enabled in the spec, not only as a formula
     ending = {p: root for root in needing_an_end(plan.spec) for p in _failed([], needs, {root}) if p in liveness}
     lacks = {} if witnesses.has_start() else dict.fromkeys((*properties, DEFINEDNESS), Lack.START)
-    failed = _failed([o for o in plan.obligations if o not in needs], needs, {*unattempted, *lacks, *ending})
+    lost, doubted = [o for o in plan.obligations if o not in needs], {*unattempted, *lacks, *ending}
+    failed = _failed(lost, needs, doubted)
+    is_whole = not plan.refused and not any(c.is_assertion for step in plan.transitions for c in step.checks)
+    further = failed - _failed(lost, needs, doubted, needs_defined_steps=not is_whole) - liveness.keys()
     lacks |= {p.name: lack for p in plan.spec.liveness if p.name not in failed and (lack := witnesses.lack_of_run(p))}
     failed |= lacks.keys()  # a vacuous property is true, so others may rest on it
-    return Accepted(frozenset(properties - failed), failed.isdisjoint(conditions), not failed, ending, lacks)
+    return Accepted(
+        frozenset(properties - failed),
+        failed.isdisjoint(conditions),
+        not failed,
+        ending,
+        lacks,
+        frozenset(further & properties),
+    )
 
 
 def _premises(o: Obligation, answer: Discharged) -> set[str]:
@@ -116,7 +129,13 @@ def _premises(o: Obligation, answer: Discharged) -> set[str]:
     return {*o.rests_on, *(f.source for f in facts if f.source)}
 
 
-def _failed(lost: list[Obligation], needs: Mapping[Obligation, set[str]], doubted: AbstractSet[str]) -> set[str]:
+def _failed(
+    lost: list[Obligation],
+    needs: Mapping[Obligation, set[str]],
+    doubted: AbstractSet[str],
+    *,
+    needs_defined_steps: bool = True,
+) -> set[str]:
     """The subjects of the `lost` obligations, and of all that rest on one.
 
     A goal rests on its step being defined. All rest on the initial states being defined: only then do the ranges hold.
@@ -124,7 +143,7 @@ def _failed(lost: list[Obligation], needs: Mapping[Obligation, set[str]], doubte
     failed, undefined, left = set(doubted), set[_Moment](), list(needs)
 
     def stands(o: Obligation) -> bool:
-        moments = (_State.INITIAL,) if o.decided == "frame" else (_State.INITIAL, _moment(o))
+        moments = (_State.INITIAL,) if o.decided == "frame" or not needs_defined_steps else (_State.INITIAL, _moment(o))
         return needs[o].isdisjoint(failed) and undefined.isdisjoint(moments)
 
     while True:

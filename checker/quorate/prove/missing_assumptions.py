@@ -17,6 +17,7 @@ from quorate.prove.planning.transitions import range_of
 from quorate.prove.reporting.size_limits import follows
 from quorate.support.frozen import frozen
 from quorate.verdict import Verdict
+from quorate.verdict.notes import Note, NoteKind, note_text
 
 
 @frozen
@@ -53,8 +54,12 @@ def with_advice(
         replace(o, diagnosis=replace(o.diagnosis, advice=advice)) if o.diagnosis and o.name in helped else o
         for o in found.obligations
     )
-    note = f"if the real system guarantees it, add {advice}"
+    note = advice_to_assume(line.removeprefix("assume "), advice)
     return replace(found, obligations=tuple(obligations), notes=(*found.notes, note))
+
+
+def advice_to_assume(formula: str, advice: str) -> str:
+    return note_text(Note(NoteKind.OTHER, "", f"if the real system guarantees it, add {advice}", formula))
 
 
 def ranges_in(plan: ProofPlan, type_: ty.Type) -> Iterator[ty.Range]:

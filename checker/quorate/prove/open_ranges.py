@@ -19,6 +19,7 @@ from quorate.prove.planning.obligations import Obligation, ProofPlan
 from quorate.prove.planning.transitions import DEFINEDNESS, range_of
 from quorate.prove.solver.results import Discharged
 from quorate.verdict import PropertyResult, Status, Verdict
+from quorate.verdict.notes import Note, NoteKind, note_text
 
 Attempt = Callable[[Mapping[str, RangeEnds]], tuple[Sequence[Discharged], Accepted]]
 """Proves the spec with only these ends of the ranges of some variables."""
@@ -45,9 +46,10 @@ def with_open_ranges(found: Verdict, plan: ProofPlan, results: Sequence[Discharg
         within = ["only for runs within the constraint"] * (p.name in plan.constraints.dependent)
         return replace(p, status=Status.HOLDS, message=", and ".join([*within, f"the range of {listed} is open"]))
 
+    advice = (note_text(Note(NoteKind.BOUNDS, "", each)) for each in notes)
     rows = tuple(map(row, found.properties))
     is_safe = accepted.safe and not failed and all(p.status is Status.HOLDS or p.kind == "liveness" for p in rows)
-    found = replace(found, properties=rows, notes=(*found.notes, *notes), is_safe_without_ranges=is_safe)
+    found = replace(found, properties=rows, notes=(*found.notes, *advice), is_safe_without_ranges=is_safe)
     if is_safe and all(p.status is Status.HOLDS for p in rows):
         return replace(found, reason=f"the range of {listed} is open; the properties hold until a value leaves it")
     return found

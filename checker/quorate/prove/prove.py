@@ -294,10 +294,11 @@ def planned(
     in_transit: bool = False,
     left_out: Sequence[str] = (),
     kept: Mapping[str, RangeEnds] | None = None,
+    wanted: Callable[[ir.Property], bool] | None = None,
 ) -> ProofPlan:
     """All obligations of a spec, without the parts that have an unsupported construct.
 
-    For `inherited` and `kept`, see `plan`.
+    For `inherited`, `kept` and `wanted`, see `plan`.
     With `only`, it has the obligations that match these patterns. Raises SpecError (Q0901, Q0902, Q0904) if nothing is
     left to prove. `endless`: no order is known to have a last element.
     """
@@ -306,7 +307,7 @@ def planned(
     refusals: list[Refusal] = []
     while True:
         try:
-            found = with_liveness(plan(spec, inherited, refusals, partial(may_select, only), kept))
+            found = with_liveness(plan(spec, inherited, refusals, wanted or partial(may_select, only), kept))
             found = without_ends(found, {order.name for order in spec.orders}) if endless else with_finite_sets(found)
             found = with_reach(with_counting(found))
             break

@@ -25,11 +25,15 @@ class NoteKind(Enum):
 
 @frozen
 class Note:
-    """A `fact` that a check has found, and the `advice` that follows from it. Either can be empty."""
+    """A `fact` that a check has found, and the `advice` that follows from it. Either can be empty.
+
+    If the advice is to add an `assumption`, this is its formula.
+    """
 
     kind: NoteKind
     fact: str
     advice: str = ""
+    assumption: str = ""
 
 
 class _NoteText(str):

@@ -78,7 +78,7 @@ def can_disable(spec: ir.Spec, body: Body) -> bool:
 
 def misuses(spec: ir.Spec) -> tuple[Diagnostic, ...]:
     """The errors for all that would depend on the bound of an unbounded type."""
-    if not unbounded_types(spec):
+    if not unbounded_types(spec) or spec.source.is_for_proof:
         return ()
     uses = _Uses(spec)
     return (*uses.of_keys(),) or (*uses.of_spec(),)
@@ -164,7 +164,7 @@ class _Uses:
         A quantifier is allowed if one value shows this result, because each greater bound has that value too.
         """
         signs = [0] * len(children(x))
-        chosen = [binder for binder in binders(x) if binder not in computed_names(x)]
+        chosen = [binder for binder in binders(x) if binder not in computed_names(x) and not binder.sparse]
         match x:
             case ir.Read():
                 yield from self.refuse(bounds_in(x), "a formula cannot use its end", x.span, _A_RANGE)

@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import replace
 from functools import partial
-from itertools import dropwhile, takewhile
+from itertools import dropwhile, pairwise, takewhile
 from typing import Literal, TypeAlias
 
 from quorate.bounds import Limit
@@ -24,7 +24,9 @@ from quorate.language.analyses.order_bounds import false_past_the_end
 from quorate.language.analyses.preconditions import Preconditions, given
 from quorate.language.analyses.ranges import is_some
 from quorate.language.analyses.unbounded import bounds_in, can_disable, given_bounds, unbounded_in, unbounded_types
+from quorate.language.canonical import canonical_form
 from quorate.language.ir import build
+from quorate.language.passes.map_changes import has_unbounded_keys, with_plain_map_changes
 from quorate.language.traverse import (
     Body,
     children,
@@ -101,10 +103,24 @@ def without_ghost_cuts(spec: ir.Spec) -> ir.Spec:
 
 def with_any_bounds(spec: ir.Spec) -> ir.Spec:
     """The spec for a proof: its steps stay within the bounds, which are large enough for the initial values."""
+    spec = with_plain_map_changes(spec) if spec.source.is_for_proof else spec
     for name in unbounded_types(spec):
         cuts = _Cuts(spec, name, None)
         spec = _assuming(cuts.applied(), f"bound of {name}", cuts.room.at_start(for_proof=True))
-    return spec
+    return _with_equal_bounds(spec) if spec.source.is_for_proof else spec
+
+
+def _with_equal_bounds(spec: ir.Spec) -> ir.Spec:
+    """So a quantifier over one type reaches the values that are stored in another."""
+    names = unbounded_types(spec)
+
+    def equalised(decl: ir.InstanceDecl) -> ir.InstanceDecl:
+        most = ir.Const(max((each.most for each in given_bounds(spec, decl)), default=0), type=t.Int(), span=decl.span)
+        return replace(decl, constants=tuple((name, most if name in names else own) for name, own in decl.constants))
+
+    bounds = [ir.Read(name, type=t.Int(), span=spec.span, origin=ir.Origin.BOUND) for name in names]
+    spec = replace(spec, instances=tuple(map(equalised, spec.instances)))
+    return _assuming(spec, "equal bounds", (build.compare(a, "==", b) for a, b in pairwise(bounds)))
 
 
 def with_room(spec: ir.Spec) -> ir.Spec:
@@ -162,10 +178,27 @@ class _Room:
 
     def to_run(self, statement: ir.Statement) -> _Conditions:
         """The conditions of a statement, without those of the statements in it."""
+        values = expressions(statement) if isinstance(statement, ir.Assign | ir.Let) else ()
+        keys = tuple(x for each in values if has_unbounded_keys(self.spec, each) for x in self._to_change_maps(each))
         if not isinstance(statement, ir.Assign):
-            return ()
+            return keys
         type_ = next(v.type for v in self.spec.variables if v.name == statement.variable)
-        return *self._messages.conditions(statement.value), *self.to_store(statement.value, type_)
+        return *keys, *self._messages.conditions(statement.value), *self.to_store(statement.value, type_)
+
+    def _to_change_maps(self, value: ir.Expr) -> Iterator[ir.Expr]:
+        """The conditions of the keys at which it may change a map. For a key without any, a step can be undefined."""
+        parts = [*subterms(self.analysis.inlined(value))]
+        changes = (each for each in parts if isinstance(each, ir.WithAt))
+        keys = {
+            canonical_form(x.key): (x.key, x.operand.type.key) for x in changes if isinstance(x.operand.type, t.Map)
+        }
+        for part in parts:
+            match part:
+                case ir.MapOf(ir.Binder(sparse=True, type=item), ir.If(ir.Binary("in", _, among))):
+                    keys[canonical_form(among)] = among, t.Set(item)
+        for key, type_ in keys.values():
+            if free(key) <= free(value) and self.analysis.total(key):
+                yield from self.to_store(key, type_)
 
     def to_update(self, updates: Body, later: _Conditions = ()) -> _Conditions:
         """The conditions of ghost updates, and the `later` ones, in terms of the state before the updates."""

@@ -294,6 +294,21 @@ def exists(variables: Iterable[Term], body: Term) -> Term:
     return _quantifier("exists", variables, body)
 
 
+def without_equated(formula: Term) -> Term:
+    """`exists x: x == e and p(x)` becomes `p(e)`, also in a disjunction."""
+    if formula.op == "or":
+        return or_(*map(without_equated, formula.args))
+    if formula.op != "exists":
+        return formula
+    variables, body = formula.bound, without_equated(formula.args[0])
+    for sides in (x.args for x in (body.args if body.op == "and" else (body,)) if x.op == "eq"):
+        for variable, value in (sides, sides[::-1]):
+            if variable in variables and variable.name not in value.free:
+                others = (each for each in variables if each != variable)
+                return without_equated(exists(others, substitute(body, {variable.name: value})))
+    return exists(variables, body)
+
+
 def count(variables: tuple[Term, ...], member: Term) -> Term:
     if not variables or member.op == "false":
         return ite(member, integer(1), integer(0))

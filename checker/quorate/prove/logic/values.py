@@ -133,6 +133,7 @@ class Signature:
         self.messages = {m.name: m.layout for m in spec.messages}
         self.counter: Iterator[int] = itertools.count()
         self.reified: list[Objects] = []
+        self._representatives: dict[tuple[ty.Type, SymbolicValue], Term] = {}
         self._counts = cache(lambda type_: (self._combinations(type_, max), self._combinations(type_, sum)))
 
     def fresh(self, sort: Sort) -> Term:
@@ -303,9 +304,11 @@ class Signature:
         """The element that represents a set, map or sequence."""
         if value.object is not None:
             return value.object
-        variable = self.fresh(self.sort(type_))
-        same = self.equal(type_, self.symbol_of(type_, variable), self._always_valid(type_, value))
-        return representative(variable, same, {each.name for each in self.spec.constants})
+        if (type_, value) not in self._representatives:
+            variable = self.fresh(self.sort(type_))
+            same = self.equal(type_, self.symbol_of(type_, variable), self._always_valid(type_, value))
+            self._representatives[type_, value] = representative(variable, same, {x.name for x in self.spec.constants})
+        return self._representatives[type_, value]
 
     def _always_valid(self, type_: ty.Type, value: SymbolicValue) -> SymbolicValue:
         """An equal value that is one of the type whatever its scalars are, as the axiom of a representative needs.

@@ -20,6 +20,7 @@ from quorate.language.canonical import canonical_form
 from quorate.language.control_paths import Path, paths
 from quorate.language.refinement.names import start_of, within_refinement
 from quorate.language.traverse import everything
+from quorate.prove.counting.small_sorts import small_sorts
 from quorate.prove.counting.thresholds import Threshold
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.definedness import has_value
@@ -277,6 +278,7 @@ class _Planner:
             cases += [nodes for name, nodes in self.spec.fixed_sizes.items() if ty.Sort(name) == of]
             known = t.eq(size, t.integer(cases[0])) if cases else t.le(t.integer(1), size)
             yield Assumption(f"size of {ty.show(of)}", known)
+        yield from small_sorts(self.e.analysis)
 
     def constant_ranges(self) -> Iterable[Assumption]:
         for c in self.spec.constants:

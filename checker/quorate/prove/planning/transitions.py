@@ -12,13 +12,15 @@ from dataclasses import dataclass, field, replace
 from typing import Literal, TypeAlias
 
 from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.analyses.expressions import conjuncts
 from quorate.language.control_paths import Bound, Check, Choose, Define, Guard, Item, Path
 from quorate.prove.logic.definedness import conditions
 from quorate.prove.logic.environment import Environment
 from quorate.prove.logic.evaluate import SymbolicEvaluator
 from quorate.prove.logic.symbols import Parameter
 from quorate.prove.logic.terms import Term
-from quorate.prove.logic.values import NotInLogic, SymbolicValue, has_range
+from quorate.prove.logic.values import NotInLogic, RecordV, SymbolicValue, has_range, valid_case
 from quorate.prove.planning.assumptions import Assumption, Basis
 from quorate.prove.planning.network import were_sent
 from quorate.source import Diagnostic, Span, SpecError
@@ -189,6 +191,16 @@ class _Taking:
 
     def add_guard(self, condition: ir.Expr) -> None:
         self.add_fact("guard", self.e.truth(condition, self.env), is_guard=True)
+        for part in conjuncts(condition):
+            self.narrow_case(part)
+
+    def narrow_case(self, guard: ir.Expr) -> None:
+        """After `require x is kind`, the later formulas need not distinguish the cases of `x`."""
+        match guard:
+            case ir.Binary("==", ir.FieldOf(ir.Local(uid=uid) as whole, ty.CASE), ir.Const() as case):
+                union, value = ty.union(self.e.spec, whole.type), self.env.locals[uid]
+                if union and isinstance(value, RecordV):
+                    self.env = self.env.bind(uid, valid_case(union, {**value.fields, ty.CASE: self.e.constant(case)}))
 
     def add_fact(self, name: str, formula: Term, *, is_guard: bool = False) -> None:
         self.named[name] += 1

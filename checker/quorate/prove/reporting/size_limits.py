@@ -9,15 +9,15 @@ from bisect import bisect_left
 from collections.abc import Container, Iterator, Sequence
 from contextlib import closing
 from functools import partial
-from itertools import combinations
 
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.traverse import reached
 from quorate.prove.counting.first_order import unknown_totals
+from quorate.prove.counting.small_sorts import has_at_most
 from quorate.prove.counting.sums import totals
 from quorate.prove.logic import terms as t
-from quorate.prove.logic.symbols import LogicVariable, instance_sorts
+from quorate.prove.logic.symbols import instance_sorts
 from quorate.prove.logic.terms import Term
 from quorate.prove.logic.values import SetV
 from quorate.prove.planning.assumptions import Assumption
@@ -112,6 +112,4 @@ def _singletons(plan: ProofPlan) -> Iterator[Assumption]:
 
 def _at_most(sort: ty.Sort | ty.Order, most: int) -> Term:
     """The limit in terms of elements, or of `size`. The two are equivalent, but not for the solver."""
-    elements = [t.var(LogicVariable("a", i), sort) for i in range(most + 1)]
-    two_are_equal = t.forall(elements, t.or_(*(t.eq(a, b) for a, b in combinations(elements, 2))))
-    return t.or_(two_are_equal, t.le(t.built_in("size", sort), t.integer(most)))
+    return t.or_(has_at_most(sort, most), t.le(t.built_in("size", sort), t.integer(most)))

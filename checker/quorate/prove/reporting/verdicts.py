@@ -15,11 +15,13 @@ from quorate.prove.reporting.proof_graph import proof_graph
 from quorate.prove.reporting.remarks import Remarks
 from quorate.prove.solver.results import Discharged, result
 from quorate.verdict import Assurance, PropertyResult, Status, Verdict
+from quorate.verdict.notes import Note, NoteKind, note_text
 
 _NO_START = (
     "no initial state was found that satisfies the assumptions, so a proof may be vacuous; "
     "declare an instance that has one, and try it with `quorate check`"
 )
+_MAY_BE_UNDEFINED = "only until a step is undefined"
 _CONTRADICTORY = "no state satisfies all properties: they are contradictory"
 
 
@@ -32,6 +34,10 @@ def verdict(plan: ProofPlan, remarks: Remarks, results: Sequence[Discharged], ac
     )
     safety = (p for p in plan.spec.provable if isinstance(p, ir.Property))
     properties = tuple(_property(p, results, p.name in accepted.proved) for p in safety)
+    properties = tuple(
+        replace(p, status=Status.HOLDS, message=_MAY_BE_UNDEFINED) if p.name in accepted.until_undefined else p
+        for p in properties
+    )
     liveness = tuple(liveness_results(plan, results, accepted))
     unproved = [p.name for p in (*properties, *liveness) if p.name not in accepted.proved]
     reasons = [_reason([r for r in results if r.status != "proved"]), _CONTRADICTORY * remarks.is_contradictory]
@@ -130,7 +136,8 @@ def _reason(failed: list[Discharged]) -> str:
 
 def _notes(plan: ProofPlan, remarks: Remarks) -> Iterable[str]:
     if not any(p.kind == "reachable" for p in plan.spec.properties):
-        yield "the spec has no `reachable`, so the proof would also accept a protocol that does nothing"
+        advice = "the spec has no `reachable`, so the proof would also accept a protocol that does nothing"
+        yield note_text(Note(NoteKind.OTHER, "", advice))
     if any(p.kind == "terminal" for p in plan.spec.properties):
         yield "a proof does not cover deadlocks or `terminal`: `quorate check` does, for an instance"
     for name in remarks.idle:
