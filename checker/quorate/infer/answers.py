@@ -17,6 +17,7 @@ from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.analyses.transit import stores
 from quorate.language.load import expressions_about, reload
+from quorate.prove.missing_intersections import with_intersections
 from quorate.prove.prove import for_every_size
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.search.agenda import proof_agenda
@@ -51,8 +52,9 @@ def find_lemmas(
         in_transit |= bool(stores(whole))
     search = RepairOptions(replace(options, in_transit=in_transit), budget.seconds_left, known, hunt)
     found = repair(spec, search, progress)
+    verdict = _with_false(_as_it_is(spec, found), found.false)
     result = ProofRepair(
-        _with_false(_as_it_is(spec, found), found.false),
+        verdict if found.patch else with_intersections(spec, verdict),
         spec.source.text,
         candidates=tuple(dict.fromkeys(clause_texts(spec, found.unproved))),
         stuck=found.stuck,

@@ -145,10 +145,16 @@ class Quantities:
         terms, flying = self._terms, self._operators.in_transit
         sets = [terms.of(terms.make.read(v)) for v in self._operators.messages.values() if isinstance(v.type, ty.Set)]
         sets += [each.term for each in self._parts if isinstance(each.term.type, ty.Set) and not each.guards]
+        sets = [each for each in sets if isinstance(each.type, ty.Set) and self._is_countable(each.type.item)]
         yield from (terms.of(ir.Size(each.expr, type=ty.Int(), span=terms.spec.span)) for each in sets)
         for number, guards in self._amounts:
-            yield from (self._total(x, guards, number) for x in number.variables if x.type not in flying)
+            keys = (x for x in number.variables if x.type not in flying and self._is_countable(x.type))
+            yield from (self._total(x, guards, number) for x in keys)
         yield from self._filtered(self._filters())
+
+    def _is_countable(self, item: ty.Type) -> bool:
+        """Whether a proof can count such values."""
+        return not any(isinstance(each, ty.Set | ty.Map | ty.Seq) for each in ty.types_in(item, self._terms.spec))
 
     def finer_totals(self) -> Iterator[Guarded]:
         """The sizes and sums with two tests of one key, which read different variables."""
@@ -169,6 +175,7 @@ class Quantities:
         ]
 
     def _filtered(self, filters: Sequence[tuple[Term, ...]]) -> Iterator[Term]:
+        filters = [tests for tests in filters if all(self._is_countable(x.type) for x in tests[-1].variables)]
         for tests in filters:
             yield from (self._total(x, tests) for x in tests[-1].variables if not isinstance(x.type, ty.Enum))
         for tests, (number, guards) in product(filters, self._amounts):

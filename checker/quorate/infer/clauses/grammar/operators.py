@@ -130,7 +130,9 @@ class Operators:
 
     def _is_long(self, kind: ty.Message | ty.Record) -> bool:
         """Whether one variable for an item is better than one for each field."""
-        return len(ty.fields(self.spec, kind)) > 2 and not ty.union(self.spec, kind)
+        if union := ty.union(self.spec, kind):
+            return any(isinstance(each, ty.Record) and self._is_long(each) for each in union.members.values())
+        return len(ty.fields(self.spec, kind)) > 2
 
     def _with_heads(self, path: Operator) -> Operator:
         uses = [use for part in subterms(path.expr) for use in self.usage.places(part)]
@@ -194,10 +196,29 @@ class Operators:
             for part in map(make.binder, (type_.item, *quorums)):
                 test = build.compare(make.local(part), "in" if part.type == type_.item else "subset", path.expr)
                 yield self._with_heads(Operator((*path.parameters, part), test, ty.Bool(), path.cost, path.guards))
+            yield from self._in_some_item(path, type_.item)
         elif isinstance(type_, ty.Quorum):
             member = make.binder(next(each.of for each in self.spec.quorums if each.name == type_.name))
             test = build.compare(make.local(member), "in", path.expr)
             yield self._with_heads(Operator((*path.parameters, member), test, ty.Bool(), path.cost, path.guards))
+
+    def _in_some_item(self, path: Operator, type_: ty.Type) -> Iterator[Operator]:
+        """The tests of a set or a sequence, for some item of a set: `exists a in sets: x in a`."""
+        if not isinstance(type_, ty.Set | ty.Seq):
+            return
+        item = self._make.binder(type_, path.expr)
+        for inner in self._inside(Operator(path.parameters, self._make.local(item), type_, path.cost + GUARD)):
+            tests = [inner]
+            if inner.type != ty.Bool() and is_scalar(inner.type):
+                value = self._make.binder(inner.type)
+                is_value = build.compare(
+                    self._make.local(value), "<=" if isinstance(inner.expr, ir.Length) else "==", inner.expr
+                )
+                tests = [replace(inner, parameters=(*inner.parameters, value), expr=is_value, type=ty.Bool())]
+            for each in (each for each in tests if each.type == ty.Bool()):
+                for test in (each.expr, build.negated(each.expr))[: 1 + isinstance(type_, ty.Set)]:
+                    some = build.quantified("exists", (item,), build.all_of((*each.guards, test)))
+                    yield self._with_heads(Operator(each.parameters, some, ty.Bool(), each.cost, path.guards))
 
     def _in_queue(self, path: Operator, length: ir.Expr, type_: ty.Type) -> Operator:
         """`x in s` for a sequence, in the form that the elaborator gives it."""
