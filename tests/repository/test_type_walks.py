@@ -12,6 +12,7 @@ OPEN_ON_PURPOSE = {
     "display.py: from_value",  # hands the other types to a function that refuses unknown ones
     "encoding.py: fitting",  # the same
     "encoding.py: least_shape",  # the same
+    "printer.py: values",  # hands them to the printer of `export`, which is exhaustive
     "instances.py: _value",  # hands the other types to the type checker
     "overrides.py: _value",  # None refuses the value
     "overrides.py: _wanted",  # words the refusal

@@ -10,6 +10,7 @@ from functools import cached_property, partial
 from itertools import islice
 from typing import TypeVar
 
+from quorate.bounds import Limit
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import CutStep, FailedStep, Interpreter, State
@@ -152,6 +153,8 @@ class Comparison:
             if isinstance(step, FailedStep):
                 raise step.error
             if isinstance(step, CutStep):
+                if isinstance(step.bound, Limit) and step.bound.name in self._written.types.listed:
+                    continue  # the reference evaluator ends its choices there, too
                 raise EvaluationError(_TOO_SMALL[-1], "a bound is too small", self._spec.span, "range")
             found.add(self._row(step.state))
         return found

@@ -11,7 +11,6 @@ from quorate.interpret.display import to_value
 from quorate.interpret.domains import Domains
 from quorate.language import types
 from quorate.tla.translate import sets
-from quorate.tla.translate.parameters import elements
 from quorate.tla.translate.translation import Translation
 from quorate.tla.translate.types import (
     EMPTY,
@@ -42,7 +41,9 @@ _LARGEST_TABLE = 10_000
 
 class Decoder:
     def __init__(self, written: Written, translation: Translation) -> None:
-        self._ty, self._products, self._sorts = translation.ty, written.types.products, translation.parameters.sorts
+        self._ty, self._products, self._settings = translation.ty, written.types.products, written.settings
+        sorts = translation.parameters.sorts.items()
+        self._sorts: Mapping[str, Any] = {name: self._settings.get(sort, sort.value) for name, sort in sorts}
         self._names: Mapping[str, Value] = {**written.types.atoms, **written.elements}
         self._tables: dict[tuple[Type, types.Type], dict[Value, object]] = {}
 
@@ -126,7 +127,7 @@ class Decoder:
     def _keys(self, total: Map) -> Iterable[Value]:
         assert total.domain is not None
         if isinstance(total.domain, Interval):
-            return sets.numbers(total.domain)
+            return sets.numbers(total.domain, self._settings)
         if isinstance(total.domain, Product):
-            return itertools.product(*(elements(self._sorts[name]) for name in total.domain.sorts))
-        return total.domain.values.union(*(elements(self._sorts[name]) for name in total.domain.sorts))
+            return itertools.product(*(self._sorts[name] for name in total.domain.sorts))
+        return total.domain.values.union(*(self._sorts[name] for name in total.domain.sorts))

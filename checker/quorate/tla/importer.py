@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager
 from dataclasses import replace
 from itertools import combinations
@@ -24,7 +24,7 @@ from quorate.tla.errors import (
     Unsupported,
     UnsupportedProperty,
 )
-from quorate.tla.loading import Doubt, LoadedModule, deep_calls
+from quorate.tla.loading import LAST_NUMBER, Doubt, LoadedModule, deep_calls
 from quorate.tla.request import Request
 from quorate.tla.resolve.expressions import Definition
 from quorate.tla.runs import Runs
@@ -49,17 +49,23 @@ class Import:
     def __init__(self, request: Request) -> None:
         self._request, self._slack, self._outliers = request, 0, list[Row]()
         self._possible_ties: list[Span] = []
+        self._signed: set[str] = set()
         with self._working():
             self.module = LoadedModule(request)
             self._model = self.module.model
             self._samples = Samples(self.module.reference, self._model.config, self._model.order)
             self._model.behaviour()
             self._samples.explore(request.without)
-            self._choices = Choices(request.without, request.is_kept, request.unbounded, symmetric=self._symmetric())
+            choices = Choices(request.without, request.is_kept, request.unbounded, symmetric=self._symmetric())
+            self._choices = replace(choices, for_proof=request.for_proof, lemmas=self.module.lemmas)
             finds_ties = not request.is_kept and not self._samples.reference.ambiguous  # one warning is enough
-            self._style = Style(request.unbounded, self._choices.symmetric is not None, finds_ties)
+            self._style = Style(request.unbounded, self._choices.symmetric is not None, finds_ties, request.for_proof)
             self._translate()
             self._settle()
+
+    @property
+    def _is_for_user(self) -> bool:
+        return self._request.is_kept and not self._request.for_proof
 
     @property
     def uses_symmetry(self) -> bool:
@@ -74,6 +80,12 @@ class Import:
         weaker = (each.span for each in self._translation.fairness if not each.is_exact and self._request.is_kept)
         clashes = (each for each in self._translation.ty.clashes if each and not self._choices.is_strict(each))
         return *self.module.warnings(), *Doubt.TIE.at(ties), *Doubt.WEAKER.at(weaker), *Doubt.CLASH.at(clashes)
+
+    def allow_negative_numbers(self, variables: Iterable[str]) -> None:
+        """Writes the spec again, without the guess that these variables have only natural numbers."""
+        self._signed.update(variables)
+        with self._working():
+            self._settle()
 
     def require_root_names(self, text: str) -> None:
         """Raises BadModule if a formula of the spec has a name that the module gives to something else."""
@@ -97,8 +109,7 @@ class Import:
                     self._settle()
 
     def _with_notes(self, verdict: Verdict) -> Verdict:
-        notes = [f"`{name}` of the module is left out" for name in sorted(self._translation.left_out)]
-        return replace(verdict, notes=(*notes, *verdict.notes))
+        return replace(verdict, notes=(*self.runs.left_out_notes, *verdict.notes))
 
     def _symmetric(self) -> frozenset[Value] | None:
         """The sets all of whose permutations are symmetries."""
@@ -134,16 +145,19 @@ class Import:
             for row in self._outliers:
                 self._ranges.exceed(self._samples.state(row))
             self._ranges.cover(map(self._samples.state, self._samples.seen if self._outliers else ()))
+            self._ranges.sign(self._signed | self._translation.start.signed)
             written = write(self._translation, self._ranges, self._style)
             if self._translation.ty.changed:  # a conversion has merged enums
                 self._translation = settled(self._translation, self._choices)
                 self._ranges = self._guessed()
                 continue
-            source = Source(f"<translation of {self._request.path}>", written.text)
+            source = Source(
+                f"<translation of {self._request.path}>", written.text, is_for_proof=self._request.for_proof
+            )
             self.runs = Runs(source, written, self._translation, self._samples)
             try:
                 with self._in_module():
-                    source = replace(source, text=arranged(source)) if self._request.is_kept else source
+                    source = replace(source, text=arranged(source)) if self._is_for_user else source
                     self.loaded = load_source(with_invariants(source, self._request.spec_invariants))
                     return Comparison(self.loaded.spec, written, self._translation, self._samples).run()
             except Misfit as misfit:
@@ -203,6 +217,9 @@ class Import:
             if found and found[0].code == "Q0512" and not any(map(self._samples.is_explored, self._samples.initial())):
                 span, message = self._model.behaviour().inits[0].expr.span, "the model has no initial state"
                 raise Undefined(message, span, "check `Init`, the constants and the constraints") from None
+            if found and found[0].code == "Q0509" and self._translation.numbers.has_cut_quantifier:
+                message = f"an assumption needs a number above {LAST_NUMBER} from an infinite set"
+                raise Unsupported(message, self._origin(found[0].span), "give its quantifier a range") from None
             if found and found[0].code == "Q0322":
                 message = f"this field is ambiguous in the translation: {found[0].message}"
                 raise Unsupported(message, self._origin(found[0].span), "rename the field") from None

@@ -16,10 +16,13 @@ from quorate.tla.lexical import read
 from quorate.tla.modules import Modules
 from quorate.tla.reference import Evaluator
 from quorate.tla.request import Request
+from quorate.tla.resolve.limits import drop_limiting_settings, drop_search_sections
 from quorate.tla.resolve.model import Model, check_hidden_names
 from quorate.tla.values import Order
 
 _MOST_CALLS = 8000
+LAST_NUMBER = 3
+"""Where `Nat` ends in the runs in which the translation for a proof is compared with its module."""
 
 
 class Doubt(Enum):
@@ -41,18 +44,28 @@ class Doubt(Enum):
 class LoadedModule:
     """`unchecked` has the assumptions that cannot be evaluated with so much `work` for each.
 
-    Raises a Refusal, also for a false assumption. For `is_exact`, see the evaluator.
+    Raises a Refusal, also for a false assumption. For `is_exact`, see the evaluator. For a proof, it lists `Nat` up
+    to the `last_number`, and has `dropped` some settings. `lemmas` names those of the invariants that only the request
+    has as lemmas.
     """
 
-    def __init__(self, request: Request, *, is_exact: bool = False, work: int = sys.maxsize) -> None:
+    def __init__(
+        self, request: Request, *, is_exact: bool = False, work: int = sys.maxsize, last_number: int = LAST_NUMBER
+    ) -> None:
         modules, config = Modules(request.path, request.libraries), read_configuration(request)
         self.sources = sources_of(modules, config)
         order = Order([config.code, *(each.text.code for each in modules.by_name.values())])
+        if request.for_proof:
+            drop_search_sections(config)
+        is_unlimited = request.for_proof and not request.keeps_limits
+        self.dropped = drop_limiting_settings(modules, config, order) if is_unlimited else []
         self.model = Model(modules, config, order)
-        self.reference = Evaluator(modules, config, order, is_exact=is_exact)
+        self.reference = Evaluator(modules, config, order, is_exact, last_number if request.for_proof else None)
         self.unchecked = self.reference.check_assumptions(work)
-        for word in (self._invariant(text, request.without) for text in request.invariants):
-            config.invariants += [word] * all(word.text != each.text for each in config.invariants)
+        self._add_invariants("--invariant", "Invariant", request.invariants, request.without)
+        self.lemmas = self._add_invariants(
+            "--lemma", "Lemma", request.lemmas if request.for_proof else (), request.without
+        )
 
     def define(self, origin: str, text: str, stem: str = "Expression") -> Word:
         """Gives an expression a new name in the root module. It can also name model values. Raises a Refusal.
@@ -67,10 +80,16 @@ class LoadedModule:
         self.reference.add_definition(module, values)
         return Word(name, module.span(module.node))
 
-    def _invariant(self, text: str, left_out: Container[str]) -> Word:
-        """A definition keeps its name, unless that is left out."""
-        word, name = self.define("--invariant", text, "Invariant"), text.strip()
-        return Word(name, word.span) if self.model.has_definition(name) and name not in left_out else word
+    def _add_invariants(self, option: str, stem: str, texts: Iterable[str], left_out: Container[str]) -> frozenset[str]:
+        """Returns the names of those that are new. A definition keeps its name, unless that is left out."""
+        invariants, added = self.model.config.invariants, set[str]()
+        for text in texts:
+            word, name = self.define(option, text, stem), text.strip()
+            word = Word(name, word.span) if self.model.has_definition(name) and name not in left_out else word
+            if all(word.text != each.text for each in invariants):
+                invariants.append(word)
+                added.add(word.text)
+        return frozenset(added)
 
     @property
     def has_behaviour(self) -> bool:

@@ -17,6 +17,7 @@ class Request:
     `invariants` are written in TLA+, and `spec_invariants` in the notation of the translation. `instance` names the
     configuration in reports, and `expected` has the properties that it must violate.
     A spec that `is_kept` is for the user to edit and prove. Otherwise it has TLC's states, also under symmetry.
+    One `for_proof` is only proved, with the `lemmas` in TLA+. Unless it `keeps_limits`, `Nat <- Small` is ignored.
     """
 
     path: str
@@ -31,10 +32,18 @@ class Request:
     instance: str = INSTANCE_OF_MODULES
     deadlock: bool = True
     expected: Sequence[str] = ()
+    for_proof: bool = False
+    lemmas: Sequence[str] = ()
+    keeps_limits: bool = False
 
     @property
     def config_path(self) -> Path:
         return Path(self.config) if self.config else Path(self.path).with_suffix(".cfg")
+
+    @property
+    def proof_name(self) -> str:
+        """That of its proof in reports and settings."""
+        return "proof" if self.instance == INSTANCE_OF_MODULES else f"{self.instance} proof"
 
     @property
     def words(self) -> list[str]:
@@ -55,8 +64,10 @@ class ModuleChoice:
     instances: Sequence[str] = ()
     overrides: Mapping[str, str] = field(default_factory=dict)
     invariants: Sequence[str] = ()
+    lemmas: Sequence[str] = ()
 
     def added_to(self, request: Request) -> Request:
+        request = replace(request, lemmas=(*request.lemmas, *self.lemmas))
         libraries, without = (*self.libraries, *request.libraries), (*request.without, *self.without)
         return replace(
             request, libraries=libraries, without=without, overrides=self.overrides, invariants=self.invariants

@@ -36,16 +36,20 @@ _ADVICE = {
 """The advice for a module. That of any other note is left out, because it is about the text of a spec."""
 
 
-def _advise_for_module(text: str) -> str:
+def advise_for_module(text: str) -> str:
     """A note or a message with its facts, and with the advice for a module."""
     return note_text(*(replace(note, advice=_ADVICE.get(note.kind, "")) for note in notes_in(text)))
 
 
 class Runs:
     def __init__(self, source: Source, written: Written, translation: Translation, samples: Samples) -> None:
-        self._source, self._written, self._translation, self._samples = source, written, translation, samples
+        self._source, self.written, self.translation, self._samples = source, written, translation, samples
         self._reference, self._config = samples.reference, translation.model.config
         self._decoder = Decoder(written, translation)
+
+    def about(self, written: Written, samples: Samples | None = None) -> Runs:
+        """The same for another instance."""
+        return Runs(self._source, written, self.translation, samples or self._samples)
 
     # --- replay -------------------------------------------------------------------------------------
 
@@ -53,7 +57,7 @@ class Runs:
         """Raises Misfit or Difference. A run that the module does not confirm for a known reason decides nothing."""
         try:
             results = tuple(
-                self._confirmed(each) if each.status is Status.VIOLATED else self._plain(each)
+                self.confirmed_result(each) if each.status is Status.VIOLATED else self._plain(each)
                 for each in verdict.properties
             )
         except Misfit:
@@ -70,17 +74,17 @@ class Runs:
 
     def _plain(self, result: PropertyResult) -> PropertyResult:
         """A `WF` or an `SF` that holds because its action does not stay enabled is not vacuous."""
-        own = self._written.properties.get(result.name)
-        is_whole = result.vacuous and not result.only_within_bounds and not self._translation.has_temporal_assumptions
+        own = self.written.properties.get(result.name)
+        is_whole = result.vacuous and not result.only_within_bounds and not self.translation.has_temporal_assumptions
         return replace(result, vacuous=False, message="") if own and own.is_fairness and is_whole else result
 
-    def _confirmed(self, result: PropertyResult) -> PropertyResult:
+    def confirmed_result(self, result: PropertyResult) -> PropertyResult:
         assert result.trace is not None
         run, reference = self._rows(result.trace), self._reference
         if result.is_error:
             return self._of_error(result, run)
         self._follow(run)
-        states, own = [*map(self._samples.state, run)], self._written.properties.get(result.name)
+        states, own = [*map(self._samples.state, run)], self.written.properties.get(result.name)
         if own is not None and own.kind is Kind.LIVENESS:
             return self._of_liveness(result, own.origin, run)
         if result.kind == "deadlock":
@@ -92,7 +96,7 @@ class Runs:
             is_real = own is None or not reference.satisfies(own.origin, states, len(states) - 1)
         if not is_real:
             raise Difference(f"a counterexample of the translation does not violate `{result.name}` in the module")
-        if own and own.needs_behaviour and not self._translation.is_machine_closed:
+        if own and own.needs_behaviour and not self.translation.is_machine_closed:
             message = f"a finite run violates `{own.origin}`, but the specification may exclude all that can follow it"
             return replace(result, status=Status.UNKNOWN, message=message)
         return result
@@ -105,7 +109,7 @@ class Runs:
         states = [*map(self._samples.state, run[: max(start + 1, len(run) - 1)])]
         if self._reference.satisfies(name, states, start):
             raise Difference(f"a counterexample of the translation does not violate `{name}` in the module")
-        if self._translation.has_all_fairness and (span := self._reference.unfair(states, start)):
+        if self.translation.has_all_fairness and (span := self._reference.unfair(states, start)):
             message = f"a run violates `{name}`, but also the fairness of an action outside of `Next`, at {span.place}"
             return replace(result, status=Status.UNKNOWN, message=message, trace=None)
         return result
@@ -137,7 +141,7 @@ class Runs:
 
     def _error(self, run: Sequence[Row]) -> Undefined | None:
         """Why TLC would stop on a run. In a state that a constraint cuts, it checks only safety."""
-        samples, config, left_out = self._samples, self._config, self._translation.left_out
+        samples, config, left_out = self._samples, self._config, self.translation.left_out
         states = [*map(samples.state, run)]
         try:
             self._follow(run)
@@ -146,7 +150,7 @@ class Runs:
                     samples.is_explored(after, run[-1])
             for word in (*config.invariants, *filter(None, [config.view if is_explored else None])):
                 word.text in left_out or self._reference.value(word.text, states[-1])
-            liveness = {each.origin for each in self._translation.properties if each.kind is Kind.LIVENESS}
+            liveness = {each.origin for each in self.translation.properties if each.kind is Kind.LIVENESS}
             for name in (word.text for word in config.properties if word.text not in left_out):
                 is_whole = is_explored or name not in liveness
                 list(self._reference.conjuncts(name, states, len(run) - 1, liveness=is_whole))
@@ -155,8 +159,8 @@ class Runs:
         return None
 
     def _rows(self, trace: Trace) -> list[Row]:
-        positions = {self._written.variables[each.name]: number for number, each in enumerate(trace.variables)}
-        ty, names = self._translation.ty, self._reference.variables
+        positions = {self.written.variables[each.name]: number for number, each in enumerate(trace.variables)}
+        ty, names = self.translation.ty, self._reference.variables
         return [
             tuple(self._decoder.value(each[positions[name]], ty.variable(name)) for name in names)
             for each in trace.states
@@ -166,31 +170,37 @@ class Runs:
 
     def origin(self, line: int) -> Span | None:
         """The place in the module from which a line of the spec comes."""
-        return self._written.origins[line - 1] if line <= len(self._written.origins) else None
+        return self.written.origins[line - 1] if line <= len(self.written.origins) else None
 
     def renamed(self, verdict: Verdict) -> Verdict:
         """The verdict in the words of the module. It omits settings such as `a = a`."""
-        order = self._translation.model.order
-        constants = {name: (each.word, order.text(each.value)) for name, each in self._written.constants.items()}
+        order = self.translation.model.order
+        constants = {name: (each.word, order.text(each.value)) for name, each in self.written.constants.items()}
         settings = (constants.get(name, (name, self._text(value))) for name, value in verdict.sizes)
         sizes = tuple((name, value) for name, value in settings if name != value)
-        notes = tuple(map(_advise_for_module, verdict.notes))
+        notes = tuple(map(advise_for_module, verdict.notes))
         properties = tuple(map(self.with_own_name, verdict.properties))
         agenda = tuple(map(self.with_own_name, verdict.agenda))
-        renamed: Verdict = self._part(replace(verdict, sizes=sizes, notes=notes, properties=properties, agenda=agenda))
+        renamed: Verdict = self.renamed_part(
+            replace(verdict, sizes=sizes, notes=notes, properties=properties, agenda=agenda)
+        )
         return renamed
 
     @cached_property
     def property_names(self) -> Mapping[str, str]:
         """The names that the spec has changed, with those of the module. Of several parts, the first gets it."""
-        parts = [*self._written.properties.items()][::-1]
+        parts = [*self.written.properties.items()][::-1]
         first = {part.word: name for name, part in parts if part.word == part.origin not in _TAKEN}
         return {name: word for word, name in first.items() if name != word}
+
+    @property
+    def left_out_notes(self) -> list[str]:
+        return [f"`{name}` of the module is left out" for name in sorted(self.translation.left_out)]
 
     def with_own_name(self, named: _Named) -> _Named:
         return replace(named, name=self.property_names.get(named.name, named.name))
 
-    def _part(self, part: Any) -> Any:
+    def renamed_part(self, part: Any) -> Any:
         match part:
             case Place() if part.file == self._source.name:
                 return place(span) if (span := self.origin(part.line)) else None
@@ -199,14 +209,16 @@ class Runs:
             case Clause():
                 return self._clause(part, is_whole=True)
             case PropertyResult() if part.message and part.code != Undefined.code:  # that one has the module's words
-                inner = self._part(replace(part, message=""))
-                return replace(inner, message=self._text(_advise_for_module(part.message)))
+                inner = self.renamed_part(replace(part, message=""))
+                return replace(inner, message=self._text(advise_for_module(part.message)))
             case str() if self._source.name in part:
                 return re.sub(rf"{re.escape(self._source.name)}:(\d+)", self._line, part)
             case tuple():
-                return tuple(map(self._part, part))
+                return tuple(map(self.renamed_part, part))
             case _ if is_dataclass(part) and not isinstance(part, type):
-                return replace(part, **{each.name: self._part(getattr(part, each.name)) for each in fields(part)})
+                return replace(
+                    part, **{each.name: self.renamed_part(getattr(part, each.name)) for each in fields(part)}
+                )
         return part
 
     def _line(self, found: re.Match[str]) -> str:
@@ -214,20 +226,20 @@ class Runs:
 
     def _text(self, text: str) -> str:
         """A text of a report with the model values in place of the elements of sorts."""
-        elements, order = self._written.elements, self._translation.model.order
+        elements, order = self.written.elements, self.translation.model.order
         return re.sub(r"\w+", lambda found: order.text(elements[found[0]]) if found[0] in elements else found[0], text)
 
     def _formula(self, text: str) -> str:
         """A formula of the spec with the literals of the module. A word after `.` or before `:` is not a value."""
-        literals = {"true": True, "false": False, **self._written.types.atoms, **self._written.elements}
-        texts = {word: show(shown(value, self._translation.model.order)) for word, value in literals.items()}
+        literals = {"true": True, "false": False, **self.written.types.atoms, **self.written.elements}
+        texts = {word: show(shown(value, self.translation.model.order)) for word, value in literals.items()}
         return re.sub(r"(?<![\w.])\w+\b(?![:(])", lambda found: texts.get(found[0], found[0]), text)
 
     def _value(self, value: ShownValue, expression: str = "") -> ShownValue:
         """The value of an expression of the spec. Its type in the module is known only if it is a variable."""
-        variable = self._written.variables.get(expression)
-        type_ = () if variable is None else self._translation.ty.variable(variable)
-        return shown(self._decoder.value(value, type_), self._translation.model.order)
+        variable = self.written.variables.get(expression)
+        type_ = () if variable is None else self.translation.ty.variable(variable)
+        return shown(self._decoder.value(value, type_), self.translation.model.order)
 
     def _watched(self, watched: Watched) -> Watched:
         gaps = dict(watched.undefined)
@@ -235,7 +247,7 @@ class Runs:
         return replace(watched, values=tuple(values))
 
     def _trace(self, trace: Trace) -> Trace:
-        order, declared = self._translation.model.order, {self._written.variables[v.name]: v for v in trace.variables}
+        order, declared = self.translation.model.order, {self.written.variables[v.name]: v for v in trace.variables}
         return replace(
             trace,
             variables=tuple(replace(declared[name], name=name) for name in self._reference.variables),
@@ -246,20 +258,20 @@ class Runs:
         )
 
     def _step(self, step: Step) -> Step:
-        case = self._written.actions[step.action]
+        case = self.written.actions[step.action]
         pairs = zip(case.parameters, step.arguments, strict=False)
-        order, decode = self._translation.model.order, self._decoder.value
+        order, decode = self.translation.model.order, self._decoder.value
         arguments = tuple((name.word, shown(decode(value, name.type), order)) for (name, _), (_, value) in pairs)
-        return replace(step, action=case.word, arguments=arguments, place=self._part(step.place))
+        return replace(step, action=case.word, arguments=arguments, place=self.renamed_part(step.place))
 
     def _clause(self, clause: Clause, *, is_whole: bool) -> Clause:
         """Its parts keep the operators of the spec."""
         span = self.origin(clause.place.line) if clause.place and clause.place.file == self._source.name else None
-        names = self._written.variables
+        names = self.written.variables
         return Clause(
-            self._translation.model.modules.code(span) if span and is_whole else self._formula(clause.text),
+            self.translation.model.modules.code(span) if span and is_whole else self._formula(clause.text),
             tuple((self._formula(name), self._value(value, name)) for name, value in clause.witnesses),
-            self._part(clause.place),
+            self.renamed_part(clause.place),
             tuple(self._clause(each, is_whole=False) for each in clause.because),
             tuple(
                 ReadPart(names[each.variable], tuple(map(self._value, each.keys)), each.old)

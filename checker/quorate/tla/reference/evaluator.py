@@ -37,15 +37,26 @@ class _Specification:
 class Evaluator:
     """Its methods raise only a Refusal. Deep recursions need a high recursion limit in Python."""
 
-    def __init__(self, modules: Modules, config: Configuration, order: Order, *, is_exact: bool = False) -> None:
+    def __init__(
+        self,
+        modules: Modules,
+        config: Configuration,
+        order: Order,
+        is_exact: bool = False,
+        last_number: int | None = None,
+    ) -> None:
         """One that `is_exact` also follows TLC where a translation does not: numbers have 32 bits, `Print` evaluates
-        what it shows, the entry of a function can be an action, and a constant is not one."""
+        what it shows, the entry of a function can be an action, and a constant is not one.
+
+        With a `last_number`, it lists `Nat` and `Int` as far as that, except in assumptions. Membership is exact.
+        """
         self._root = Names(modules, config.settings).root
         self._frame: Frame = ({},)
         self._terms: dict[str, Term] = {}
         self._conjuncts: dict[tuple[Value, ...], list[temporal.Conjunct]] = {}
         self.variables = tuple(k for k, entry in self._root.context.declared.items() if isinstance(entry, Variable))
         self._config, self._machine = config, Machine(order, _RULES, len(self.variables), is_exact)
+        self._machine.last_number = last_number
 
     @property
     def choices(self) -> set[tuple[Span, Value]]:
@@ -93,7 +104,7 @@ class Evaluator:
 
         Like TLC, it leaves out axioms, and the assumptions of instances.
         """
-        unknown = []
+        unknown, self._machine.is_in_assumption = [], True
         for scope, node in self._root.context.assumptions:
             if term(node, scope).span in known:
                 continue
@@ -103,6 +114,7 @@ class Evaluator:
                         raise Undefined("this assumption is false", None, "change the constants of the configuration")
             except (Unsupported, TooLarge):
                 unknown.append(term(node, scope).span)
+        self._machine.is_in_assumption = False
         return unknown
 
     def add_definition(self, module: Module, values: Iterable[ModelValue]) -> None:

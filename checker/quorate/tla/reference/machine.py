@@ -35,6 +35,8 @@ class Machine:
 
     def __init__(self, order: Order, rules: Mapping[str, Rule], variable_count: int, is_exact: bool) -> None:
         self.order, self._rules, self.variable_count, self.is_exact = order, rules, variable_count, is_exact
+        self.last_number: int | None = None
+        self.is_in_assumption = False
         self.now: State = {}
         self.after: State = {}
         self.is_initial, self.is_backwards, self.reads = False, False, 0

@@ -32,6 +32,9 @@ _BOOLEANS = frozenset({False, True})
 
 def ascending(m: Machine, t: Term) -> Callable[[Frame], Iterable[Any]]:
     """The elements of a set in their order. Some constructs give them one by one in that order."""
+    if m.last_number is not None:  # a definition would keep the numbers that are listed as its value
+        whole = m.set(t, True)
+        return lambda frame: m.sorted(listed(whole(frame)))
     code = m.set(t, t.kind in ("set_of_functions", "set_of_records", "\\powerset", "\\times", "\\dots_2"))
 
     def run(frame: Frame) -> Iterable[Any]:
@@ -143,6 +146,16 @@ def _infinite(kind: type, has: Callable[[Any], bool] = lambda _: True) -> Unlist
         raise Unsupported("an infinite set cannot be listed", None, "use a finite set, for example with `<-`")
 
     return UnlistedSet(lambda value: type(value) is kind and has(value), elements, None, True, kinds=(kind,))
+
+
+def _numbers(m: Machine, *, is_signed: bool) -> UnlistedSet:
+    whole = _infinite(int, lambda value: is_signed or value >= 0)
+
+    def elements() -> Iterable[Any]:
+        last = m.last_number
+        return whole.elements() if last is None or m.is_in_assumption else range(-last * is_signed, last + 1)
+
+    return UnlistedSet(whole.has, elements, None, True, kinds=(int,))
 
 
 def _is_infinite(items: AnySet) -> bool:
@@ -353,8 +366,8 @@ RULES: dict[str, Rule] = {
     "set_of_functions": _on_sets(_all_functions),
     "boolean_set": lambda m, t, loose: lambda frame: _BOOLEANS,
     "string_set": _on_sets(lambda m: _infinite(str)),
-    "Nat": taking(0, _on_sets(lambda m: _infinite(int, lambda value: value >= 0))),
-    "Int": taking(0, _on_sets(lambda m: _infinite(int))),
+    "Nat": taking(0, _on_sets(lambda m: _numbers(m, is_signed=False))),
+    "Int": taking(0, _on_sets(lambda m: _numbers(m, is_signed=True))),
     "Seq": taking(1, _on_sets(_sequences)),
     "\\times": _on_sets(tuples),
     "\\powerset": taking(1, _on_sets(_subsets, needs_all=True)),

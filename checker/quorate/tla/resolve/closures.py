@@ -188,14 +188,17 @@ def known(value: Value) -> Closure:
     return Closure(Expr(Op.LITERAL, (), None, value), {}, value)
 
 
-def is_liveness(formula: Closure) -> bool:
-    """Whether it has one of the forms that only ask for something to happen later, which a check of safety ignores."""
-    whole = formula.unfolded()
+def is_liveness(formula: Closure, unknown: Container[Definition] = ()) -> bool:
+    """Whether it has one of the forms that only ask for something to happen later, which a check of safety ignores.
+
+    The `unknown` settings can have other values than they have.
+    """
+    whole = formula.unfolded(unknown)
     match whole.op:
         case Op.AND | Op.IF:
-            return all(map(is_liveness, whole.parts[1:] if whole.op is Op.IF else whole.parts))
+            return all(is_liveness(each, unknown) for each in whole.parts[whole.op is Op.IF :])
         case Op.OR:
-            return any(map(is_liveness, whole.parts))
+            return any(is_liveness(each, unknown) for each in whole.parts)
         case Op.IMPLIES | Op.FORALL | Op.EXISTS | Op.ALWAYS:
-            return is_liveness(whole.parts[-1])
+            return is_liveness(whole.parts[-1], unknown)
     return whole.expr.data is True or whole.op in (Op.WEAK_FAIRNESS, Op.STRONG_FAIRNESS, Op.EVENTUALLY, Op.LEADS_TO)

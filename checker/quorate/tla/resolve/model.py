@@ -49,7 +49,8 @@ class Behaviour(NamedTuple):
 class Model(Reader):
     """The variables, the `settings` of constants and of replaced definitions, and the formulas of a model.
 
-    `hiding` has the places of definitions that replace an operator of the library.
+    `hiding` has the places of definitions that replace an operator of the library. `originals` has each setting with
+    what it replaces.
     """
 
     def __init__(self, modules: Modules, config: Configuration, order: Order) -> None:
@@ -57,6 +58,7 @@ class Model(Reader):
         self.variables: dict[str, Span] = {}
         self.assumptions: list[Definition] = []
         self.settings: list[Definition] = []
+        self.originals: dict[Definition, tuple[Setting, Meaning]] = {}
         self.hiding = dict.fromkeys(modules.hiding)
         self._given: dict[Span | str, tuple[Value | None, str | None]] = {}
         self._constants: dict[str, Definition] = {}
@@ -253,6 +255,7 @@ class Model(Reader):
         self._replaced[origin(old, name)] = definition = Definition(name, parameters, read, span, setting=True)
         self._everywhere |= {definition} if setting.module else set()
         self.settings.append(definition)
+        self.originals[definition] = setting, old
 
     def _check_library_setting(self, setting: Setting, home: Scope) -> None:
         name, span = setting.name.text, setting.name.span

@@ -39,6 +39,8 @@ def _without_idle_parameters(formulas: Formulas, case: Case) -> Case:
         used.update(*(each.free for each in meanings if isinstance(each, Term)))
         todo += (each for each in meanings if isinstance(each, Closure) and each not in todo)
     idle = {name: known for name, among in case.parameters if name not in used and (known := sets.domain(among))}
+    if formulas.parameters.for_proof:  # it would have to assume that a range is not empty
+        idle = {name: known for name, known in idle.items() if not isinstance(known, Interval)}
     formulas.parameters.inhabited.update((each, None) for each in idle.values() if isinstance(each, Interval))
     return replace(case, parameters=tuple(each for each in case.parameters if each[0] not in idle))
 

@@ -222,6 +222,8 @@ class Formulas(Context):
                 return sets.enumeration(ty, [*map(self.term, parts)]) if parts else sets.NO_ELEMENTS
             case Op.RANGE:
                 return sets.interval(*map(self.integer, parts))
+            case Op.NAT | Op.INT if self.parameters.for_proof:
+                return Term(Form.NUMBERS, (SetOf(INT),), data=op is Op.INT)
             case Op.UNION:
                 return sets.union(ty, *map(self.set, parts))
             case Op.CARDINALITY:

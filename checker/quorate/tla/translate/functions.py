@@ -110,6 +110,10 @@ def singleton(ty: Types, key: Term, value: Term) -> Term:
     return Term(Form.UPDATED, type_, (as_type(NO_ENTRIES, type_), key, value))
 
 
+def _is_singleton(table: Term) -> bool:
+    return table.form is Form.UPDATED and table.args[0].form is Form.AS and table.args[0].args == (NO_ENTRIES,)
+
+
 def merged(ty: Types, first: Term, second: Term) -> Term:
     """`f @@ g`"""
 
@@ -127,8 +131,11 @@ def merged(ty: Types, first: Term, second: Term) -> Term:
 
             return helper(ty, "merged", {"first": left, "second": right}, combined)
         type_ = (ty.map(ty.join(ty.keys(one), ty.keys(other)), ty.join(ty.values(one), ty.values(other)), None),)
-        if left.form is Form.UPDATED and left.args[0].form is Form.AS and left.args[0].args == (NO_ENTRIES,):
+        if _is_singleton(left):
             return Term(Form.UPDATED, type_, (as_type(right, type_), *left.args[1:]))
+        if _is_singleton(right) and not right.can_fail and left.type == type_ and not left.args:
+            has_key = sets.contains(ty, keys(ty, left), right.args[1])
+            return conditional(ty, has_key, left, Term(Form.UPDATED, type_, (left, *right.args[1:])))
         return Term(Form.MERGE, type_, (left, right))
 
     return by_member(ty, first, lambda left: by_member(ty, second, lambda right: both(left, right)))

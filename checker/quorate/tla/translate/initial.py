@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Collection, Iterable, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
 from functools import partial
@@ -11,7 +11,7 @@ from typing import Any
 
 from quorate.source import Span
 from quorate.tla.resolve.closures import Closure, known
-from quorate.tla.resolve.expressions import Level, Op
+from quorate.tla.resolve.expressions import Definition, Level, Op
 from quorate.tla.translate import functions, logic, membership, sets
 from quorate.tla.translate.formulas import Formulas
 from quorate.tla.translate.substitution import Substitution
@@ -42,17 +42,26 @@ class Start:
 
     `extremes` has values for some of these, which together have the greatest and least numbers and lengths.
     It `is_plain` if each of them is chosen by a conjunct of its own, and has a simple type with known ranges.
+    In a proof, the numbers of the `signed` variables have no least value, because a guess could exclude some.
     """
 
     values: dict[str, Term] = field(default_factory=dict)
     conditions: list[tuple[Term, Span | None]] = field(default_factory=list)
     extremes: dict[str, list[Value]] = field(default_factory=dict)
     is_plain: bool = True
+    signed: set[str] = field(default_factory=set)
 
 
 def initial(formulas: Formulas, conjuncts: Sequence[Closure], variables: Iterable[str], *, unbounded: bool) -> Start:
     """An initial value outside of a guessed range would be no error. So settings that could cause one are fixed."""
     start, todo, ty, given = Start(), [*conjuncts][::-1], formulas.ty, set[str | None]()
+
+    def depend_on(settings: Collection[Definition], names: Iterable[str]) -> None:
+        if formulas.parameters.for_proof:
+            start.signed.update(names)
+        else:
+            formulas.parameters.fix(settings)
+
     while todo:
         closure = todo.pop()
         if closure.op is Op.AND or (closure.level is Level.STATE and _is_plain_call(closure)):
@@ -70,8 +79,10 @@ def initial(formulas: Formulas, conjuncts: Sequence[Closure], variables: Iterabl
             condition = logic.conjunction([_choice(formulas, whole, closure.parts[1]), _is_valid(ty, whole)])
             start.is_plain &= _is_plain_set(closure.parts[1])
             if ty.has_ranges(ty.variable(variable)):
+                extremes = _Extremes(formulas, variable, unbounded)
                 with suppress(LookupError):
-                    start.extremes[variable] = _Extremes(formulas, variable, unbounded).of(closure.parts[1])
+                    start.extremes[variable] = extremes.of(closure.parts[1])
+                depend_on(extremes.settings, [variable] * bool(extremes.settings))
         elif (value := formulas.term(closure.parts[1])).reads <= start.values.keys():
             start.values[variable], condition = Substitution(before=start.values)(value), TRUE
         else:
@@ -82,8 +93,8 @@ def initial(formulas: Formulas, conjuncts: Sequence[Closure], variables: Iterabl
         whole = formulas.variable(name)
         is_mixed = ty.mixes_kinds(whole.type) or any(map(has_many_domains, ty.parts(whole.type)))
         start.is_plain &= not is_mixed and _is_valid(ty, whole) is TRUE
-    if any(ty.has_ranges(ty.variable(name)) for name in {*variables} - {*start.values, *start.extremes}):
-        formulas.parameters.fix(setting for each in conjuncts for setting in each.settings)
+    if others := [x for x in {*variables} - {*start.values, *start.extremes} if ty.has_ranges(ty.variable(x))]:
+        depend_on([setting for each in conjuncts for setting in each.settings], others)
         start.is_plain = False
     start.is_plain &= not any(each.asserts for each in conjuncts)
     return start
@@ -132,14 +143,15 @@ def _is_valid(ty: Types, place: Term) -> Term:
 
 
 class _Extremes:
-    """Finds the `Start.extremes` of a variable, and fixes the settings on which they depend."""
+    """Finds the `Start.extremes` of a variable, and the `settings` on which they depend."""
 
     def __init__(self, formulas: Formulas, variable: str, unbounded: bool) -> None:
         ty, self._formulas, self._parameters = formulas.ty, formulas, formulas.parameters
         parts = ty.parts(ty.variable(variable))
         is_partial = any(isinstance(each, Map) and not ty.is_total(each) for each in parts)
         self._has_extents = is_partial or any(isinstance(each, Seq) for each in parts)
-        self._has_ends = not (unbounded and _loses_its_ends(ty, ty.variable(variable)))
+        self._has_ends = not (self._parameters.for_proof or (unbounded and _loses_its_ends(ty, ty.variable(variable))))
+        self.settings: list[Definition] = []
 
     def of(self, among: Closure) -> list[Any]:
         """At least one value, so that an empty part hides no other. Raises LookupError if the set reads the state."""
@@ -158,7 +170,7 @@ class _Extremes:
                 keys = self._value(parts[0], matters=self._has_extents)
                 return [function(dict.fromkeys(keys, each)) for each in self.of(parts[1])]
             case Op.FLATTEN if among.is_unlisted() and parts[0].op is Op.IMAGE and len(parts[0].parts) == 2:
-                self._parameters.fix(among.settings)
+                self.settings += among.settings
                 return [end for at in self._value(parts[0].parts[0]) for end in self.of(parts[0].inside(known(at)))]
             case Op.RECORDS | Op.PRODUCT:
                 columns, fields = [*map(self.of, parts)], among.expr.data
@@ -167,13 +179,13 @@ class _Extremes:
         values = self._value(among, matters=False)
         items = sets.item_type(self._formulas.set(among))
         if not values or not all(isinstance(each, Sort | Enum | Boolean) for each in items):
-            self._parameters.fix(among.settings)
+            self.settings += among.settings
         return [*values]
 
     def _value(self, closure: Closure, *, matters: bool = True) -> Any:
         if (found := self._parameters.values.value(closure)) is None:
             raise LookupError
-        self._parameters.fix(closure.settings if matters else ())
+        self.settings += closure.settings if matters else ()
         return found
 
 

@@ -9,6 +9,7 @@ from typing import Any
 from quorate.tla.resolve.closures import Closure
 from quorate.tla.resolve.constants import Constants
 from quorate.tla.resolve.expressions import Definition, Level, Op
+from quorate.tla.resolve.limits import names_outsider
 from quorate.tla.resolve.model import Model
 from quorate.tla.translate import functions, logic, sets
 from quorate.tla.translate.terms import TRUE, Constant, Form, Local, Name, Term, number, truth
@@ -23,8 +24,8 @@ class Parameters:
     the spec depends in other ways. `inhabited` has the ranges that must not be empty.
     """
 
-    def __init__(self, model: Model, ty: Types, symmetric: frozenset[Value] | None) -> None:
-        self._ty, self._model, self.values = ty, model, Constants(model.order)
+    def __init__(self, model: Model, ty: Types, symmetric: frozenset[Value] | None, for_proof: bool) -> None:
+        self._ty, self._model, self.values, self.for_proof = ty, model, Constants(model.order), for_proof
         self.fixed: dict[Definition, None] = {}
         self.inhabited: dict[Interval, None] = {}
         self._terms: dict[Definition, Term | None] = {}
@@ -39,6 +40,12 @@ class Parameters:
     @property
     def numbers(self) -> list[int]:
         return [each for each in self._settings.values() if type(each) is int]
+
+    @property
+    def lone_values(self) -> list[str]:
+        """The constants such as `Nil = Nil` outside of all sorts."""
+        values = (x for each, x in self._settings.items() if x == ModelValue(each.name) and x not in self._sort_of)
+        return [each.name for each in values if isinstance(each, ModelValue)]
 
     def _value(self, definition: Definition) -> Value | None:
         return None if definition.parameters else self.values.value(Closure(definition.body, {}))
@@ -62,11 +69,15 @@ class Parameters:
         """The parameter that a definition is, if any. Other settings in that definition are then fixed."""
         if definition not in self._terms:
             self._terms[definition] = self._parameter(definition)
-        if found := self._terms[definition]:
+        if (found := self._terms[definition]) and not (self.for_proof and self._is_free(definition, found)):
             self.fix(each for each in self._settings if each in definition.facts.settings - {definition})
             if found.form is Form.WHOLE and definition not in self._sort_named:
                 self.fix([*self._of(found.data), *definition.facts.settings])
         return found
+
+    def _is_free(self, definition: Definition, parameter: Term) -> bool:
+        """Whether it is a constant that takes any value in a proof, so that the words of its setting do not matter."""
+        return definition.setting and (parameter.form is Form.CONSTANT or definition in self._sort_named)
 
     def _parameter(self, definition: Definition) -> Term | None:
         if definition.parameters or definition.local or definition.facts.level > Level.CONSTANT:
@@ -125,6 +136,8 @@ class Parameters:
             formulas |= {each: self._as_configured(each) for each in new}  # this can fix the size of a sort
         order = [CONFIGURED_ORDER] if self.values.has_used_order else []
         named = {setting for setting, formula in formulas.items() if formula and formula.form is Form.NAMED}
+        outsiders = [x for x in self._model.replaced_definitions if self.for_proof and names_outsider(self._model, x)]
+        named.update(outsiders if len(outsiders) == 1 else ())  # two of them may be equal
         replaced = (stated(f"{x.name}_is_replaced") for x in self._model.replaced_definitions if x not in named)
         return [*filter(None, map(formulas.get, self._settings)), *replaced, *order]
 

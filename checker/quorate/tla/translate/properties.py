@@ -12,7 +12,6 @@ from quorate.support.frozen import frozen
 from quorate.tla.errors import BadConfiguration, Unsupported
 from quorate.tla.resolve.closures import Closure
 from quorate.tla.resolve.expressions import Level, Op
-from quorate.tla.resolve.model import conjuncts
 from quorate.tla.translate import logic
 from quorate.tla.translate.formulas import Formulas
 from quorate.tla.translate.temporal import Clause, Literal, Mode, NormalForm, Unlisted, as_goal, negated
@@ -25,6 +24,7 @@ class Kind(Enum):
     """Each value is the keyword of its declaration."""
 
     INVARIANT = "invariant"
+    LEMMA = "lemma"
     STEP = "step"
     LIVENESS = "liveness"
 
@@ -58,20 +58,49 @@ class Property:
     needs_behaviour: bool = False
     is_fairness: bool = False
 
+    @property
+    def suffix(self) -> str:
+        """What the name of a part of safety has after that of the whole."""
+        return _INITIAL if self.is_initial else f"_{self.kind.value}"
 
-def invariant(formulas: Formulas, name: str, formula: Closure) -> Property:
+
+def invariant(formulas: Formulas, name: str, formula: Closure, kind: Kind) -> Property:
     if formula.level is Level.TEMPORAL or (formula.level is Level.ACTION and formulas.formula(formula).next):
         raise BadConfiguration(f"`{name}` is not about one state", formula.expr.span, "list it under `PROPERTY`")
     body = formulas.parameters.behind(formula) or formula
     parts = body.parts if body.op is Op.AND and not formulas.ty.cautious else [body]
-    goals = [Goal(Literal(Mode.ALWAYS, formulas.formula(each)), each.expr.span) for each in parts]
-    return Property(Kind.INVARIANT, name, name, formula.expr.span, goals)
+    clauses = [(formulas.formula(each), each.expr.span) for each in parts]
+    if formulas.parameters.for_proof and not formulas.ty.cautious:
+        clauses = [*_conjuncts(formulas, body)]
+    goals = [Goal(Literal(Mode.ALWAYS, clause), span) for clause, span in clauses]
+    return Property(kind, name, name, formula.expr.span, goals)
 
 
-def temporal(formulas: Formulas, name: str, formula: Closure, init: Sequence[Closure]) -> list[Property]:
-    """The properties that together say the same as a temporal formula."""
+def _conjuncts(formulas: Formulas, formula: Closure) -> Iterator[tuple[Term, Span | None]]:
+    """The conjuncts behind definitions, `\\A` and `=>`, each with its place. A solver proves them more easily apart."""
+    inner, parts = formula, list[tuple[Term, Span | None]]()
+    while not inner.expr.facts.recursions and not inner.is_constant and (following := inner.behind()) is not None:
+        inner = following
+    if inner.op is Op.AND:
+        parts = [each for part in inner.parts for each in _conjuncts(formulas, part)]
+    elif inner.op is Op.IMPLIES and (premise := formulas.formula(inner.parts[0])) is not FALSE:
+        parts = [(logic.implication(premise, each), span) for each, span in _conjuncts(formulas, inner.parts[1])]
+    elif inner.op is Op.FORALL:
+        [(name, among)], body = formulas.bounds(inner)
+        inside = _conjuncts(formulas, body) if name.type else ()
+        parts = [(logic.quantified(Form.FORALL, name, among, each), span) for each, span in inside]
+    if len(parts) > 1:
+        yield from ((each, span or formula.expr.span) for each, span in parts)
+    else:
+        yield formulas.formula(formula), inner.expr.span or formula.expr.span
+
+
+def temporal(
+    formulas: Formulas, name: str, formula: Closure, conjuncts: Sequence[Closure], init: Sequence[Closure]
+) -> list[Property]:
+    """The properties that together say the same as these conjuncts of a temporal formula."""
     found: list[Property] = []
-    for conjunct, clause in ((part, each) for part in conjuncts(formula) for each in _clauses(formulas, part)):
+    for conjunct, clause in ((part, each) for part in conjuncts for each in _clauses(formulas, part)):
         kind, suffix, goal, assumptions = _translated(formulas, clause, init)
         alike = (each for each in found if each.word == name + suffix and not each.assumptions and not assumptions)
         if (target := next(alike, None)) is None:

@@ -2,13 +2,25 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Hashable, Sequence
+from collections.abc import Callable, Hashable, Mapping, Sequence
 from typing import Any
 
 from quorate.source import Span
 from quorate.tla.errors import Unsupported
 from quorate.tla.translate import logic
-from quorate.tla.translate.terms import FALSE, TRUE, UNDEFINED, Choice, Form, Local, Routine, Term, number, same
+from quorate.tla.translate.terms import (
+    FALSE,
+    TRUE,
+    UNDEFINED,
+    Choice,
+    Constant,
+    Form,
+    Local,
+    Routine,
+    Term,
+    number,
+    same,
+)
 from quorate.tla.translate.types import (
     BOOL,
     EMPTY,
@@ -23,8 +35,10 @@ from quorate.tla.translate.types import (
     Types,
     find,
 )
+from quorate.tla.values import Value
 
 _MOST_WIDENINGS = 20
+_CONFIGURED: Mapping[Constant, Value] = {}
 
 NO_ELEMENTS = Term(Form.SET, (SetOf(EMPTY),))
 
@@ -153,9 +167,9 @@ def domain(term: Term) -> Domain | None:
     return None if find(item_type(plain), Integer) else Elements(values=frozenset(values))
 
 
-def numbers(known: Interval) -> range:
-    """Its elements in the instance."""
-    (_, first), (_, last) = map(_bound, known.term.unnamed.args)
+def numbers(known: Interval, settings: Mapping[Constant, Value]) -> range:
+    """Its elements in the instance, or with these other settings."""
+    (_, first), (_, last) = (_bound(each, settings) for each in known.term.unnamed.args)
     assert first is not None and last is not None
     return range(first, last + 1)
 
@@ -175,7 +189,7 @@ def _literals(term: Term) -> set[Any]:
     return {each.literal for each in term.unnamed.args} if term.unnamed.form is Form.SET else {None}
 
 
-def _bound(term: Term) -> tuple[Hashable, int | None]:
+def _bound(term: Term, settings: Mapping[Constant, Any] = _CONFIGURED) -> tuple[Hashable, int | None]:
     """A formula that can be a bound in a type, and its value in the instance; or no value for another term."""
     term = term.unnamed
     if term.type != INT:
@@ -183,11 +197,11 @@ def _bound(term: Term) -> tuple[Hashable, int | None]:
     if term.form is Form.LITERAL:
         return term.data, term.data
     if term.form is Form.CONSTANT:
-        return term.data, term.data.value
+        return term.data, settings.get(term.data, term.data.value)
     if term.form is Form.SIZE and (whole := term.args[0].unnamed).form is Form.WHOLE:
-        return whole.data, len(whole.data.value)
+        return whole.data, len(settings.get(whole.data, whole.data.value))
     if term.form is Form.ARITHMETIC:
-        (left, first), (right, second) = map(_bound, term.args)
+        (left, first), (right, second) = (_bound(each, settings) for each in term.args)
         if first is not None and second is not None and (second > 0 or term.data in "+-*"):
             results = {"+": first + second, "-": first - second, "*": first * second}
             value = results[term.data] if term.data in results else divmod(first, second)[term.data == "%"]

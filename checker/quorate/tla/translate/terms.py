@@ -23,6 +23,7 @@ class Form(Enum):
     PRIMED = auto()
     CONSTANT = auto()  # a Constant
     WHOLE = auto()  # the Constant of a sort
+    NUMBERS = auto()  # whether it is `Int`, and not `Nat`; see `numbers`
     NAMED = auto()  # a Name for its operand
     CALL, RECUR = auto(), auto()  # a Routine; the second is a call within that routine
     LET = auto()  # evaluates its first operand once, for the second

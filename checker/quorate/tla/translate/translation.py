@@ -13,13 +13,14 @@ from quorate.tla.configuration import Word
 from quorate.tla.errors import BadConfiguration, Refusal, TooLarge, Unsupported, UnsupportedProperty
 from quorate.tla.resolve.closures import Closure, is_liveness
 from quorate.tla.resolve.expressions import Level, Op
-from quorate.tla.resolve.model import Model
+from quorate.tla.resolve.model import Model, conjuncts
 from quorate.tla.translate import logic, properties
 from quorate.tla.translate.cases import Case, cases
 from quorate.tla.translate.context import placed
 from quorate.tla.translate.fairness import Conjunct, Fairness, Matcher
 from quorate.tla.translate.formulas import Formulas
 from quorate.tla.translate.initial import Start, initial
+from quorate.tla.translate.numbers import NumberUses
 from quorate.tla.translate.parameters import Parameters, stated
 from quorate.tla.translate.properties import Kind, Property
 from quorate.tla.translate.schedule import scheduled
@@ -38,6 +39,7 @@ class Choices:
     It leaves out the properties and fairness conditions `without`. A spec that one keeps `is_kept`: it gets the
     assumptions, and fairness without liveness. A `cautious` one evaluates no more than TLC does, and is harder to read.
     Values of different kinds are unequal in one that is kept, and in the comparisons that are `relaxed`.
+    One `for_proof` has the `lemmas` among its invariants, but no liveness or fairness, and can list `Nat`.
     """
 
     without: Collection[str] = ()
@@ -47,6 +49,8 @@ class Choices:
     deepest_action: int = 4
     symmetric: frozenset[Value] | None = None
     relaxed: frozenset[Span | None] = frozenset()
+    for_proof: bool = False
+    lemmas: frozenset[str] = frozenset()
 
     def is_strict(self, comparison: Span | None) -> bool:
         return not (self.is_kept or comparison in self.relaxed)
@@ -69,12 +73,15 @@ class Translation:
     has_all_fairness: bool = True
     has_temporal_assumptions: bool = False
     is_machine_closed: bool = True
+    numbers: NumberUses = field(default_factory=NumberUses)
+    unproved: dict[str, Span | None] = field(default_factory=dict)
+    """The properties whose liveness a translation for a proof lacks."""
 
 
 def translate(model: Model, choices: Choices) -> Translation:
     """Raises a Refusal for what has no translation."""
     ty = Types(model.order, cautious=choices.cautious)
-    return settled(Translation(model, ty, Parameters(model, ty, choices.symmetric)), choices)
+    return settled(Translation(model, ty, Parameters(model, ty, choices.symmetric, choices.for_proof)), choices)
 
 
 def settled(earlier: Translation, choices: Choices) -> Translation:
@@ -126,10 +133,11 @@ class _Pass:
         result.start = self._start()
         for word in self._wanted(config.invariants):
             with _optional(word.text, word.span):
-                result.properties.append(properties.invariant(formulas, word.text, named(word)))
+                kind = Kind.LEMMA if word.text in self._choices.lemmas else Kind.INVARIANT
+                result.properties.append(properties.invariant(formulas, word.text, named(word), kind))
         for word in self._wanted(config.properties):
             with _optional(word.text, word.span):
-                result.properties += properties.temporal(formulas, word.text, named(word), self._init)
+                result.properties += self._temporal_property(word.text, named(word))
         for word in self._wanted(config.postcondition):
             with _optional(word.text, word.span):
                 raise Unsupported("`POSTCONDITION` is not supported", word.span, "delete it")
@@ -140,6 +148,23 @@ class _Pass:
             result.view = [formulas.term(each) for each in self._at_most(config.view, Level.STATE).items()] or [TRUE]
         if self._choices.is_kept:
             self._assumptions()
+
+    def _temporal_property(self, name: str, formula: Closure) -> list[Property]:
+        parts = [*conjuncts(formula)]
+        if not self._choices.for_proof:
+            return properties.temporal(self._formulas, name, formula, parts, self._init)
+        others = [each for each in parts if not self._is_liveness(each)]
+        found = properties.temporal(self._formulas, name, formula, others, self._init) if others else []
+        safety = [each for each in found if each.kind is not Kind.LIVENESS]
+        if len(others) < len(parts) or len(safety) < len(found):
+            self._result.unproved[name] = formula.expr.span
+            for each in (each for each in safety if each.word == name):
+                each.word += each.suffix
+        return safety
+
+    def _is_liveness(self, formula: Closure) -> bool:
+        free = [each for each in formula.settings if self._choices.for_proof and self._result.parameters.term(each)]
+        return is_liveness(formula, free)
 
     def _wanted(self, words: Sequence[Word]) -> Iterator[Word]:
         self._result.left_out.update(each.text for each in words if each.text in self._choices.without)
@@ -160,13 +185,15 @@ class _Pass:
             if names := {*conjunct.names}.intersection(self._choices.without) - claimed:
                 result.left_out |= names
                 result.has_all_fairness = False
+            elif self._choices.for_proof and self._is_liveness(conjunct.formula):
+                result.has_all_fairness = result.is_machine_closed = False
             elif liveness or any(each.needs_behaviour for each in result.properties):
                 with _optional(conjunct.names[-1], conjunct.formula.expr.span):
                     self._condition(conjunct, matcher, liveness)
             elif self._choices.is_kept and conjunct.is_fairness:
                 with suppress(Refusal):  # no property depends on it
                     result.fairness += filter(None, [matcher.matched(conjunct)])
-            elif not is_liveness(conjunct.formula):
+            elif not self._is_liveness(conjunct.formula):
                 with _optional(conjunct.names[-1], span := conjunct.formula.expr.span):
                     message = "this conjunct of the specification is not supported"
                     raise Unsupported(message, span, "move it into `Init` or `Next`")
@@ -194,6 +221,7 @@ class _Pass:
                 with suppress(Refusal):
                     if any(parameters.term(each) for each in part.settings) and not part.expr.facts.recursions:
                         term = self._formulas.formula(part)
+                        self._result.numbers.value(term, part.expr.span)
                         is_useful = term is not TRUE and term.type and parameters.fixed.keys() == fixed.keys()
                         self._result.assumptions += [(term, part.expr.span)] if is_useful else []
                 if parameters.fixed.keys() != fixed.keys():  # a cached term would hide that it fixes them
@@ -218,8 +246,25 @@ class _Pass:
         if unknown := sorted(set(self._choices.without) - result.left_out):
             message = f"`--without {unknown[0]}` names no property and no fairness condition of this model"
             raise BadConfiguration(message, None, "name one that the configuration or its specification has")
+        if self._choices.for_proof:
+            self._check_numbers()
         result.actions = [(case, scheduled(result.ty, statements)) for case, statements in result.actions]
         return result
+
+    def _check_numbers(self) -> None:
+        result, uses = self._result, self._result.numbers
+        for name, value in result.start.values.items():
+            uses.value(value, self._model.variables[name])
+        for condition, span in result.start.conditions:
+            uses.guard(condition, span)
+        for case, statements in result.actions:
+            for _, among in case.parameters:
+                uses.choices(among, case.span)
+            uses.statements(statements)
+        for each in result.properties:
+            with _optional(each.origin, each.span):
+                for goal in each.goals:
+                    uses.claim(goal.literal.formula, goal.span)
 
 
 @contextmanager

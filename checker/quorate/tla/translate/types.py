@@ -375,6 +375,11 @@ class Types:
         fitting = [each for each in records if self._literals.get((each, name), {None}) & {tag, None}]
         return fitting[0] if len(fitting) == 1 < len(records) else None
 
+    def tags(self, record: Record, name: str) -> list[Atom]:
+        """The values of a field, if it only gets literals."""
+        literals = self._literals.get((record, name), {None})
+        return [] if None in literals else self.order.sorted(literals)
+
     def refresh(self) -> None:
         """Begins a pass."""
         self._table = {key: self._current(type_) for key, type_ in self._table.items()}

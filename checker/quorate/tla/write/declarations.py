@@ -6,6 +6,7 @@ from collections.abc import Callable, Hashable, Mapping
 from typing import Any
 
 from quorate.source import Span
+from quorate.tla.loading import LAST_NUMBER
 from quorate.tla.translate.types import (
     BOOL,
     Boolean,
@@ -35,22 +36,35 @@ class Declarations:
     """Writes types. `interval` writes a range of keys.
 
     With `unbounded`, stored numbers and lengths have no end, and `limits` has their bounds for the instance.
+    `for_proof`: neither have keys. `listed` has the types for `Nat` and `Int` as the sets of bound names.
     """
 
-    def __init__(self, ty: Types, names: Names, ranges: Ranges, interval: Callable[[Interval], str], unbounded: bool):
+    def __init__(
+        self,
+        ty: Types,
+        names: Names,
+        ranges: Ranges,
+        interval: Callable[[Interval], str],
+        unbounded: bool,
+        for_proof: bool,
+    ) -> None:
+        self._for_proof, self.listed = for_proof, set[str]()
         self._ty, self._names, self._ranges, self._interval, self._unbounded = ty, names, ranges, interval, unbounded
         self._declared: dict[Hashable, str] = {}
         self.docs: list[tuple[Doc, Span | None]] = []
         self.limits: dict[str, int] = {}
         self.has_guesses = False
         self.atoms: dict[str, Atom | bool] = {}
+        self.sentinels: dict[str, Atom] = {}
         self.products: dict[str, Record | Tuple] = {}
 
     def text(self, type_: Type, slot: Hashable = None, hint: str = "") -> str:
         """A type. Numbers are those of a slot, or else `Int`. The `hint` says where its values are kept."""
         plain = without_sentinel(self._ty, type_) or BOOL
         text = self._member(plain[0], slot, hint) if len(plain) == 1 else self._union(plain, hint)
-        return _optional(text) if self._ty.sentinel(type_) else text
+        if sentinel := self._ty.sentinel(type_):
+            self.sentinels[text] = sentinel.atom
+        return _optional(text) if sentinel else text
 
     def name(self, type_: Type) -> str:
         """A type as one word."""
@@ -83,6 +97,12 @@ class Declarations:
     def atom(self, atom: Atom | bool) -> str:
         name = self._names.value(("atom", atom), str(atom).upper() if isinstance(atom, bool) else word(atom))
         self.atoms[name] = atom
+        return name
+
+    def numbers(self, *, is_signed: bool) -> str:
+        text, label = ("..", "AnyInteger") if is_signed else ("0..", "AnyNatural")
+        self.listed.add(name := self._declare(label, label, lambda name: f"type {name} = {text}"))
+        self.limits[name] = LAST_NUMBER
         return name
 
     def keys(self, member: Map, hint: str = "") -> str:
@@ -150,9 +170,12 @@ class Declarations:
         """A range that is part of a type has a name, because its uses must agree."""
         low, high = self._ranges.of(slot)
         part = slot[0] if isinstance(slot, tuple) and isinstance(slot[0], Part) else None
-        if self._unbounded and part is not Part.KEYS and not self._is_in_keys(slot):
-            text, label = ("..", "Integer") if low < 0 else ("0..", "Length" if part else "Natural")
-            name = self._declare((text, part), label, lambda name: f"type {name} = {text}")
+        if self._for_proof or (self._unbounded and part is not Part.KEYS and not self._is_in_keys(slot)):
+            is_length = part is Part.LENGTH
+            is_key = part is Part.KEYS or self._is_in_keys(slot)  # no obligation shows that a key is in its range
+            is_signed = not is_length and (low < 0 or is_key or self._ranges.is_signed(slot))
+            text, label = ("..", "Integer") if is_signed else ("0..", "Length" if is_length else "Natural")
+            name = self._declare((text, is_length), label, lambda name: f"type {name} = {text}")
             self.limits[name] = max(self.limits.get(name, 0), high, -low)
             return name
         self.has_guesses = True

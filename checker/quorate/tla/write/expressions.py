@@ -30,6 +30,7 @@ from quorate.tla.translate.types import (
 from quorate.tla.write import conversions, ordering
 from quorate.tla.write.declarations import Declarations
 from quorate.tla.write.definitions import Definitions
+from quorate.tla.write.entries import changed_entry
 from quorate.tla.write.layout import Doc, Group, Mark, flat, listed
 from quorate.tla.write.names import Names, field_name
 from quorate.tla.write.ranges import Ranges, without_sentinel
@@ -50,11 +51,13 @@ class Style:
     """`unbounded`: numbers have no guessed ranges. `has_unique_choices`: `CHOOSE` is symmetric; a tie fails.
 
     If it `finds_ties`, a tie fails in each `CHOOSE` of the module among values other than numbers.
+    `for_proof`: the keys of functions have no guessed ranges either.
     """
 
     unbounded: bool = False
     has_unique_choices: bool = False
     finds_ties: bool = False
+    for_proof: bool = False
 
 
 OLD = "old("
@@ -63,8 +66,9 @@ OLD = "old("
 class Expressions:
     def __init__(self, ty: Types, names: Names, ranges: Ranges, style: Style) -> None:
         self._has_unique_choices, self._finds_ties = style.has_unique_choices, style.finds_ties
+        self._for_proof = style.for_proof
         self.ty, self.names, self.scope = ty, names, Scope(names)
-        self.types = Declarations(ty, names, ranges, self._interval, style.unbounded)
+        self.types = Declarations(ty, names, ranges, self._interval, style.unbounded, style.for_proof)
         self.definitions = Definitions(self)
         self.constants: dict[Constant, Type] = {}
 
@@ -103,6 +107,8 @@ class Expressions:
 
     def domain(self, among: Term) -> Doc:
         """A set after the `in` of a bound name."""
+        if among.form is Form.NUMBERS:
+            return self.types.numbers(is_signed=among.data)
         if among.form is Form.RANGE:
             return Group(self.code(among.args[0], INT).at(P.SUM), "..", self.code(among.args[1], INT).at(P.SUM))
         if among.form is Form.KEYS and isinstance(domain := sets.domain(among), Interval | Product):
@@ -142,6 +148,8 @@ class Expressions:
     def _transparent(self, term: Term, wanted: Type) -> Code | None:
         """The text of a form that passes the wanted type on."""
         match term.form, term.args:
+            case Form.IF | Form.FUNCTION, _ if self._for_proof and (code := self._entry_update(term, wanted)):
+                return code
             case Form.IF, (test, yes, no):
                 first, second = self.code(yes, wanted), self.code(no, wanted)
                 head = Group("if ", self.formula(test, P.IMPLIES), Mark.GAP, "then ", first.at(P.IMPLIES))
@@ -157,6 +165,27 @@ class Expressions:
             case Form.AS, (operand,) if term.type == wanted or self.ty.join(operand.type, term.type) == term.type:
                 return self.code(operand, wanted)
         return None
+
+    def _entry_update(self, cases: Term, wanted: Type) -> Code | None:
+        member = wanted[0]
+        is_partial = wanted == cases.type == (member,) and isinstance(member, Map) and not self.ty.is_total(member)
+        if not is_partial or self.scope.is_step or not (entry := changed_entry(cases)):
+            return None
+        assert isinstance(member, Map)
+        whole, key, values = self.closed(entry[0]), self.item(entry[1], member.key), member.value
+
+        def value(case: Term) -> Doc:
+            match case.form, case.args:
+                case Form.IF, (test, yes, no):
+                    head = Group("(if ", self.formula(test, P.IMPLIES), Mark.GAP, "then ", value(yes))
+                    return Group(head, Mark.BREAK, "else ", value(no), ")")
+                case Form.UPDATED, (_, _, new):
+                    return self.item(new, values).at(P.IMPLIES)
+                case Form.FUNCTION, _:
+                    return "none"
+            return Group(whole.at(P.ATOM), "[", key.doc, "]")
+
+        return _call("updated", whole, key, Code(value(cases)))
 
     def _adapts(self, term: Term, member: Member | None) -> bool:
         own = term.type[0]
@@ -312,6 +341,9 @@ class Expressions:
         match term.form:
             case Form.WHOLE:
                 return Code(self.types.text(item))
+            case Form.NUMBERS:
+                name = sets.each_of("n", term)
+                return self.code(Term(Form.IMAGE, term.type, (term, TRUE, name.term), binds=(name,)), wanted)
             case Form.SET:
                 items = [self.item(each, item) for each in args]
                 return Code(

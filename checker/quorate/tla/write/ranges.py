@@ -33,6 +33,7 @@ class Ranges:
         self._ty, self._slack, self._growth = ty, slack, dict[Hashable, int]()
         self._seen: dict[Hashable, tuple[int, int]] = {}
         self._tight: set[Hashable] = set()
+        self._signed: set[Hashable] = set()
         self.cover(states)
         ends = [0, 1, *(end for pair in self._seen.values() for end in pair), *(n for n in constants if abs(n) < 20)]
         self._any = min(ends), max(ends)
@@ -54,6 +55,14 @@ class Ranges:
     def tighten(self, states: Iterable[State]) -> None:
         """Removes the margins of the slots in these parts of initial states."""
         self._tight.update(slot for slot, _ in self._in_states(states))
+
+    def sign(self, variables: Iterable[str]) -> None:
+        """Lets all numbers in these variables be negative, where they have no end."""
+        for name in variables:
+            self._signed.update([name], self._ty.parts(self._ty.variable(name)))
+
+    def is_signed(self, slot: Hashable) -> bool:
+        return slot in self._signed or (isinstance(slot, tuple) and slot[0] in self._signed)
 
     def misfits(self, state: State) -> list[str]:
         """The variables whose values are outside."""

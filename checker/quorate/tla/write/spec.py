@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from itertools import combinations
 
 from quorate.language.element_names import prefixes
@@ -40,7 +40,7 @@ _Line = tuple[str, Span | None]
 
 @dataclass
 class Written:
-    """A spec, with what its names and lines stand for."""
+    """A spec, with what its names and lines stand for. `settings` has those that differ from the configuration."""
 
     text: str
     origins: Sequence[Span | None]
@@ -50,6 +50,8 @@ class Written:
     actions: Mapping[str, Case]
     properties: Mapping[str, Property]
     constants: Mapping[str, Constant]
+    sorts: Mapping[str, Constant]
+    settings: Mapping[Constant, Value] = field(default_factory=dict)
 
 
 def write(translation: Translation, ranges: Ranges, style: Style) -> Written:
@@ -96,7 +98,8 @@ class _Writer:
         text = "".join(f"{line}\n" for line, _ in found)
         by_name = {name: item for item, name in self._elements.items()}
         named = {self._names.value(each, each.word): each for each in self._expressions.constants}
-        return Written(text, [span for _, span in found], self._types, variables, by_name, actions, properties, named)
+        origins = [span for _, span in found]
+        return Written(text, origins, self._types, variables, by_name, actions, properties, named, sorts)
 
     def _property_name(self, part: Property) -> str:
         """A part of a property does not take the name of another one."""

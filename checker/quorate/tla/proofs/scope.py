@@ -1,0 +1,88 @@
+"""What the proof of a module covers, in its words."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Sequence
+
+from quorate.interpret.replay import text
+from quorate.language import ir
+from quorate.tla.configuration import Setting
+from quorate.tla.proofs.printer import ModulePrinter
+from quorate.tla.runs import Runs
+from quorate.tla.translate.types import Map, SetOf
+from quorate.tla.values import ModelValue
+from quorate.verdict import ProofScope
+
+_NOTATION = {" == ": " = ", "size(": "Cardinality(", "= true": "= TRUE", "= false": "= FALSE"}
+
+
+def module_scope(spec: ir.Spec, runs: Runs, printer: ModulePrinter, dropped: Sequence[Setting]) -> ProofScope:
+    written, assumed = runs.written, [*_assumptions(spec, runs, printer)]
+    allowed = " that the assumptions allow" * bool(assumed or spec.initially)
+    constants = [
+        f"{written.constants[each.name].word} \\in {printer.values(each.type).text}"
+        for each in spec.constants
+        if each.origin is None
+    ]
+    groups = {"any number of {}": [each.word for each in written.sorts.values()], "any value of {}": constants}
+    sizes = [words.format(", ".join(names)) + allowed for words, names in groups.items() if names]
+    sizes += ["no bound on numbers and lengths"] * bool(written.types.limits)
+    if names := ", ".join(dict.fromkeys(each.name.text for each in dropped)):
+        sizes.append(f"all of {names}, which the configuration limits")
+    own = (each for each in runs.translation.model.modules.by_name.values() if not each.in_library)
+    cases = ["a CASE takes its first true arm, as in TLC"] * any(re.search(r"\bCASE\b", x.text.code) for x in own)
+    return ProofScope(tuple(sizes), (), (), (*_of_model_values(runs), *_of_initial_values(runs), *cases, *assumed))
+
+
+def _of_initial_values(runs: Runs) -> Iterator[str]:
+    """`Init` can allow an infinite value without naming one, as `s \\subseteq Nat` does."""
+    translation, ty = runs.translation, runs.translation.ty
+    chosen = (name for name in translation.model.variables if name not in translation.start.values)
+    names = [x for x in chosen if ty.has_ranges(type_ := ty.variable(x)) and any(map(_is_collection, ty.parts(type_)))]
+    if names:
+        yield f"{', '.join(names)}: finite in the initial state"
+
+
+def _is_collection(member: object) -> bool:
+    return isinstance(member, SetOf | Map)
+
+
+def _of_model_values(runs: Runs) -> Iterator[str]:
+    if sorts := [each.word for each in runs.written.sorts.values()]:
+        yield f"{', '.join(sorts)}: finite, not empty, and of model values" + " that no two of them share" * bool(
+            sorts[1:]
+        )
+    atoms = dict.fromkeys([*runs.written.types.atoms.values(), *runs.written.types.sentinels.values()])
+    named = (each.name for each in atoms if isinstance(each, ModelValue))
+    if others := dict.fromkeys([*runs.translation.parameters.lone_values, *named]):
+        yield f"{', '.join(others)}: different from all other values"
+
+
+def _assumptions(spec: ir.Spec, runs: Runs, printer: ModulePrinter) -> Iterator[str]:
+    """Those of the module as it has them, and those of the translation."""
+    for clause in _assumed(spec):
+        span = runs.origin(clause.span.line)
+        yield runs.translation.model.modules.code(span) if span else _setting(clause, printer)
+
+
+def size_limit(of_prover: str, spec: ir.Spec, runs: Runs, printer: ModulePrinter) -> str:
+    """The limit that the prover has found, with each setting on which the translation depends."""
+    limit = re.sub("|".join(map(re.escape, _NOTATION)), lambda found: _NOTATION[found[0]], of_prover)
+    clauses = (each for each in _assumed(spec) if not runs.origin(each.span.line) and not _is_distinctness(each))
+    others = [_setting(each, printer) for each in clauses if text(each.span) not in of_prover]
+    return ", and ".join(filter(None, [limit, f"it assumes {' and '.join(others)}" * bool(others)]))
+
+
+def _assumed(spec: ir.Spec) -> Iterator[ir.Expr]:
+    return (x for each in spec.properties if each.kind == "assume" and each.origin is None for x in each.clauses)
+
+
+def _is_distinctness(clause: ir.Expr) -> bool:
+    """Whether it says that two model values differ."""
+    return isinstance(clause, ir.Binary) and clause.operator == "!=" and isinstance(clause.left, ir.Read)
+
+
+def _setting(clause: ir.Expr, printer: ModulePrinter) -> str:
+    """A setting that has no formula is just a name."""
+    return clause.name if isinstance(clause, ir.Call) else printer.text(clause)

@@ -1,0 +1,89 @@
+"""The parts of a configuration that only make a search finite, which a proof does without."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+
+from quorate.tla.configuration import Configuration, Setting
+from quorate.tla.modules import Modules
+from quorate.tla.resolve.closures import Closure, known
+from quorate.tla.resolve.constants import Constants
+from quorate.tla.resolve.expressions import Definition, Op
+from quorate.tla.resolve.model import Model
+from quorate.tla.resolve.scopes import is_of_library
+from quorate.tla.values import ModelValue, Order, Value
+
+_INFINITE = frozenset({Op.NAT, Op.INT, Op.SEQUENCES})
+_NUMBERS = {"Nat": Op.NAT, "Int": Op.INT}
+_GROWING = frozenset({Op.UNION, Op.PRODUCT, Op.RECORDS, Op.SUBSETS, Op.FUNCTIONS})
+_OUTSIDER = re.compile(r"CHOOSE\s+(\w+)\s*:\s*\1\s*\\notin\b(?:[\w\s(){},.]|\\cup\b|\\union\b)+")
+
+
+def drop_search_sections(config: Configuration) -> None:
+    config.constraints, config.action_constraints, config.postcondition = [], [], []
+    config.view = config.symmetry = config.alias = None
+    config.check_deadlock = False
+
+
+def drop_limiting_settings(modules: Modules, config: Configuration, order: Order) -> list[Setting]:
+    """Removes and returns those that replace an infinite set by a part of it, such as `Nat <- Small`."""
+    dropped = list[Setting]()
+    while limits := [*_limiting_settings(Model(modules, config, order))]:
+        config.settings = [each for each in config.settings if each not in limits]
+        dropped += limits
+    return dropped
+
+
+def _limiting_settings(model: Model) -> Iterator[Setting]:
+    values = Constants(model.order)
+    for new in model.replaced_definitions:
+        setting, old = model.originals[new]
+        items = None if new.parameters else values.value(Closure(new.body, {}))
+        if isinstance(old, Definition) and not is_of_library(old):
+            is_infinite = not old.parameters and _is_infinite_set(whole := Closure(old.body, {}))
+            if is_infinite and isinstance(items, frozenset) and all(_surely_has(values, whole, x) for x in items):
+                yield setting
+        elif (name := setting.name.text) == "Seq" or (
+            name in _NUMBERS and isinstance(items, frozenset) and all(_is_number(_NUMBERS[name], x) for x in items)
+        ):
+            yield setting
+
+
+def _is_number(numbers: Op, item: Value) -> bool:
+    return type(item) is int and (item >= 0 or numbers is Op.INT)
+
+
+def _surely_has(values: Constants, among: Closure, item: Value, depth: int = 20) -> bool:
+    if isinstance(items := values.value(among), frozenset):
+        return item in items
+    if depth and (following := among.behind()) is not None:
+        return _surely_has(values, following, item, depth - 1)
+    in_parts = (_surely_has(values, each, item, depth) for each in among.parts)
+    match among.op:
+        case Op.NAT | Op.INT:
+            return _is_number(among.op, item)
+        case Op.UNION:
+            return any(in_parts)
+        case Op.DIFFERENCE:
+            return next(in_parts) and isinstance(less := values.value(among.parts[1]), frozenset) and item not in less
+        case Op.FILTER:
+            return next(in_parts) and values.value(among.inside(known(item))) is True
+        case Op.SEQUENCES | Op.SUBSETS if isinstance(item, tuple if among.op is Op.SEQUENCES else frozenset):
+            return all(_surely_has(values, among.parts[0], each, depth) for each in item)
+    return False
+
+
+def _is_infinite_set(among: Closure, depth: int = 20) -> bool:
+    if depth and (following := among.behind()) is not None:
+        return _is_infinite_set(following, depth - 1)
+    parts = among.parts[:1] if among.op in (Op.FILTER, Op.DIFFERENCE) else among.parts if among.op in _GROWING else ()
+    return among.op in _INFINITE or any(_is_infinite_set(each, depth) for each in parts)
+
+
+def names_outsider(model: Model, replaced: Definition) -> bool:
+    """Whether a setting is `None = None` for `None == CHOOSE v : v \\notin S`, which a model value satisfies."""
+    setting, old = model.originals[replaced]
+    if not isinstance(setting.value, ModelValue) or not isinstance(old, Definition) or not old.body.span:
+        return False
+    return setting.value.name == replaced.name and bool(_OUTSIDER.fullmatch(model.modules.code(old.body.span)))

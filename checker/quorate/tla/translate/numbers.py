@@ -1,0 +1,125 @@
+"""Where the translation for a proof may list `Nat` or `Int`. It ends them at a bound, and a proof covers all bounds.
+
+So the proof is about the module if each finite run with its violation is also one for all bounds that are large enough.
+A step or a violation needs one value of a choice, which such a bound has. Any other quantifier is *cut*: it is
+evaluated finitely often, and each time a large bound has its witness, if there is one. This fails if it contains one
+of the other kind, whose witness can grow with the bound. An infinite set is never a value.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from typing import NamedTuple
+
+from quorate.source import Span
+from quorate.tla.errors import Unsupported
+from quorate.tla.translate.statements import Statement, Verb, nested
+from quorate.tla.translate.terms import Form, Term
+
+_OTHER = {Form.FORALL: Form.EXISTS, Form.EXISTS: Form.FORALL, None: None}
+_HINT = "use a finite set here, or replace it in the configuration: `Nat <- FiniteNat`"
+
+
+class _Position(NamedTuple):
+    """Within a cut quantifier, only those of the `kind` are allowed. Outside, those of the `kind` are not cut."""
+
+    kind: Form | None
+    is_in_cut: bool = False
+
+    @property
+    def negated(self) -> _Position:
+        return self._replace(kind=_OTHER[self.kind])
+
+    @property
+    def of_operand(self) -> _Position:
+        return self._replace(kind=None)
+
+
+class NumberUses:
+    """Its methods raise Unsupported. If it `has_cut_quantifier`, a run for a small bound may not be real."""
+
+    def __init__(self) -> None:
+        self.has_cut_quantifier = False
+        self._seen: set[tuple[Term, _Position]] = set()
+        self._span: Span | None = None
+
+    def claim(self, formula: Term, span: Span | None) -> None:
+        self._start(formula, Form.FORALL, span)
+
+    def guard(self, formula: Term, span: Span | None) -> None:
+        self._start(formula, Form.EXISTS, span)
+
+    def value(self, term: Term, span: Span | None) -> None:
+        self._start(term, None, span)
+
+    def choices(self, among: Term, span: Span | None) -> None:
+        self._span = span
+        self._in_choices(among, _Position(None))
+
+    def statements(self, statements: Iterable[Statement]) -> None:
+        for each in nested(statements):
+            check = {Verb.PICK: self.choices, Verb.REQUIRE: self.guard}.get(each.verb, self.value)
+            for term in each.terms:
+                check(term, each.span)
+
+    def _start(self, term: Term, kind: Form | None, span: Span | None) -> None:
+        self._span = span
+        self._visit(term, _Position(kind))
+
+    def _visit(self, term: Term, position: _Position) -> None:
+        if (term, position) in self._seen:
+            return
+        self._seen.add((term, position))
+        positions = [position.of_operand] * len(term.args)
+        match term.form:
+            case Form.NUMBERS:
+                raise Unsupported("an infinite set of numbers would have to be listed", self._span, _HINT)
+            case Form.FORALL | Form.EXISTS if _is_endless(term.args[0]):
+                inner = self._below(term.form, position)
+                self._in_choices(term.args[0], inner.of_operand)
+                return self._visit(term.args[1], inner)
+            case Form.IN if _is_endless(term.args[1]):
+                self._in_choices(term.args[1], self._below(Form.EXISTS, position).of_operand)
+                return self._visit(term.args[0], position.of_operand)
+            case Form.AND | Form.OR | Form.NAMED | Form.PRIMED:
+                positions = [position] * len(term.args)
+            case Form.NOT:
+                positions = [position.negated]
+            case Form.IMPLIES:
+                positions = [position.negated, position]
+            case Form.FORALL | Form.EXISTS | Form.LET | Form.IF:
+                positions[1:] = [position] * (len(term.args) - 1)
+            case Form.CALL:
+                self._visit(term.data.body, position.of_operand if term.data.is_recursive else position)
+        for each, own in zip(term.args, positions, strict=True):
+            self._visit(each, own)
+        return None
+
+    def _below(self, quantifier: Form, position: _Position) -> _Position:
+        if quantifier is position.kind:
+            return position
+        if position.is_in_cut:
+            message = "a quantifier over an infinite set of numbers is nested in another one"
+            raise Unsupported(message, self._span, _HINT)
+        self.has_cut_quantifier = True
+        return _Position(quantifier, is_in_cut=True)
+
+    def _in_choices(self, among: Term, of_operand: _Position) -> None:
+        if not _is_endless(among):
+            return self._visit(among, of_operand)
+        sets = _growing_operands(among)
+        for each in sets:
+            self._in_choices(each, of_operand)
+        for each in among.args[len(sets) :]:
+            self._visit(each, of_operand)
+        return None
+
+
+def _growing_operands(among: Term) -> tuple[Term, ...]:
+    """The first operands of a set, with which it only gains elements."""
+    counts = {Form.NAMED: 1, Form.UNION: 2, Form.MINUS: 1, Form.INTERSECT: 1, Form.IMAGE: len(among.binds)}
+    return among.args[: counts.get(among.form, 0)]
+
+
+def _is_endless(among: Term) -> bool:
+    return among.form is Form.NUMBERS or any(map(_is_endless, _growing_operands(among)))
