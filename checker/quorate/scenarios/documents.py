@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from typing import assert_never
 
 from quorate.conform.read.events import Json
@@ -15,19 +15,26 @@ from quorate.interpret.domains import Domains, Value
 from quorate.interpret.interpreter import State
 from quorate.interpret.replay import TraceWriter, keeps_connections
 from quorate.language import types as ty
-from quorate.scenarios.generation import Labels, Scenario, Scenarios, Suite
+from quorate.scenarios.generation import CoverageGoal, Labels, Scenario, Scenarios, Suite
+
+_Goals = Sequence[CoverageGoal]
 
 
 def to_json(found: Scenarios) -> Json:
-    """The scenarios of a spec as one JSON value; `docs/conformance.md` describes it."""
+    """The scenarios of a spec as one JSON value; `docs/scenarios.md` describes it."""
+    suites = [_suite_to_json(suite) for suite in found.suites]
+    return document(found.spec.name, suites, found.missed, found.impossible, found.excluded if found.proved else ())
+
+
+def document(name: str, suites: list[Json], missed: _Goals, impossible: _Goals = (), unreachable: _Goals = ()) -> Json:
     return {
         "format": "quorate-scenarios",
         "version": 1,
-        "spec": found.spec.name,
-        "missed": [str(goal) for goal in found.missed],
-        "impossible": [str(goal) for goal in found.impossible],
-        "unreachable": [str(goal) for goal in found.excluded] if found.proved else [],
-        "instances": [_suite_to_json(suite) for suite in found.suites],
+        "spec": name,
+        "missed": [str(goal) for goal in missed],
+        "impossible": [str(goal) for goal in impossible],
+        "unreachable": [str(goal) for goal in unreachable],
+        "instances": suites,
     }
 
 

@@ -1,7 +1,7 @@
 """Scenario generation: short runs of a spec that together cover it, to test an implementation step by step.
 
 The goals are each action, each control path of an action, each `reachable`, and each limit of the instance. The search
-is breadth-first, so it finds shortest runs.
+is breadth-first, so it finds shortest runs. Random `walks` can follow them.
 """
 
 from __future__ import annotations
@@ -9,6 +9,7 @@ from __future__ import annotations
 import random
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace
+from itertools import islice
 
 from quorate.conform.stepping.action_bodies import statements
 from quorate.conform.stepping.single_step import Blocked, Done, Driver
@@ -18,6 +19,8 @@ from quorate.interpret.interpreter import State
 from quorate.language import ir
 from quorate.language.control_paths import Branch, paths
 from quorate.language.passes.pipelines import for_instance, for_traces
+from quorate.scenarios.walks import Counting, random_runs
+from quorate.search.interpreted.simulate import MOST_STARTS, Walks
 from quorate.source import Span, SpecError
 from quorate.support.budget import STOPS, UNLIMITED, Budget, cause_of
 from quorate.support.frozen import frozen
@@ -49,7 +52,7 @@ class Suite:
     """All scenarios of one instance.
 
     `missed`: the goals that no run reached; `exhausted`: all states were visited, so no run can reach them;
-    `cut`: what stopped the search from outside, so there may be more scenarios.
+    `cut`: what stopped the search or the walks from outside, so there may be more scenarios.
     """
 
     driver: Driver
@@ -99,6 +102,27 @@ def generate(
         exhausted=exhausted,
         cut=cut,
     )
+
+
+def _with_walks(suite: Suite, walks: Walks, budget: Budget, progress: Counting | None) -> Suite:
+    driver, found = suite.driver, list[Scenario]()
+
+    def moves(state: State, action: int) -> list[tuple[Done, State]]:
+        return [(each, each.taken.state) for each in driver.attempt(state, action, {}) if isinstance(each, Done)]
+
+    try:
+        starts = [*islice(driver.initial(), MOST_STARTS)]
+        for states, steps in random_runs(starts, len(driver.spec.actions), moves, walks, budget):
+            found.append(Scenario(states, steps, (walk_goal(len(found) + 1),)))
+            if progress is not None:
+                progress(len(found), walks.number)
+    except STOPS as stop:
+        suite = replace(suite, cut=cause_of(stop))
+    return replace(suite, scenarios=(*suite.scenarios, *found))
+
+
+def walk_goal(number: int) -> CoverageGoal:
+    return CoverageGoal("walk", str(number))
 
 
 _DIVING = 4  # dives visit at most a quarter of the number of states of the breadth-first search
@@ -279,11 +303,6 @@ class Scenarios:
         """Whether all states of these instances were visited, so that no run of them reaches the missed goals."""
         return all(suite.exhausted for suite in self.suites)
 
-    @property
-    def interrupted(self) -> bool:
-        """Whether the user interrupted the search, so that there may be more scenarios."""
-        return any(suite.cut == "interrupted" for suite in self.suites)
-
 
 def generate_all(
     spec: ir.Spec,
@@ -291,11 +310,12 @@ def generate_all(
     most_states: int,
     timeout: float | None = None,
     progress: Callable[[int, int], None] | None = None,
+    walks: Walks | None = None,
 ) -> Scenarios:
-    """Generate a suite for each instance, for the goals that earlier instances do not cover.
+    """Generate a suite for each instance, for the goals that earlier instances do not cover, and with the `walks`.
 
     Half of the time is for the search. One quarter is for the proof before it that paths are impossible, and one
-    quarter for the proof after it that paths are unreachable.
+    quarter for the walks and the proof after it that paths are unreachable.
     """
     suites: list[Suite] = []
     budget = Budget(timeout)
@@ -304,7 +324,7 @@ def generate_all(
     for decl in decls:
         suite = generate(spec, decl, most_states, budget.first(0.75), progress, covered)
         covered |= {goal for scenario in suite.scenarios for goal in scenario.covers}
-        suites.append(suite)
+        suites.append(suite := _with_walks(suite, walks, budget, progress) if walks and not suite.cut else suite)
         if suite.cut:
             return Scenarios(spec, tuple(suites), impossible)
     return _explained(Scenarios(spec, tuple(suites), impossible), budget)

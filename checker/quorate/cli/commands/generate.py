@@ -2,21 +2,31 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, NamedTuple
 
 import click
 
 from quorate.cli import command_line
 from quorate.cli.exit_codes import Exit
+from quorate.cli.load_specs import read_with_modules, require_module
 from quorate.cli.next_command import Next
-from quorate.cli.options import SET_IN_ALL, console_options, instance_option
+from quorate.cli.options import SET_IN_ALL, console_options, instance_option, module_options
 from quorate.cli.output.console import Console
 from quorate.cli.output.output_files import save_document
+from quorate.cli.output.progress import CountProgress
 from quorate.cli.spec_task import SpecTask, spec_task
+from quorate.source import SpecError, is_module
+from quorate.support.budget import Budget
 from quorate.support.resource_limits import ResourceGuard
+from quorate.tla.request import ModuleChoice
 
 if TYPE_CHECKING:
     from quorate.scenarios.generation import CoverageGoal, Scenarios
+    from quorate.search.interpreted.simulate import Walks
+    from quorate.verdict import Cut
+
+_UNREACHABLE = "which is unreachable in these instances"
+_NOT_FOUND = "which was not found within the limit; try a larger `--max-states` or another instance"
 
 
 @click.command("generate")
@@ -27,34 +37,96 @@ if TYPE_CHECKING:
     most="Explore at most N states of each instance.",
     timeout="Time limit: 90, 5m.",
 )
+@click.option("--walks", type=click.IntRange(0), default=0, metavar="N", help="Add N random runs for each instance.")
+@click.option(
+    "--length", type=click.IntRange(1), default=100, show_default=True, metavar="N", help="Most steps of a random run."
+)
+@click.option("--seed", type=click.IntRange(0), default=0, show_default=True, metavar="N", help="Seed of the runs.")
+@module_options
 @click.option("-o", "--out", type=click.Path(), metavar="FILE", help="Output file; default: stdout.")
 @console_options
-def command(task: SpecTask, instances: tuple[str, ...], out: str | None, console: Console) -> Exit:
-    """Generate test scenarios from SPEC as JSON.
+def command(
+    task: SpecTask,
+    instances: tuple[str, ...],
+    walks: int,
+    length: int,
+    seed: int,
+    configs: tuple[str, ...],
+    libraries: tuple[str, ...],
+    without: tuple[str, ...],
+    out: str | None,
+    console: Console,
+) -> Exit:
+    """Generate test scenarios from SPEC, or from a TLA+ module, as JSON.
 
-    Scenarios are short runs that together cover every action and every path through it, every `reachable` property, and
-    every limit of the instances. Goals that cannot be covered are reported separately from goals that were not found.
-    The exit code is 4 if a goal was not found but may be covered with more states.
+    Short runs together cover every action and every path through it, every `reachable` property, and every limit of the
+    instances. Add long random runs with `--walks 100`, because they find most bugs. The exit code is 4 if a goal was
+    not found but may be covered with more states, or if the time ends before the last random run.
     """
-    from quorate.cli.output.progress import CountProgress
+    from quorate.search.interpreted.simulate import Walks
+
+    require_module(choice := ModuleChoice(configs, libraries, without, instances, task.overrides), [task.path])
+    generated = _of_module if is_module(task.path) else _of_spec
+    is_covered, cuts = generated(task, choice, Walks(walks, length, seed) if walks else None, out or "-", console)
+    if "interrupted" in cuts:
+        return Exit.INTERRUPTED
+    if cuts:
+        console.note(f"out of {' and '.join(sorted(cuts))}, so some scenarios are missing", "warn")
+    elif not is_covered:
+        limits = ("--max-states", "--states", "--time-limit", "--timeout")
+        words = command_line.adding("--max-states", str(10 * task.states), without=limits)
+        console.note(str(Next("search further", words)))
+    elif not walks:
+        console.note(str(Next("add random runs, which find more bugs", command_line.adding("--walks", "100"))))
+    return Exit.OK if is_covered and not cuts else Exit.INCONCLUSIVE
+
+
+class _End(NamedTuple):
+    """It `is_covered` if a larger search reaches no further goal."""
+
+    is_covered: bool
+    cuts: set[Cut]
+
+
+def _of_spec(task: SpecTask, choice: ModuleChoice, walks: Walks | None, out: str, console: Console) -> _End:
     from quorate.interpret.instance import selected_instances
     from quorate.scenarios.documents import to_json
     from quorate.scenarios.generation import generate_all
 
     spec = task.load(console)
-    with CountProgress(console, "states") as progress, ResourceGuard(task.timeout):
-        decls = selected_instances(spec, instances, task.overrides)
-        scenarios = generate_all(spec, decls, task.states, task.timeout, progress)
-    save_document(to_json(scenarios), out or "-", console)
-    code = _print_summary(scenarios, console)
-    if code is Exit.INCONCLUSIVE and not scenarios.interrupted:
-        limits = ("--max-states", "--states", "--time-limit", "--timeout")
-        words = command_line.adding("--max-states", str(10 * task.states), without=limits)
-        console.note(str(Next("search further", words)))
-    return Exit.INTERRUPTED if scenarios.interrupted else code
+    with CountProgress(console, "states and runs") as progress, ResourceGuard(task.timeout):
+        decls = selected_instances(spec, choice.instances, task.overrides)
+        found = generate_all(spec, decls, task.states, task.timeout, progress, walks)
+    save_document(to_json(found), out, console)
+    _print_summary(found, console)
+    return _End(found.exhausted or not found.missed, {each.cut for each in found.suites if each.cut})
 
 
-def _print_summary(found: Scenarios, console: Console) -> Exit:
+def _of_module(task: SpecTask, choice: ModuleChoice, walks: Walks | None, out: str, console: Console) -> _End:
+    from quorate.scenarios.documents import document
+    from quorate.scenarios.modules import ModuleSuite
+
+    budget, suites = Budget(task.timeout), list[ModuleSuite]()
+    with ResourceGuard(task.timeout):
+        found = read_with_modules([task.path], choice, console)
+        console.diagnose(found.warnings)
+        if found.errors:
+            raise SpecError(found.errors)
+        with CountProgress(console, "states and runs") as progress:
+            for instance in found.modules:
+                suites.append(ModuleSuite(instance, task.states, walks, budget, progress))
+                if suites[-1].cut:
+                    break
+    missed = [goal for goal in suites[0].missed if all(goal in each.missed for each in suites)]
+    is_exhausted = all(each.exhausted for each in suites)
+    save_document(document(found.modules[0].name, [each.document() for each in suites], missed), out, console)
+    console.note(f"{sum(len(x.scenarios) for x in suites)} scenarios of {sum(x.steps for x in suites)} steps")
+    for goal in missed:
+        console.note(f"not covered: {goal}, {_UNREACHABLE if is_exhausted else _NOT_FOUND}", "warn")
+    return _End(is_exhausted or not missed, {each.cut for each in suites if each.cut})
+
+
+def _print_summary(found: Scenarios, console: Console) -> None:
     count = sum(len(suite.scenarios) for suite in found.suites)
     steps = sum(len(scenario.steps) for suite in found.suites for scenario in suite.scenarios)
     console.note(f"{count} scenarios of {steps} steps")
@@ -65,13 +137,10 @@ def _print_summary(found: Scenarios, console: Console) -> Exit:
             console.note(f"unreachable: {goal}: excluded by the proved invariants")
     for goal in found.missed:
         console.note(f"not covered: {goal}, {_why(found, goal)}", "warn")
-    return Exit.OK if found.exhausted or not found.missed else Exit.INCONCLUSIVE
 
 
 def _why(found: Scenarios, goal: CoverageGoal) -> str:
     """The reason why a goal is not covered."""
     if goal in found.excluded:
         return "which is excluded by the invariants, if they hold; check them with `quorate prove`"
-    if found.exhausted:
-        return "which is unreachable in these instances"
-    return "which was not found within the limit; try a larger `--max-states` or another instance"
+    return _UNREACHABLE if found.exhausted else _NOT_FOUND

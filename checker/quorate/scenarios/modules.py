@@ -1,0 +1,133 @@
+"""Scenarios of a module of TLA+: a shortest run for each action, and random walks."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from functools import lru_cache
+from itertools import islice
+
+from quorate.check.modules import ModuleInstance
+from quorate.conform.read.events import Json
+from quorate.scenarios.generation import CoverageGoal, walk_goal
+from quorate.scenarios.walks import Counting, random_runs
+from quorate.search.interpreted.simulate import MOST_STARTS, Walks
+from quorate.search.problem import Options
+from quorate.source import Diagnostic, SpecError
+from quorate.support.budget import STOPS, Budget, cause_of
+from quorate.tla.direct.runtime import Row, Successor
+from quorate.tla.loading import deep_calls
+from quorate.tla.values import ModelValue, Order, Value
+from quorate.verdict import Cut
+
+_Run = tuple[Row, Sequence[Successor]]
+
+
+class ModuleSuite:
+    """The `scenarios` of one configuration as JSON, and the goals that they have `missed`. Raises SpecError.
+
+    A run stays within the constraints. `exhausted` and `cut` are as in a `Suite`.
+    """
+
+    def __init__(
+        self, instance: ModuleInstance, most_states: int, walks: Walks | None, budget: Budget, progress: Counting
+    ) -> None:
+        self._instance, self._model, self._budget = instance, instance.module.model, budget
+        self.scenarios, self.states, self.steps, self.exhausted = list[Json](), 0, 0, False
+        self.cut: Cut = ""
+        self._runs: dict[CoverageGoal, _Run] = {}
+        with instance.stepping("generate", Options()) as self._stepper, deep_calls(instance.request.path):
+            self._labels = [*self._stepper.system.actions.labels]
+            self._goals = [CoverageGoal("action", name) for name, _, _ in self._labels]
+            try:
+                self._search(most_states, progress)
+                if walks:
+                    self._walk(walks, progress)
+            except STOPS as stop:
+                self.cut = cause_of(stop)
+            self._write()
+        self.missed = [goal for goal in dict.fromkeys(self._goals) if goal not in self._runs]
+
+    def _steps(self, row: Row) -> list[Successor]:
+        steps, has_error = self._stepper.expansion(row)
+        if has_error:
+            message = f"a step of `{self._instance.name}` is undefined"
+            raise SpecError([Diagnostic("Q1105", message, hint="`quorate check` shows a run to it")])
+        return [each for each in steps if not self._stepper.cutting_constraint(row, each.values)]
+
+    def _search(self, most: int, progress: Counting) -> None:
+        queue, share = [*islice(self._stepper.initial(), most)], self._budget.first(0.75)
+        links: dict[Row, tuple[Row, Successor] | None] = dict.fromkeys(queue)
+        for row in queue:  # the list grows
+            progress(len(queue), most)
+            for step in self._steps(row):
+                if self._goals[step.label] not in self._runs:
+                    self._runs[self._goals[step.label]] = _run_to(row, step, links)
+                if step.values not in links:
+                    links[step.values] = row, step
+                    queue.append(step.values)
+            self.states = len(queue)
+            if len(queue) >= most or share.is_late or self._runs.keys() >= {*self._goals}:
+                return
+        self.exhausted = True
+
+    def _walk(self, walks: Walks, progress: Counting) -> None:
+        steps = lru_cache(1)(self._steps)
+
+        def moves(row: Row, label: int) -> list[tuple[Successor, Row]]:
+            return [(each, each.values) for each in steps(row) if each.label == label]
+
+        starts = [*islice(self._stepper.initial(), MOST_STARTS)]
+        for number, (rows, taken) in enumerate(random_runs(starts, len(self._goals), moves, walks, self._budget), 1):
+            self._runs[walk_goal(number)] = rows[0], taken
+            progress(number, walks.number)
+
+    # --- JSON ---------------------------------------------------------------------------------------
+
+    def _write(self) -> None:
+        constants = dict(self._constants())
+        for number, (goal, (start, steps)) in enumerate(self._runs.items(), 1):
+            head = {"name": f"scenario {number}", "covers": [str(goal)], "constants": constants}
+            self.scenarios.append({**head, "initial": self._state(start), "steps": [*map(self._step, steps)]})
+            self.steps += len(steps)
+
+    def document(self) -> Json:
+        sets = ((x.name.text, x.value) for x in self._model.config.settings if isinstance(x.value, frozenset))
+        nodes = {name: self._json(items) for name, items in sets if all(isinstance(x, ModelValue) for x in items)}
+        head = {"instance": self._instance.request.instance, "sizes": dict(self._model.sizes()), "nodes": nodes}
+        return {**head, "states": self.states, "exhausted": self.exhausted, "scenarios": self.scenarios}
+
+    def _constants(self) -> Iterator[tuple[str, Json]]:
+        return ((x.name.text, self._json(x.value)) for x in self._model.config.settings if x.value is not None)
+
+    def _state(self, row: Row) -> Json:
+        return dict(zip(self._model.variables, map(self._json, row), strict=False))
+
+    def _step(self, step: Successor) -> Json:
+        name, _, parameters = self._labels[step.label]
+        arguments = dict(zip(parameters, map(self._json, step.arguments), strict=False))
+        return {"action": name, "args": arguments, "sent": [], "after": self._state(step.values)}
+
+    def _json(self, value: Value) -> Json:
+        return _json_value(value, self._model.order)
+
+
+def _run_to(row: Row, last: Successor, links: dict[Row, tuple[Row, Successor] | None]) -> _Run:
+    steps = [last]
+    while link := links[row]:
+        row, step = link
+        steps.append(step)
+    return row, steps[::-1]
+
+
+def _json_value(value: Value, order: Order) -> Json:
+    """Sets and sequences are lists. A function is an object, whose keys are strings or else in TLA+."""
+    match value:
+        case int() | str():
+            return value
+        case ModelValue(name):
+            return name
+        case frozenset() | tuple():
+            return [_json_value(each, order) for each in (value if isinstance(value, tuple) else order.sorted(value))]
+    keys = order.sorted(value)
+    is_record = all(isinstance(key, str) for key in keys)
+    return {key if is_record else order.text(key): _json_value(value[key], order) for key in keys}

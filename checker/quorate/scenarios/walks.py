@@ -1,0 +1,69 @@
+"""Random runs, which reach what shortest ones do not: steps that overwrite a value, and messages that come late."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
+from itertools import zip_longest
+from random import Random
+from typing import Any, TypeAlias, TypeVar
+
+from quorate.search.interpreted.simulate import Walks
+from quorate.support.budget import Budget
+
+_State = TypeVar("_State", bound=tuple[Any, ...])
+_Step = TypeVar("_Step")
+_Moves: TypeAlias = Callable[[_State, int], Sequence[tuple[_Step, _State]]]
+_Run: TypeAlias = tuple[tuple[_State, ...], tuple[_Step, ...]]
+Counting: TypeAlias = Callable[[int, int], None]
+
+_FRESH = 0.25  # the share of runs that begin in an initial state
+
+
+def random_runs(
+    starts: Sequence[_State], actions: int, moves: _Moves[_State, _Step], walks: Walks, budget: Budget
+) -> Iterator[_Run[_State, _Step]]:
+    """The states and steps of each run. `moves` gives the steps of an action, each with its next state. Raises Stopped.
+
+    Each enabled action has the same chance, however many steps it has. A step that changes nothing counts too, because
+    a program must also ignore what the spec ignores. Most runs first repeat the way to a rare change of a variable.
+    """
+    chance, counts, ways = Random(walks.seed), Counter[Hashable](), dict[Hashable, _Run[_State, _Step]]()
+    for _ in range(walks.number if starts else 0):
+        way: _Run[_State, _Step] = (chance.choice(starts),), ()
+        if ways and chance.random() > _FRESH:
+            (rare,) = chance.choices([*ways], [counts[each] ** -2 for each in ways])
+            counts[rare] += 1
+            way = ways[rare]
+        states, steps = [*way[0]], [*way[1]]
+        while len(steps) < walks.length:
+            budget.check()
+            enabled = (moves(states[-1], action) for action in chance.sample(range(actions), actions))
+            if not (options := next(filter(None, enabled), None)):
+                break
+            step, state = chance.choice(options)
+            if state != states[-1] and len(way[1]) < walks.length // 2:
+                way = (*way[0], state), (*way[1], step)
+            for change in _changes(states[-1], state):
+                counts[change] += 1
+                if len(way[1]) < (len(ways[change][1]) if change in ways else walks.length // 2):
+                    ways[change] = way
+            steps.append(step)
+            states.append(state)
+        yield tuple(states), tuple(steps)
+
+
+def _changes(before: tuple[Any, ...], after: tuple[Any, ...]) -> Iterator[Hashable]:
+    """Each variable with the old and new value of an entry, whichever node it belongs to."""
+    for variable, (old, new) in enumerate(zip(before, after, strict=True)):
+        if isinstance(old, Mapping) and isinstance(new, Mapping):
+            pairs = [(old.get(key), new[key]) for key in new]
+        elif isinstance(old, tuple) and isinstance(new, tuple):
+            pairs = [*zip_longest(old, new)]
+        else:
+            pairs = [(old, new)]
+        yield from ((variable, *map(_summary, pair)) for pair in pairs if pair[0] != pair[1])
+
+
+def _summary(value: Hashable) -> Hashable:
+    return len(value) if isinstance(value, frozenset) else value
