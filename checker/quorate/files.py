@@ -13,7 +13,7 @@ from __future__ import annotations
 import codecs
 import io
 import re
-from collections.abc import Generator, Iterable, Iterator
+from collections.abc import Callable, Generator, Iterable, Iterator
 from contextlib import closing, suppress
 from typing import Any, Final, TypeVar
 
@@ -22,6 +22,9 @@ from quorate.support.nesting import stack_limit
 
 STANDARD_INPUT: Final = "-"
 BLOCK: Final = 1 << 16
+
+observers: Final[list[Callable[[str], None]]] = []
+"""They get the name of each file before it is opened."""
 
 _LONGEST_LINE = 1 << 26
 _MAGIC = 5  # the bytes that `_COMPRESSED` needs
@@ -113,6 +116,8 @@ def blocks(name: str) -> Generator[bytes, None, None]:
 
 def opened(name: str) -> io.BufferedReader:
     """The bytes of a file as they are stored. Raises SpecError (Q0701, Q0702, Q0705)."""
+    for observe in observers:
+        observe(name)
     try:
         return open(0, "rb", closefd=False) if name == STANDARD_INPUT else open(name, "rb")
     except (OSError, ValueError) as error:

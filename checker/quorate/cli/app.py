@@ -45,11 +45,12 @@ _BY_TASK = {
     "Test an implementation": {
         "conform": Verb("Check whether a recorded run is a behaviour of a spec.", "conformance"),
         "history": Verb("Check the consistency of operations recorded by clients.", "histories"),
-        "generate": Verb("Generate test scenarios for an implementation.", "conformance"),
+        "generate": Verb("Generate test scenarios for an implementation.", "scenarios"),
     },
     "Edit and translate specs": {
         "lint": Verb("Report errors and warnings in specs, without exploring them.", "language"),
         "fmt": Verb("Format specs: indentation, spacing and empty lines.", "editors"),
+        "rerun": Verb("Repeat a command each time that you save one of its files.", "editors"),
         "lsp": Verb("Run the language server, for editors.", "editors"),
         "import": Verb("Translate a TLA+ module to a spec.", "from-tla"),
         "export": Verb("Translate a spec to TLA+.", "from-tla"),

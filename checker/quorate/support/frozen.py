@@ -44,6 +44,7 @@ class _LazyMethod:
 
     def __init__(self, cls: type, name: str) -> None:
         self.cls, self.name = cls, name
+        _lazy_methods.append(self)
 
     def __get__(self, instance: object, owner: type | None = None) -> Any:
         scope: dict[str, Any] = {"_fields": {f.name: f for f in fields(self.cls)}, "_NEW": _NEW}
@@ -54,6 +55,16 @@ class _LazyMethod:
         method.__qualname__ = f"{self.cls.__qualname__}.{self.name}"
         setattr(self.cls, self.name, method)
         return method.__get__(instance, owner)
+
+
+_lazy_methods: list[_LazyMethod] = []
+
+
+def compile_methods() -> None:
+    """Compile all of them now, in a process that forks many times."""
+    while _lazy_methods:
+        method = _lazy_methods.pop()
+        getattr(method.cls, method.name)
 
 
 class _New:

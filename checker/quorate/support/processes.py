@@ -11,7 +11,7 @@ import os
 import signal
 import subprocess
 import sys
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import AbstractContextManager, contextmanager, suppress
 from pathlib import Path
 from typing import TypeAlias
@@ -27,6 +27,7 @@ READY = "ready\n"
 _HOME = Path(__file__).resolve().parents[2]
 """The directory from which this package is imported."""
 
+_PR_SET_CHILD_SUBREAPER = 36
 _INSTALLED = ("site-packages", "dist-packages")
 
 _started: set[ref[Process]] = set()  # unlike a WeakSet, it can be copied while another thread adds to it
@@ -100,6 +101,27 @@ def keep_children_in_group() -> None:
     """Start all further programs in the group of this process, whose parent suspends and ends the whole group."""
     global _group
     _group = None
+
+
+def adopt_orphans() -> None:
+    """On Linux, a process whose parent ends stays a descendant of this one."""
+    if sys.platform == "linux":
+        import ctypes
+
+        ctypes.CDLL(None).prctl(_PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0)
+
+
+def end_descendants(spared: Collection[int]) -> None:
+    """Kill all others, whoever has started them, and wait for their end."""
+    from quorate.support.machine import descendants
+
+    while found := [x for x in descendants(os.getpid()) if not any(x == y or x in descendants(y) for y in spared)]:
+        for each in found:
+            with suppress(OSError):
+                os.kill(each, signal.SIGKILL)
+        for each in found:
+            with suppress(ChildProcessError):
+                os.waitpid(each, 0)
 
 
 def run(
