@@ -165,7 +165,11 @@ class ModuleFile(pytest.File):
         for refused in planned.refused:
             raise SpecError(refused.diagnostics)
         for job in planned.jobs:
-            items = ModuleInstance(job.request).agenda() if job.request and not job.skipped else ()
+            items = (
+                ModuleInstance(job.request).agenda()
+                if job.request and job.kind == "instance" and not job.skipped
+                else ()
+            )
             lines = {each.name: each.place.line if each.place else 1 for each in items} | {WHOLE: 1}
             yield InstanceTests.from_parent(self, name=job.name, job=job, cases=lines)
 

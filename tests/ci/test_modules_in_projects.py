@@ -136,7 +136,7 @@ def test_a_baseline_and_limits_apply(quorate):
     assert outcomes(quorate, "ci", BUG + 'depth = 2\nassurance = "bounded"')[0] == 0
     assert outcomes(quorate, "ci", SAFE + 'hunt = 1\nassurance = "sampled"')[0] == 0
     assert outcomes(quorate, "ci", BUG + 'hunt = 1\nassurance = "sampled"')[0] == 1
-    assert outcomes(quorate, "ci", SAFE + 'assurance = "proved"')[0] == 2
+    assert outcomes(quorate, "ci", SAFE + 'assurance = "proved"')[0] == 1  # a larger `Most` violates it
 
 
 @pytest.mark.parametrize(

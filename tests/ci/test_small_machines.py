@@ -23,7 +23,8 @@ def test_jobs_that_do_not_fit_together_run_one_after_the_other(tmp_path, monkeyp
     small.memory = 1
     events = [event for event in small.events() if not isinstance(event, Advanced)]
     assert [*map(type, events)] == [Started, Started, Postponed, Finished, Started, Finished]
-    assert {e.job: e.answer.outcome for e in events if isinstance(e, Finished)} == dict.fromkeys(jobs, Outcome.PASSED)
+    outcomes = {e.job: e.answer.verdict.outcome for e in events if isinstance(e, Finished)}
+    assert outcomes == dict.fromkeys(jobs, Outcome.PASSED)
 
 
 def test_the_temporary_directory_can_be_too_long_for_a_socket(tmp_path):

@@ -481,7 +481,7 @@ def test_bad_input_gets_its_place_and_a_hint(old, new, words, quorate):
     assert not Path("lock.spec").exists()
 
 
-@pytest.mark.parametrize("command", ["prove", "export", "fmt", "check --via true"])
+@pytest.mark.parametrize("command", ["export", "fmt", "check --via true"])
 def test_other_commands_say_to_import_first(command, quorate):
     code, output = quorate(f"{command} Lock.tla")
     assert code == 2 and "quorate import Lock.tla" in output, output

@@ -12,18 +12,21 @@ from quorate.ci.models import chosen_requests
 from quorate.language import ir
 from quorate.search.problem import Options
 from quorate.search.progress import OnProgress
-from quorate.source import Diagnostic, SpecError, did_you_mean, digests
+from quorate.source import Diagnostic, Source, SpecError, did_you_mean, digests
 from quorate.tla.request import ModuleChoice, Request
 from quorate.tla.watching import ModuleWatcher
 from quorate.verdict import Verdict
+from quorate.verdict.repair import ProofRepair
 
 if TYPE_CHECKING:
+    from quorate.check.module_proofs import ModuleProof
     from quorate.hunt.rounds import Hunt
+    from quorate.prove.solver.discharge import ProofOptions
     from quorate.search.interpreted.simulate import Walks
 
 
 class Module(Spec):
-    """It has no typed form, so it is neither proved nor steered. Its `warnings` grow with those of its searches."""
+    """It has no typed form, so it is not steered. Its `warnings` grow with those of its searches."""
 
     _loaded: Sequence[ModuleInstance]
     _warnings: dict[object, Diagnostic]
@@ -66,7 +69,34 @@ class Module(Spec):
         added = (replace(each.request, invariants=(*each.request.invariants, *formulas)) for each in self._loaded)
         return Module([*map(_reloaded, self._loaded, added)], self.warnings)
 
+    def with_lemmas(self, *formulas: str) -> Module:
+        """The module whose proofs also prove and use these definitions or formulas."""
+        added = (replace(each.request, lemmas=(*each.request.lemmas, *formulas)) for each in self._loaded)
+        return Module([*map(_reloaded, self._loaded, added)], self.warnings)
+
+    def _prove(self, options: ProofOptions, prover: Callable[[ir.Spec, ProofOptions], Verdict]) -> Verdict:
+        proof = self._proof()
+        return proof.verdict(proof.prepared(options), options, prover)
+
+    def _repair(self, options: ProofOptions, search: Callable[[ir.Spec], ProofRepair]) -> ProofRepair:
+        (proof := self._proof()).drop_guesses(options)
+        return proof.repair(search(proof.spec), options)
+
+    def _proof(self) -> ModuleProof:
+        from quorate.check.module_proofs import ModuleProof
+
+        if len(self._loaded) > 1:
+            message, hint = f"`{self.name}` has several configurations", "load it with one, as in `configs=[…]`"
+            raise SpecError([Diagnostic("Q0501", message, hint=hint)])
+        proof = ModuleProof(self._loaded[0].request)
+        _require_unchanged(self._loaded[0], proof.sources)
+        self._note(proof.warnings)
+        return proof
+
     def watch(self, verdict: Verdict, *expressions: str) -> Verdict:
+        if verdict.engine == "prover":
+            hint = "use `quorate prove --watch`, which knows the constants of each counterexample"
+            raise SpecError([Diagnostic("Q1107", "to watch the verdict of a proof needs a spec", hint=hint)])
         loaded = self._chosen(Subject(verdict.instance, None))
         instance = self._searched.get((verdict.instance, verdict.sizes), loaded)
         own = dict(instance.module.model.sizes())
@@ -110,11 +140,15 @@ class Module(Spec):
 
 
 def _reloaded(loaded: ModuleInstance, request: Request) -> ModuleInstance:
-    """Raises SpecError (Q0734) if its files are no longer the same."""
-    if digests((found := ModuleInstance(request)).module.sources) != digests(loaded.module.sources):
-        message = f"`{request.path}` or a file that it reads has changed since it was loaded"
-        raise SpecError([Diagnostic("Q0734", message, hint="load it again")])
+    _require_unchanged(loaded, (found := ModuleInstance(request)).module.sources)
     return found
+
+
+def _require_unchanged(loaded: ModuleInstance, sources: Sequence[Source]) -> None:
+    """Raises SpecError (Q0734) if its files are no longer the same."""
+    if digests(sources) != digests(loaded.module.sources):
+        message = f"`{loaded.request.path}` or a file that it reads has changed since it was loaded"
+        raise SpecError([Diagnostic("Q0734", message, hint="load it again")])
 
 
 def _value_text(value: object) -> str:

@@ -21,6 +21,7 @@ if TYPE_CHECKING:
     from quorate.check.steering.route import Route
     from quorate.hunt.rounds import Hunt
     from quorate.infer.results import RepairProgress
+    from quorate.prove.solver.discharge import ProofOptions
     from quorate.search.interpreted.simulate import Walks
     from quorate.search.problem import Options
     from quorate.search.progress import OnProgress, Progress
@@ -218,6 +219,7 @@ class Spec:
         the spec uses constructs that proofs do not support.
         """
         from quorate.check.engines import engine
+        from quorate.prove.missing_intersections import with_intersections
         from quorate.prove.prove import prove
         from quorate.prove.solver.discharge import ProofOptions
 
@@ -229,12 +231,20 @@ class Spec:
             from quorate.infer.suggest import suggesting, with_suggestions
 
             options = suggesting(options)
-        verdict = prove(self.typed, options)
-        if hunt and not patterns and verdict.outcome is not Outcome.PASSED:
-            from quorate.failed_proofs.suspects import with_hunt
 
-            verdict = with_hunt(self.typed, verdict, options.total, options.jobs, engine=options.engine)
-        return with_suggestions(self.typed, verdict, options) if suggest else verdict
+        def prover(spec: ir.Spec, options: ProofOptions) -> Verdict:
+            verdict = prove(spec, options)
+            if hunt and not patterns and verdict.outcome is not Outcome.PASSED:
+                from quorate.failed_proofs.suspects import with_hunt
+
+                verdict = with_hunt(spec, verdict, options.total, options.jobs, engine=options.engine)
+            verdict = verdict if patterns else with_intersections(spec, verdict)
+            return with_suggestions(spec, verdict, options) if suggest else verdict
+
+        return self._prove(options, prover)
+
+    def _prove(self, options: ProofOptions, prover: Callable[[ir.Spec, ProofOptions], Verdict]) -> Verdict:
+        return prover(self.typed, options)
 
     def repair(
         self,
@@ -260,7 +270,13 @@ class Spec:
         options = ProofOptions(timeout, seed=seed, jobs=jobs or cores())
         known = (candidates,) if isinstance(candidates, str) else candidates
         guessed = None if guesses is None else Source("guesses", guesses)
-        return find_lemmas(self.typed, options, total, known, progress or (lambda _: None), hunt=hunt, guesses=guessed)
+        tell = progress or (lambda _: None)
+        return self._repair(
+            options, lambda spec: find_lemmas(spec, options, total, known, tell, hunt=hunt, guesses=guessed)
+        )
+
+    def _repair(self, options: ProofOptions, search: Callable[[ir.Spec], ProofRepair]) -> ProofRepair:
+        return search(self.typed)
 
     infer = repair
 

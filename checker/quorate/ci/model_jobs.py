@@ -10,7 +10,7 @@ from pathlib import Path
 from quorate.ci.git_changes import is_affected
 from quorate.ci.jobs import Job, Outline
 from quorate.ci.models import ProjectModel, listed_models, models_of
-from quorate.ci.plan import PROOF, JobPlan, find_specs, from_root
+from quorate.ci.plan import JobPlan, find_specs, from_root
 from quorate.ci.settings import ProjectSettings, matches
 from quorate.ci.spec_files import configurations_in, shown_path
 from quorate.report.formats.cache import VerdictCache
@@ -86,9 +86,14 @@ def plan_models(
             continue
         key = cache.key("model", request, limits.depth, limits.hunt, known, outline.digest)
         jobs.append(Job(request.path, name, "instance", limits, outline, key, known, place, skipped, request=request))
-        if limits.assurance == "proved" and not any(job.file == request.path and job.kind == "proof" for job in jobs):
-            jobs += [replace(jobs[-1], name=PROOF, kind="proof", key=cache.key(key, PROOF), request=None)] * (
-                not skipped
+        proof, proving = request.proof_name, settings.limits_of(path, request.proof_name, model.limits)
+        if (request.lemmas or "proved" in (limits.assurance, proving.assurance)) and not (skipped or request.expected):
+            names.add(proof)
+            proving = replace(proving, assurance="proved") if limits.assurance == "proved" else proving
+            key = cache.key(key, proof, proving.assurance == "proved")
+            is_skipped = any(matches(pattern, path, proof) for pattern in settings.skip)
+            jobs.append(
+                replace(jobs[-1], name=proof, kind="proof", limits=proving, key=key, known=(), skipped=is_skipped)
             )
     return JobPlan(tuple(jobs), tuple(refused), (), None if refused else frozenset(names), ())
 

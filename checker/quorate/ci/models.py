@@ -32,7 +32,8 @@ def listed_models(settings: ProjectSettings) -> list[ProjectModel]:
         libraries = tuple(shown_path(settings.root / each) for each in table.libraries)
         for module, config in _pairs(settings, table):
             request = Request(module, config, libraries, table.without, deadlock=table.deadlock)
-            found[module, config] = ProjectModel(replace(request, expected=table.expect_violated), table.limits)
+            request = replace(request, expected=table.expect_violated, lemmas=table.lemmas)
+            found[module, config] = ProjectModel(request, table.limits)
     modules = dict.fromkeys(module for module, _ in found)
     return [each for module in modules for each in _named([x for x in found.values() if x.request.path == module])]
 

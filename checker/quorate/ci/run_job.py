@@ -35,7 +35,10 @@ def perform(job: Job, threads: int | None = None, progress: Callable[[Progress],
     the old digest.
     """
     if job.request is not None:
-        return _check_model(job, job.request, threads, progress)
+        is_proof = job.kind == "proof"
+        return (
+            _prove_model(job, job.request, threads) if is_proof else _check_model(job, job.request, threads, progress)
+        )
     from quorate.language.load import load
 
     loaded = load(job.file)
@@ -65,6 +68,18 @@ def _check_model(
         verdict = instance.check(options, progress)
     _require_unchanged(job, instance.module.sources)
     return Checked(verdict, instance.warnings)
+
+
+def _prove_model(job: Job, request: Request, threads: int | None) -> Checked:
+    """As for a spec, liveness is left to the instance, unless the settings demand a proof of each property."""
+    from quorate.check.module_proofs import ModuleProof
+    from quorate.prove.solver.discharge import ProofOptions
+
+    proof = ModuleProof(request)
+    options = ProofOptions(explore=0.0, total=Budget(job.limits.timeout), jobs=threads or cores())
+    verdict = proof.prove(options, has_liveness=job.limits.assurance == "proved")
+    _require_unchanged(job, proof.sources)
+    return Checked(verdict, proof.warnings)
 
 
 def agenda(spec: Spec, job: Job) -> tuple[Item, ...]:

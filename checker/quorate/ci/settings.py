@@ -59,6 +59,7 @@ class ModuleTable:
     without: tuple[str, ...] = ()
     deadlock: bool = True
     expect_violated: tuple[str, ...] = ()
+    lemmas: tuple[str, ...] = ()
     limits: Mapping[str, Any] = field(default_factory=dict)
 
 
@@ -170,7 +171,7 @@ def read_settings(path: Path, table: Mapping[str, Any]) -> ProjectSettings:
 
 
 def _module_table(path: Path, table: Mapping[str, Any], problems: list[Diagnostic]) -> ModuleTable:
-    lists = dict.fromkeys(("configs", "libraries", "without", "expect-violated"), _texts)
+    lists = dict.fromkeys(("configs", "libraries", "without", "expect-violated", "lemmas"), _texts)
     given = _read(path, table, {"path": _text, **lists, "deadlock": _flag, **_LIMITS}, problems)
     if not is_module(module := given.pop("path", "")):
         problems.append(_problem(path, 'each `module` needs the `path` of a module, such as `path = "tla/Raft.tla"`'))

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -14,6 +14,7 @@ from quorate.source import Diagnostic, SpecError, is_module
 from quorate.support.frozen import frozen
 
 if TYPE_CHECKING:
+    from quorate.check.module_proofs import ModuleProof
     from quorate.check.modules import ModuleInstance
     from quorate.interpret.watching import Watcher
     from quorate.language.load import Loaded
@@ -24,13 +25,15 @@ if TYPE_CHECKING:
 class LoadedSpecs:
     """The specs of files that could be loaded, and the errors of the others, in the order of the command line.
 
-    `modules` has the instances of modules of TLA+, and `of_settings` the warnings about their settings.
+    `modules` has the instances of modules of TLA+ or else `proofs` has them, and `of_settings` has the warnings about
+    their settings.
     """
 
     loaded: tuple[tuple[str, Loaded], ...]
     refused: tuple[tuple[str, tuple[Diagnostic, ...]], ...]
     modules: tuple[ModuleInstance, ...] = ()
     of_settings: tuple[Diagnostic, ...] = ()
+    proofs: tuple[ModuleProof, ...] = ()
 
     @property
     def errors(self) -> tuple[Diagnostic, ...]:
@@ -44,7 +47,8 @@ class LoadedSpecs:
     @property
     def warnings(self) -> tuple[Diagnostic, ...]:
         """The search of a module can add some."""
-        of_modules = {w.order: w for w in (*self.of_settings, *(w for each in self.modules for w in each.warnings))}
+        own = (*(each.warnings for each in self.modules), *(each.warnings for each in self.proofs))
+        of_modules = {w.order: w for each in (self.of_settings, *own) for w in each}
         return *(w for _, loaded in self.loaded for w in loaded.warnings), *of_modules.values()
 
     def watchers(self, texts: Sequence[str]) -> dict[str, Watcher]:
@@ -86,6 +90,7 @@ def read_with_modules(
     *,
     takes_modules: bool = True,
     needs_config: bool = True,
+    for_proof: bool = False,
 ) -> LoadedSpecs:
     """Also loads the chosen instances of each module. Raises SpecError (Q0713) if the choice fits no file.
 
@@ -95,6 +100,7 @@ def read_with_modules(
     require_module(choice, paths)
     found = read((each for each in distinct(paths) if each not in of_modules), choice.invariants)
     modules: list[ModuleInstance] = []
+    proofs: list[ModuleProof] = []
     refused, warnings = [*found.refused], list[Diagnostic]()
     for path in of_modules:
         from quorate.check.modules import ModuleInstance
@@ -105,18 +111,30 @@ def read_with_modules(
             requests, own = chosen_requests(path, choice)
             warnings += own
             with SearchProgress(console, path):
-                if needs_config or requests[0].config or requests[0].config_path.exists():
+                if for_proof:
+                    from quorate.check.module_proofs import ModuleProof
+
+                    proofs += [ModuleProof(each, watches) for each in requests]
+                elif needs_config or requests[0].config or requests[0].config_path.exists():
                     modules += [ModuleInstance(each, watches) for each in requests]
                 else:
                     check_syntax(requests[0])
         except SpecError as error:
             refused.append((path, error.diagnostics))
     refused.sort(key=lambda pair: paths.index(pair[0]))
-    return LoadedSpecs(found.loaded, tuple(refused), tuple(modules), tuple(warnings))
+    return LoadedSpecs(found.loaded, tuple(refused), tuple(modules), tuple(warnings), tuple(proofs))
 
 
 def require_module(choice: ModuleChoice, paths: Iterable[str]) -> None:
     """Raises SpecError (Q0713) if there are options for modules, and no module."""
+    hint = "delete the option, or name a `.tla` file"
+    if choice.lemmas and not any(map(is_module, paths)):
+        raise usage("Q0713", "`--lemma` is for modules of TLA+", "declare a `lemma` in the spec, or use `--invariant`")
     if (choice.configs or choice.libraries or choice.without) and not any(map(is_module, paths)):
-        hint = "delete the option, or name a `.tla` file"
         raise usage("Q0713", "`--config`, `--library` and `--without` are for modules of TLA+", hint)
+
+
+def refuse_for_modules(paths: Sequence[str], options: Mapping[str, object], hint: str) -> None:
+    """Raises SpecError (Q0713) if a file is a module, and one of these options has a value."""
+    for name in (name for name, value in options.items() if value and any(map(is_module, paths))):
+        raise usage("Q0713", f"`{name}` needs a spec, and not a module of TLA+", hint)

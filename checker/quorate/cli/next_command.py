@@ -256,6 +256,10 @@ def _after_proof(verdict: Verdict, file: str, context: click.Context) -> Next | 
         return None  # no lemma or ranking helps the second solver
     has_searched = context.info_name == "infer" or context.params.get("repair")
     infer = ["infer", file, *expression_options(context.params.get("invariants", ()), ())]
+    options = {"configs": "--config", "libraries": "--library", "without": "--without", "lemmas": "--lemma"}
+    infer += (
+        word for name, option in options.items() for each in context.params.get(name, ()) for word in (option, each)
+    )
     unproved = [p for p in verdict.properties if p.status is not Status.HOLDS]
     if unproved and all(p.vacuous for p in unproved):
         return Next("find out why a proof may be vacuous", ["explain", "trust"])

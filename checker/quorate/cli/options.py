@@ -175,6 +175,10 @@ watch_option = click.option(
 )
 
 
+lemma_option = click.option(
+    "--lemma", "lemmas", multiple=True, metavar="NAME", help="For a TLA+ module: prove and use this too; repeatable."
+)
+
 module_options = together(
     click.option(
         "--config",

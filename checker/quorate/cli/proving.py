@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import replace
+from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -15,6 +16,7 @@ from quorate.cli.output.output_files import save_document, save_text
 from quorate.cli.output.progress import ProofProgressLine
 from quorate.cli.output.report_files import STDOUT
 from quorate.cli.proof_limits import ProofLimits
+from quorate.language import ir
 from quorate.language.load import Loaded
 from quorate.report.formats.cache import VerdictCache
 from quorate.report.results import Result, interrupted, of_verdict, unknown
@@ -26,9 +28,10 @@ from quorate.support.budget import Budget, Stopped
 from quorate.support.frozen import frozen
 from quorate.support.machine import cores
 from quorate.support.resource_limits import ResourceGuard
-from quorate.verdict import Assurance, Outcome, Verdict
+from quorate.verdict import Assurance, ObligationResult, Outcome, Verdict
 
 if TYPE_CHECKING:
+    from quorate.check.module_proofs import ModuleProof
     from quorate.interpret.watching import Watcher
     from quorate.prove.solver.discharge import ProofOptions
 
@@ -60,9 +63,13 @@ def proof_results(
     found: LoadedSpecs, request: ProofRequest, console: Console, watchers: Mapping[str, Watcher]
 ) -> Iterator[Result]:
     """The result of each file, until an interrupt."""
-    for path, loaded in found.loaded:
+    specs = [(path, partial(_prove, path, each, request, console, watchers.get(path))) for path, each in found.loaded]
+    for path, proving in (
+        *specs,
+        *((x.request.path, partial(_prove_module, x, request, console)) for x in found.proofs),
+    ):
         try:
-            result = _prove(path, loaded, request, console, watchers.get(path))
+            result = proving()
         except Stopped as reason:
             result = unknown(path, request.instance or "proof", "proof", str(reason))
             console.diagnose([exceeded(reason)])
@@ -95,35 +102,70 @@ class ProofRequest:
 
 
 def _prove(path: str, loaded: Loaded, request: ProofRequest, console: Console, watcher: Watcher | None) -> Result:
-    """Proves a spec, unless the cache has its complete proof, and prints the verdict."""
+    def new_verdict() -> Verdict:
+        options = proof_options(**request.solver, total=Budget(request.time_limit))
+        options = options if watcher is None else replace(options, failures=None)  # a stored run lacks its `Origin`
+        return _new_verdict(loaded.spec, options, request, console)
+
+    verdict, is_cached = _cached(digests((*loaded.sources, *loaded.spec.source.invariants)), request, new_verdict)
+    _print(verdict := verdict if watcher is None else watcher.verdict(verdict), request, console)
+    return replace(of_verdict(verdict, path), cached=is_cached)
+
+
+def _prove_module(proof: ModuleProof, request: ProofRequest, console: Console) -> Result:
+    def new_verdict() -> Verdict:
+        options = proof_options(**request.solver, total=Budget(request.time_limit))
+        limits = ProofLimits(replace(options.total, memory=request.memory))
+        line = ProofProgressLine(console, f"{proof.spec.name} obligations")
+
+        def tick() -> None:
+            limits.tick()
+            line.prepare()
+
+        with line, ResourceGuard(None, tick=tick):
+            spec = proof.prepared(options, limits.check)
+        shown = proof.verdicts().obligation
+        return proof.verdict(spec, options, partial(_new_verdict, request=request, console=console, shown=shown))
+
+    verdict, is_cached = _cached((digests(proof.sources), proof.request), request, new_verdict)
+    _print(verdict, request, console)
+    return replace(of_verdict(verdict, proof.request.path), name=proof.request.proof_name, cached=is_cached)
+
+
+def _cached(inputs: object, request: ProofRequest, new_verdict: Callable[[], Verdict]) -> tuple[Verdict, bool]:
+    """The verdict, and whether it is a complete proof from the cache."""
     cache = VerdictCache.default() if request.reuses_verdict else VerdictCache(None)
-    sources = digests((*loaded.sources, *loaded.spec.source.invariants))
-    key = cache.key("proof", sources, request.solver["timeout"], request.solver["seed"])
+    key = cache.key("proof", inputs, request.solver["timeout"], request.solver["seed"])
     if (earlier := cache.verdict(key)) is not None:
-        verdict = replace(earlier, notes=(*earlier.notes, _CACHED))
-    else:
-        verdict = _new_verdict(loaded, request, console, recall=watcher is None)  # a stored run lacks its `Origin`
-        if verdict.assurance is Assurance.PROVED:
-            cache.keep_verdict(key, verdict)
-    verdict = verdict if watcher is None else watcher.verdict(verdict)
+        return replace(earlier, notes=(*earlier.notes, _CACHED)), True
+    if (verdict := new_verdict()).assurance is Assurance.PROVED:
+        cache.keep_verdict(key, verdict)
+    return verdict, False
+
+
+def _print(verdict: Verdict, request: ProofRequest, console: Console) -> None:
     if request.printed and console.quiet:
         console.out(named_sentence(verdict.spec, answer(verdict), console.style))
     elif request.printed:
         console.out(report(verdict, console.style, View(request.full)))
-    return replace(of_verdict(verdict, path), cached=earlier is not None)
 
 
-def _new_verdict(loaded: Loaded, request: ProofRequest, console: Console, *, recall: bool) -> Verdict:
+def _new_verdict(
+    spec: ir.Spec,
+    options: ProofOptions,
+    request: ProofRequest,
+    console: Console,
+    shown: Callable[[ObligationResult], ObligationResult] = lambda each: each,
+) -> Verdict:
+    from quorate.prove.missing_intersections import with_intersections
     from quorate.prove.prove import ProofProgress, for_proof, prove
     from quorate.prove.solver.budget import patience, steps
 
-    options = proof_options(**request.solver, total=Budget(request.time_limit))
     limits = ProofLimits(replace(options.total, memory=request.memory))
-    options = options if recall else replace(options, failures=None)
     options.profile.add("start and front end", time.process_time())
     # `timeout` is the time for each obligation. The time to generate obligations and check premises is not limited.
     hanging = _PREPARING + patience(steps(options.timeout))
-    line = ProofProgressLine(console, f"{loaded.spec.name} obligations")
+    line = ProofProgressLine(console, f"{spec.name} obligations")
 
     def tick() -> None:
         limits.tick()
@@ -135,9 +177,9 @@ def _new_verdict(loaded: Loaded, request: ProofRequest, console: Console, *, rec
             guard.renew()
             limits.check()
             if now.refused:
-                line.refuse(now.refused)
+                line.refuse(tuple(map(shown, now.refused)))
                 return
-            line.note(now.latest)
+            line.note(now.latest and shown(now.latest))
             line(now.decided, now.obligations)
 
         def hunting(_: object) -> None:
@@ -147,28 +189,27 @@ def _new_verdict(loaded: Loaded, request: ProofRequest, console: Console, *, rec
                 line.show(f"not all are proved; hunting for a violation, {seconds(elapsed)}", elapsed)
 
         if request.instance is None:
-            verdict = prove(loaded.spec, options, progress)
+            verdict = prove(spec, options, progress)
             is_open = not verdict.cut and verdict.assurance is not Assurance.PROVED
             if request.solver["hunt"] and not options.only and is_open:
                 from quorate.failed_proofs.suspects import with_hunt
 
                 with options.profile.phase("exploration"):
-                    verdict = with_hunt(
-                        loaded.spec, verdict, options.total, options.jobs, hunting, engine=options.engine
-                    )
+                    verdict = with_hunt(spec, verdict, options.total, options.jobs, hunting, engine=options.engine)
+            verdict = verdict if options.only else with_intersections(spec, verdict)
             if request.solver["suggest"]:
                 from quorate.infer.suggest import with_suggestions
 
-                verdict = with_suggestions(loaded.spec, verdict, options, progress)
+                verdict = with_suggestions(spec, verdict, options, progress)
             elif request.solver["hunt"] and not options.only and is_open and request.printed and not console.quiet:
                 from quorate.infer.suggest import with_first_suggestion
 
-                verdict = with_first_suggestion(loaded.spec, verdict, options, progress)
+                verdict = with_first_suggestion(spec, verdict, options, progress)
         else:
             from quorate.interpret.instance import selected_instances
             from quorate.prove.instance.induction import prove_instance
 
-            [decl] = selected_instances(spec := for_proof(loaded.spec), [request.instance], request.overrides)
+            [decl] = selected_instances(spec := for_proof(spec), [request.instance], request.overrides)
             verdict = prove_instance(spec, decl, request.k, options.timeout, progress)
             if changes := ", ".join(f"{name} = {value}" for name, value in request.overrides.items()):
                 verdict = replace(verdict, notes=(f"this is the instance {decl.name} with {changes}", *verdict.notes))
@@ -183,7 +224,8 @@ def list_obligations(found: LoadedSpecs, only: tuple[str, ...], json: str | None
     """Prints the obligations, one on each line. Those that need no solver include how they are decided."""
     from quorate.prove.prove import planned
 
-    listed = [(path, o) for path, loaded in found.loaded for o in planned(loaded.spec, only=only).obligations]
+    specs = (*((path, each.spec) for path, each in found.loaded), *((x.request.path, x.spec) for x in found.proofs))
+    listed = [(path, o) for path, spec in specs for o in planned(spec, only=only).obligations]
     if json is not None:
         rows = [{"file": path, "kind": o.kind, "name": o.name} for path, o in listed]
         save_document({"format": "quorate.obligations", "version": 1, "obligations": rows}, json, console)

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import json
 import os
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
@@ -19,6 +20,7 @@ from quorate.cli.output.report_files import Formats, report_of
 from quorate.cli.output.spec_files import edit_in_place, is_current, require_editable
 from quorate.cli.proof_limits import ProofLimits
 from quorate.cli.proving import proof_options
+from quorate.language import ir
 from quorate.language.load import Loaded, load
 from quorate.report.formats.json import decode, document, encode
 from quorate.report.formats.repair import repair_to_json
@@ -38,7 +40,9 @@ from quorate.support.store import Store
 from quorate.verdict.repair import ProofRepair
 
 if TYPE_CHECKING:
+    from quorate.check.module_proofs import ModuleProof
     from quorate.infer.results import RepairProgress
+    from quorate.prove.solver.discharge import ProofOptions
 
 _TOTAL = 600.0  # seconds
 
@@ -71,9 +75,13 @@ def repair_files(found: LoadedSpecs, request: RepairRequest, formats: Formats, c
         require_editable(path)
     results, repairs, advice = list[Result](), list[object](), dict[str, Next | None]()
     settled = set[str]()
-    for path, loaded in _bases_first(found) if request.write else found.loaded:
+    subjects: list[tuple[str, Loaded | ModuleProof]] = [*(_bases_first(found) if request.write else found.loaded)]
+    for path, subject in (*subjects, *((each.request.path, each) for each in found.proofs)):
         try:
-            search = _FileSearch(path, _as_it_is_now(path, loaded, request), request, console)
+            if isinstance(subject, Loaded):
+                search = _FileSearch(path, _as_it_is_now(path, subject, request), request, console)
+            else:
+                search = _ModuleSearch(subject, request, console)
             repair = search.result()
         except Stopped as reason:
             console.diagnose([exceeded(reason)])
@@ -137,25 +145,28 @@ class _FileSearch:
         if cached and (stored := self.store.get(self.repair_key)) is not None:
             self.console.note("this repair was already found and proved for the same inputs", "soft")
             return decode(ProofRepair, json.loads(stored))
-        found = self._search()
+        found = self._search(proof_options(**{"smt2": None, "suggest": True, "profile": False, **self.request.solver}))
         if cached and found.repaired is not None and not found.repaired.cut:
             self.store.put(self.repair_key, json.dumps(encode(found)).encode())
-        if found.candidates:
-            self.store.put(self.candidates_key, "\n".join(found.candidates).encode())
         return found
 
-    def _search(self) -> ProofRepair:
+    def _search(self, options: ProofOptions) -> ProofRepair:
+        return self._search_in(self.loaded.spec, options)
+
+    def _search_in(self, spec: ir.Spec, options: ProofOptions) -> ProofRepair:
         from quorate.infer.answers import find_lemmas
 
         stored = self.store.get(self.candidates_key) if self.request.resume else None
         if self.request.resume and stored is None:
             self.console.note(f"{self.path} has no unfinished search, so a new one starts", "soft")
-        spec, total = self.loaded.spec, self.request.total or _TOTAL
-        options = proof_options(**{"smt2": None, "suggest": True, "profile": False, **self.request.solver})
+        total = self.request.total or _TOTAL
         with _SearchLine(self.console, spec.name, self.request.memory) as line, ResourceGuard(total, tick=line.refresh):
             candidates = (stored or b"").decode().splitlines()
             hunt, guesses = self.request.solver["hunt"], self.request.guesses
-            return find_lemmas(spec, options, total, candidates, line, hunt=hunt, guesses=guesses)
+            found = find_lemmas(spec, options, total, candidates, line, hunt=hunt, guesses=guesses)
+        if found.candidates:
+            self.store.put(self.candidates_key, "\n".join(found.candidates).encode())
+        return found
 
     def finish(self, found: ProofRepair, settled: set[str], printed: bool) -> Result:
         """Writes the repair if that is requested, and prints it. The result is about the file as it is then.
@@ -200,6 +211,37 @@ class _FileSearch:
         if lacks_only_rankings(found) and not found.verdict.cut:
             return for_ranking(["infer", self.path], has_looked=self.request.solver.get("suggest", True))
         return None
+
+
+class _ModuleSearch(_FileSearch):
+    """The search in the translation of a module, whose result is about the module."""
+
+    def __init__(self, proof: ModuleProof, request: RepairRequest, console: Console) -> None:
+        super().__init__(proof.request.path, proof.loaded, request, console)
+        self.proof = proof
+        self.repair_key = digest(self.repair_key, repr((digests(proof.sources), proof.request)))
+
+    def _search(self, options: ProofOptions) -> ProofRepair:
+        with self._stage("checking") as tick:
+            self.proof.drop_guesses(options, tick)
+        found = self._search_in(self.proof.spec, replace(options, failures=None))
+        with self._stage("proving") as tick:
+            return self.proof.repair(found, options, tick)
+
+    @contextmanager
+    def _stage(self, name: str) -> Iterator[Callable[[], None]]:
+        line = _SearchLine(self.console, self.proof.spec.name, self.request.memory)
+        line.text = _STAGES[name]
+        with line, ResourceGuard(self.request.total or _TOTAL, tick=line.refresh):
+            yield line.limits.check
+
+    def advice(self, found: ProofRepair) -> Next | None:
+        if not found.lemmas:
+            return None if found.repaired else super().advice(found)
+        own, added = self.proof.request, [("--lemma", each.name) for each in found.lemmas]
+        pairs = (*(("--invariant", x) for x in own.invariants), *(("--lemma", x) for x in own.lemmas), *added)
+        words = ["prove", *own.words, *(word for pair in pairs for word in pair)]
+        return Next("prove the module after you have added this definition", words)
 
 
 class _SearchLine(ProgressLine):

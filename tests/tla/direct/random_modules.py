@@ -62,16 +62,19 @@ _FORMS = {
 """The first three of each kind have no parts. `$` is a new name, and `<I$>` a number in its scope."""
 
 
-class _Terms:
-    def __init__(self, chance):
-        self.chance, self.count = chance, 0
+class RandomTerms:
+    def __init__(self, chance, forms):
+        self.chance, self.forms, self.count = chance, forms, 0
 
     def term(self, kind, depth, names=()):
         if kind == "I" and names and self.chance.random() < (0.3 if depth else 0.7):
             return self.chance.choice(names)
+        return self.filled(self.chance.choice(self.forms[kind][: None if depth else 2 + (kind != "B")]), depth, names)
+
+    def filled(self, text, depth, names=()):
         self.count += 1
-        name, text = f"x{self.count}", self.chance.choice(_FORMS[kind][: None if depth else 2 + (kind != "B")])
-        for each in _FORMS:
+        name = f"x{self.count}"
+        for each in self.forms:
             for mark, scope in ((f"<{each}>", names), (f"<{each}$>", (*names, name))):
                 while mark in text:
                     text = text.replace(mark, f" {self.term(each, depth - 1, scope)} ", 1)
@@ -80,7 +83,7 @@ class _Terms:
 
 def random_module(seed):
     """A text for `written`, with the invariant `Inv`, and at most 108 states."""
-    terms = _Terms(Random(seed))
+    terms = RandomTerms(Random(seed), _FORMS)
     actions = [
         f"\\E p \\in 0..1 : UNCHANGED <<s, f>> /\\ {terms.term('N', 3, ('p',))}",
         f"\\E p \\in 0..1 : s' = {{e % 2 : e \\in {terms.term('S', 3, ('p',))}}} /\\ f' = f"

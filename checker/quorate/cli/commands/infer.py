@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import Any
 
 import click
@@ -9,20 +10,24 @@ import click
 from quorate.cli.errors import usage
 from quorate.cli.exit_codes import Exit
 from quorate.cli.former_names import Renamed
-from quorate.cli.load_specs import read
+from quorate.cli.load_specs import read_with_modules, refuse_for_modules
 from quorate.cli.next_command import conclude
 from quorate.cli.options import (
     console_options,
     duration,
     invariant_option,
     jobs_option,
+    lemma_option,
     memory,
+    module_options,
     specs_argument,
     time_limit_option,
 )
 from quorate.cli.output.console import Console
 from quorate.cli.output.report_files import Formats, JsonCommand, format_options, together
+from quorate.source import is_module
 from quorate.support.resource_limits import ResourceGuard
+from quorate.tla.request import ModuleChoice
 
 solver_options = together(
     click.option(
@@ -44,6 +49,11 @@ solver_options = together(
 )
 
 
+def time_to_load(files: Sequence[str], solver_limit: float | None) -> float | None:
+    """The limit of the solver also ends a spec that takes too long. A translation can need much longer."""
+    return None if any(map(is_module, files)) else solver_limit
+
+
 @click.command("infer", cls=JsonCommand)
 @specs_argument
 @click.option("--write", is_flag=True, help="Add the lemmas that are found to the file.")
@@ -57,6 +67,8 @@ solver_options = together(
 )
 @click.option("--guesses", metavar="FILE", help="Start from the lemmas in this file. They may be false or useless.")
 @invariant_option
+@lemma_option
+@module_options
 @solver_options
 @click.option("--full", is_flag=True, help="Show the whole proof, all counterexamples and all candidates.")
 @format_options
@@ -70,6 +82,10 @@ def command(
     guesses: str | None,
     full: bool,
     invariants: tuple[str, ...],
+    lemmas: tuple[str, ...],
+    configs: tuple[str, ...],
+    libraries: tuple[str, ...],
+    without: tuple[str, ...],
     formats: Formats,
     console: Console,
     **solver: Any,
@@ -78,7 +94,7 @@ def command(
 
     Lemmas that are in the file stay, and are used. Each lemma that is printed is proved. The exit code is 0 only if the
     file itself is proved, so it is 4 without `--write`. For a liveness property, it also suggests a ranking, which is
-    not proved or written.
+    not proved or written. For a TLA+ module, it prints the lemmas as a definition.
     """
     from quorate.cli.repairing import RepairRequest, repair_files
     from quorate.language.syntax.parser import read_source
@@ -86,8 +102,11 @@ def command(
     if write and invariants:
         hint = "declare the invariant in the file, since the proofs of the lemmas can need it"
         raise usage("Q0713", "`--write` cannot be used with `--invariant`", hint)
-    with ResourceGuard(total or solver["timeout"], memory):
-        found = read(files, invariants=invariants)
+    refuse_for_modules(files, {"--write": write}, "paste the lemmas into the module, and name them with `--lemma`")
+    refuse_for_modules(files, {"--guesses": guesses}, "name those that are true with `--lemma`")
+    choice = ModuleChoice(configs, libraries, without, invariants=invariants, lemmas=lemmas)
+    with ResourceGuard(total or time_to_load(files, solver["timeout"]), memory):
+        found = read_with_modules(files, choice, console, for_proof=True)
     console.diagnose_specs(found.errors, found.warnings)
     if found.errors:
         return conclude(console, formats, found.results, found.warnings)

@@ -6,16 +6,18 @@ from typing import Any
 
 import click
 
-from quorate.cli.commands.infer import solver_options
+from quorate.cli.commands.infer import solver_options, time_to_load
 from quorate.cli.errors import usage
 from quorate.cli.exit_codes import Exit
 from quorate.cli.former_names import Renamed
-from quorate.cli.load_specs import read
+from quorate.cli.load_specs import read_with_modules, refuse_for_modules
 from quorate.cli.next_command import conclude
 from quorate.cli.options import (
     console_options,
     duration,
     invariant_option,
+    lemma_option,
+    module_options,
     set_option,
     specs_argument,
     time_limit_option,
@@ -24,6 +26,7 @@ from quorate.cli.options import (
 from quorate.cli.output.console import Console
 from quorate.cli.output.report_files import Formats, JsonCommand, format_options, output_file
 from quorate.support.resource_limits import ResourceGuard
+from quorate.tla.request import ModuleChoice
 
 
 @click.command("prove", cls=JsonCommand)
@@ -53,6 +56,8 @@ from quorate.support.resource_limits import ResourceGuard
 @click.option("--list", "listing", is_flag=True, help="Print the proof obligations without proving them.")
 @time_limit_option("Time limit for each proof: 90, 5m.", "time_limit", former=())
 @invariant_option
+@lemma_option
+@module_options
 @watch_option
 @solver_options
 @click.option(
@@ -90,6 +95,10 @@ def command(
     resume: bool,
     full: bool,
     invariants: tuple[str, ...],
+    lemmas: tuple[str, ...],
+    configs: tuple[str, ...],
+    libraries: tuple[str, ...],
+    without: tuple[str, ...],
     watches: tuple[str, ...],
     formats: Formats,
     console: Console,
@@ -97,14 +106,18 @@ def command(
 ) -> Exit:
     """Prove the invariants, lemmas, step and liveness properties of each FILE for all sizes.
 
+    A FILE can be a TLA+ module. Its configuration names the properties, and its constants may then have any value.
+
     If a property cannot be proved, prints a small counterexample to induction, and whether it is reachable.
     `quorate infer` then searches for the lemmas that are missing.
     """
     from quorate.cli.proving import ProofRequest, draw_graphs, list_obligations, proof_results
 
     _check_repair_options(repair)
-    with ResourceGuard(time_limit or solver["timeout"], memory):
-        found = read(files, invariants=invariants)
+    refuse_for_modules(files, {"--finite": instance, "--write": write}, "write one with `quorate import`")
+    choice = ModuleChoice(configs, libraries, without, invariants=invariants, lemmas=lemmas)
+    with ResourceGuard(time_limit or time_to_load(files, solver["timeout"]), memory):
+        found = read_with_modules(files, choice, console, watches, for_proof=True)
     console.diagnose_specs(found.errors, found.warnings)
     if found.errors:
         return conclude(console, formats, found.results, found.warnings)

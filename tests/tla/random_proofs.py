@@ -1,0 +1,52 @@
+"""Random modules with free constants, whose invariants are often inductive. A search checks them in small instances."""
+
+from random import Random
+
+from tests.tla.direct.random_modules import RandomTerms
+
+_FORMS = {
+    "I": [
+        "n", "N", "0", "1", "(<I> + 1)", "(<I> - <I>)", "f[<E>]", "Len(q)", "(IF <B> THEN <I> ELSE <I>)",
+        "(IF <I> \\in DOMAIN b THEN 1 ELSE 0)", "(IF q = <<>> THEN <I> ELSE Head(q))",
+    ],
+    "E": ["e", "Home", "e", "(IF <B> THEN <E> ELSE <E>)"],
+    "S": [
+        "s", "Node", "{}", "{<E>}", "(<S> \\cup <S>)", "(<S> \\ <S>)", "{$ \\in <S> : f[$] < <I>}",
+        "{IF f[$] = <I> THEN <E> ELSE $ : $ \\in <S>}",
+    ],
+    "B": [
+        "n >= 0", "e \\in s", "n <= N", "<I> <= <I>", "<I> # <I>", "<E> \\in <S>", "<S> \\subseteq <S>", "~(<B>)",
+        "(<B> /\\ <B>)", "(<B> \\/ <B>)", "(<B> => <B>)", "(\\A $ \\in <S> : f[$] <= <I>)",
+        "(\\A $ \\in DOMAIN b : $ >= <I$>)", "(\\E $ \\in DOMAIN q : q[$] = <I$>)", "(\\A $ \\in 1..N : <B$>)",
+        "<I> \\in {f[$] : $ \\in <S>}", "<I> \\in Nat",
+    ],
+}  # fmt: skip
+_CHANGES = {
+    "n": ["n' = <I>", "n' \\in 0..N"],
+    "e": ["e' \\in <S>"],
+    "s": ["s' = <S>"],
+    "f": ["f' = [f EXCEPT ![<E>] = <I>]"],
+    "q": ["q' = Append(q, <I>)", "q # <<>> /\\ q' = Tail(q)"],
+    "b": ["b' = (<I> :> 1) @@ b", "b' = b @@ (<I> :> 1)"],
+}
+_START = r"""CONSTANTS Node, Home, N
+ASSUME Home \in Node
+VARIABLES n, e, s, f, q, b
+Init == n = 0 /\ e = Home /\ s = {Home} /\ f = [i \in Node |-> 0] /\ q = <<>> /\ b = (0 :> 1)
+Near == TLCGet("level") < 5
+"""
+INSTANCES = [{"Node": node, "N": str(n)} for node, n in [("{a}", 0), ("{a, b, c}", 1), ("{a, b}", -2), ("{a, b}", 3)]]
+
+
+def random_module_to_prove(seed):
+    """A text for `written`, with three invariants."""
+    terms = RandomTerms(chance := Random(seed), _FORMS)
+
+    def action(changed):
+        change = terms.filled(chance.choice(_CHANGES[changed]), 2)
+        return f"({terms.term('B', 1)}) /\\ {change} /\\ UNCHANGED <<{', '.join(x for x in _CHANGES if x != changed)}>>"
+
+    steps = " \\/ ".join(f"({action(each)})" for each in chance.sample([*_CHANGES], 3))
+    claims = "".join(f"I{number} == {terms.term('B', 2)}\n" for number in range(3))
+    config = "-- CONSTANTS Node = {a, b} Home = a N = 2 INVARIANTS I0 I1 I2 CONSTRAINT Near"
+    return f"{_START}Next == {steps}\n{claims}{config}"
