@@ -254,3 +254,20 @@ def test_the_page_has_whole_key_steps_and_the_text_shortens_them_between_words(w
     html = page([replace(work, properties=(replace(work.violations[0], trace=trace, clauses=()),))])
     assert html.partition('class="key-steps"')[2].partition("</ol>")[0].count("field_number_11: 11)") == MOST_KEY_STEPS
     assert story(trace, ()).steps[0].effects[0].endswith(" ...")
+
+
+def test_a_number_that_falls_is_a_key_step_with_what_it_allows():
+    text = replaced(
+        WORK,
+        ("    durable done: Bool = false\n", "    durable done: Bool = false\n    durable again: Bool = false\n"),
+        (
+            "        done := true\n",
+            "        done := true\n    action undo\n        require work == 5\n        again := true\n",
+        ),
+        ("require work == 5\n", "require work == 5 and not again\n        work := 3\n"),
+        ("require work == 6\n", "require work == 6 and again\n"),
+    )
+    spec = load_source(Source("work.spec", text)).spec
+    (found,) = check(spec, spec.instances[0], Options()).violations
+    effects = [each.effects[0] for each in story(found.trace, found.clauses).steps]
+    assert effects[effects.index("work: 5 → 3") + 1] == "work: 3 → 4"

@@ -3,9 +3,9 @@
 It follows from the trace and from the parts of the state that the clause reads. Text and HTML only lay it out.
 
 The key steps are those of the greatest weight. The last step and those that wrote a value of the clause come first.
-The others are guesses: faults, rare actions, other changes of the same variables, marked and ignored messages, and the
-steps that led to them. A trace does not say what a handler could have done, so any handler that changes nothing counts
-as ignoring its message.
+The others are guesses: faults, rare actions, other changes of the same variables, numbers that fall, marked and ignored
+messages, and the steps that led to them. A trace does not say what a handler could have done, so any handler that
+changes nothing counts as ignoring its message.
 """
 
 from __future__ import annotations
@@ -15,6 +15,7 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from functools import cached_property
 from heapq import nlargest
+from itertools import pairwise
 
 from quorate.report.arrivals import marks
 from quorate.report.html.diagram import actors, end
@@ -136,7 +137,8 @@ class _Teller:
             if n in self._ignored:
                 effects = ["changes no variable", *sent]
             else:
-                read = self._changed(n, list(self._changes), arrow)
+                fallen = (i for fall, (i, following) in self._falls.items() if n in (fall, following))
+                read = self._changed(n, list(dict.fromkeys((*self._changes, *fallen))), arrow)
                 effects = changes if n in excuses and changes else read or sent or changes
             if self._clips and len(effects) > _MOST_EFFECTS:
                 effects[_MOST_EFFECTS - 1 :] = [f"and {len(effects) - _MOST_EFFECTS + 1:,} more"]
@@ -177,6 +179,9 @@ class _Teller:
         receipts = {step.node: n for n, step in steps.items() if step.kind == "on" and step.node in read}
         for n in receipts.values():  # the last chance of a node to change its values
             weights[n] += 0.2
+        for fall, (_, following) in self._falls.items():
+            for n in filter(None, (fall, following)):
+                weights[n] += 2 / len(self._falls)
         for n in self._unanswered():
             weights[n] += 0.5
         for n in self._trace.loop:
@@ -209,6 +214,23 @@ class _Teller:
             idle = [each for each in calls if each]
             if idle and (calls[-1] or 2 * len(idle) <= len(calls)):
                 found.update(idle[-1:])
+        return found
+
+    @cached_property
+    def _falls(self) -> dict[int, tuple[int, int]]:
+        """The steps that lower a node's number that mostly rises: its variable, and the next step that changes it."""
+        trace, found = self._trace, {}
+        for i in (i for i in self._visible() if trace.variables[i].role and not trace.variables[i].network):
+            changes = [
+                (n, node, new < old)
+                for n, (before, after) in enumerate(pairwise(state[i] for state in trace.states), start=1)
+                for node in (_nodes(after).values() if _differ(before, after) else ())
+                if type(old := _entry(before, (node,))) is int and type(new := _entry(after, (node,))) is int
+                if old != new
+            ]
+            falls = [(n, node) for n, node, is_fall in changes if is_fall and trace.steps[n - 1].kind != "crash"]
+            for n, node in falls if 4 * len(falls) <= len(changes) else ():
+                found[n] = i, next((k for k, other, _ in changes if k > n and other == node), 0)
         return found
 
     def _unanswered(self) -> Iterable[int]:
