@@ -72,6 +72,22 @@ def test_the_fix_in_the_hint_is_valid(text: str) -> None:
         ("state n: Nat = 0", "0..3", "state n: {} = 0"),
         ("        seen := seen + {self}", "union", "        seen := seen {} {{self}}"),
         ("        seen := seen - {self}", "minus", "        seen := seen {} {{self}}"),
+        ("define most(S in Set[0..3]) = max(S)", "max x in S", "define most(S in Set[0..3]) = {}"),
+        (
+            "record P(x: 0..1, y: 0..1)\ndefine later(a, b in P) = a >= b",
+            "a.x > b.x or a.x == b.x and a.y >= b.y",
+            "record P(x: 0..1, y: 0..1)\ndefine later(a, b in P) = {}",
+        ),
+        (
+            "    on disconnect\n        skip",
+            "require not sender.reaches(receiver)",
+            "    fault link\naction notice(sender, receiver in Node)\n    {}\n    receiver.seen := {{}}",
+        ),
+        (
+            "liveness L\n    exists n in Node: eventually always n in n.seen",
+            "eventually always exists x in D: P",
+            "define D = Node\ndefine P = exists n in Node: n in n.seen\nliveness L\n    {} and old(P)",
+        ),
         ("        cache.remove(self)", "cache[self] := none", "        {}"),
     ],
 )

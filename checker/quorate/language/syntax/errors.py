@@ -131,11 +131,17 @@ def _temporal(failure: Failure) -> Diagnostic | None:
     last = operators[-1]
     shown = "leads to" if last.text == "leads" else last.text
     if start == "liveness_line":
-        return Diagnostic("Q0113", f"`{shown}` is not allowed here", last.span, _NESTED[shown])
+        is_in_exists = line[0].text == "exists" and shown != "leads to"
+        hint = _IN_EXISTS if is_in_exists else _NESTED[shown]
+        return Diagnostic("Q0113", f"`{shown}` is not allowed here", last.span, hint)
     hint = "declare a property `liveness Name`, and move this line there"
     return Diagnostic("Q0113", f"`{shown}` is allowed only in `liveness` properties", last.span, hint)
 
 
+_IN_EXISTS = (
+    "begin with the temporal operator, as in `eventually always exists x in D: P`. That lets x change; "
+    "to demand that each step keeps one, add `and old(P)`"
+)
 _NESTED = {
     "always": "write `always eventually Q`, `eventually always Q`, or an `invariant` for what is always true",
     "eventually": "write `P leads to Q`: whenever P is true, Q is true then or later",

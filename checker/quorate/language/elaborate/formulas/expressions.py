@@ -112,7 +112,8 @@ class Expressions:
         count = len(parameters)
         takes = "no arguments" if count == 0 else f"{count} argument{'s' * (count > 1)} ({listed})"
         message = f"`{name}` takes {takes}, got {given or 'none'}"
-        self.report.error("Q0303", message, span, None, *notes)
+        is_of_set = name in ("max", "min") and given == 1
+        self.report.error("Q0303", message, span, f"for a set S, write `{name} x in S`" if is_of_set else None, *notes)
 
     # --- depth --------------------------------------------------------------------------------------
 

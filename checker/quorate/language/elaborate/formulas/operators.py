@@ -328,6 +328,9 @@ def unordered(ex: Expressions, type_: t.Type, span: Span, operator: str = "") ->
         hint = "to compare sets, write `subset`"
     elif isinstance(type_, t.Enum) and operator:
         hint = "use a range or an `order` instead of the `enum`"
+    elif isinstance(type_, t.Record) and operator:
+        sign = operator[0]
+        hint = f"compare the fields in turn: `a.x {sign} b.x or a.x == b.x and a.y {operator} b.y`"
     ex.report.error("Q0305", f"values of type `{t.show(type_)}` are not ordered", span, hint)
 
 

@@ -44,6 +44,11 @@ def declared(ex: Expressions, word: s.Word) -> ir.MessageDecl:
             hint = f"declare it: `message {word.text}(…)`"
             if word.text in ("crash", "recover", "recovery", "reboot"):
                 hint += ", or write `on restart` for what a node does after a crash"
+            elif word.text in ("disconnect", "disconnected", "close", "closed", "connection_lost"):
+                hint += (
+                    ". To react to a broken connection, give the sender `fault link`, and write an action outside of "
+                    "the roles with `require not sender.reaches(receiver)`"
+                )
             ex.symbols.unknown(word, "message", ex.symbols.messages, "Q0208", hint)
         case _:
             note = ("it is declared here", symbol.span)
