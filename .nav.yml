@@ -8,6 +8,7 @@ nav:
       - docs/commands.md
       - Gallery: specs/README.md
       - docs/from-tla.md
+      - docs/translating-tla.md
       - docs/comparison.md
       - docs/glossary.md
   - Language:
@@ -29,12 +30,14 @@ nav:
       - docs/finding-bugs.md
       - docs/scaling.md
       - docs/proofs.md
+      - docs/proof-hints.md
       - docs/refinement.md
       - docs/ci.md
       - docs/editors.md
       - docs/api.md
       - docs/conformance.md
       - docs/trace-format.md
+      - docs/scenarios.md
       - docs/case-studies/pysyncobj.md
       - docs/case-studies/zookeeper.md
       - docs/histories.md

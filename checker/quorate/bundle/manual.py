@@ -15,14 +15,15 @@ _PATTERNS = ("README.md", "docs/**/*.md", "specs/*.md", "models/*.md", "*.md", "
 _DIRECTORY_PAGES = {"specs/README.md": "gallery", "models/README.md": "models"}
 _MERGED = {
     "docs/checking.md": ("reduction",),
-    "docs/conformance.md": ("real-systems", "scenarios"),
+    "docs/conformance.md": ("real-systems",),
     "docs/editors.md": ("playground",),
     "docs/finding-bugs.md": ("hunting", "steering"),
     "docs/language.md": ("language/errors", "language/layout"),
     "docs/language/faults.md": ("language/disks", "language/failure-models"),
     "docs/language/steps.md": ("language/initial-states", "language/roles"),
     "docs/language/types.md": ("language/maps",),
-    "docs/proofs.md": ("inference", "proof-control"),
+    "docs/proof-hints.md": ("proof-control",),
+    "docs/proofs.md": ("inference",),
     "docs/results.md": ("exit-codes",),
     "docs/runs.md": ("debugger", "html-reports"),
     "docs/tutorial.md": ("tutorial-liveness",),

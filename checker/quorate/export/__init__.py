@@ -1,7 +1,7 @@
 """Translation of specs into other languages. `tla.export` is the interface; the other modules are its parts.
 
 An action of the TLA+ module has the same guards and updates as native code, because both use the control paths.
-The other constructs are translated as follows; `docs/from-tla.md` lists where TLC's results differ.
+The other constructs are translated as follows; the topic `tlc-differences` lists where TLC's results differ.
 
 * sort, quorum: a constant. The configuration lists its elements with the names that traces show.
 * order: the numbers from 0 to a constant, such as `MaxToken`.

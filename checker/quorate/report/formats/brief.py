@@ -1,7 +1,7 @@
 """The brief form of JSON, for scripts and assistants: each answer with its scope, and the changes of each step.
 
 It has the words of the text reports and no states, so it cannot be read back. `outcome` and `exit_code` are those of
-the full form; for `show`, of the saved one. Empty members are left out. docs/runs.md lists the members.
+the full form; for `show`, of the saved one. Empty members are left out. The topic `formats` lists them.
 """
 
 from __future__ import annotations
