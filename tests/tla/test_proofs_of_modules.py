@@ -122,6 +122,14 @@ def test_only_a_part_of_an_infinite_set_is_no_assumption(whole, part, is_dropped
     assert found.size_limit == ("" if is_dropped else "it assumes All_is_Few")
 
 
+def test_a_small_nat_is_dropped_also_beside_a_local_instance(tmp_path):
+    text = "EXTENDS Naturals, Lib\nVARIABLE x\nFew == 0..2\nInit == x = 0\nNext == x' \\in Nat\nInv == x >= Least\n"
+    found = proof(
+        tmp_path, text + "-- CONSTANT Nat <- Few INVARIANT Inv\n++ Lib\nLOCAL INSTANCE Naturals\nLeast == 1 - 1"
+    )
+    assert answer(found)[0] == "proved for every size"
+
+
 def test_a_model_value_that_the_types_tell_apart_is_in_the_scope(tmp_path):
     text = "CONSTANTS S, Nil\nVARIABLE x\nInit == x \\in S\nNext == x' \\in S\nInv == x # Nil\n"
     found = proof(tmp_path, text + "-- CONSTANTS S = {a, b} Nil = Nil INVARIANT Inv")
@@ -153,6 +161,25 @@ def test_a_key_beyond_each_bound_leaves_a_property_open(test, tmp_path):
     step = f"x' = IF N > 5 /\\ (\\A n \\in Nat : {test}) THEN 1 ELSE x"
     text = f"CONSTANT N\nVARIABLE x\nInit == x = 0\nNext == {step}\nInv == x = 0\n-- CONSTANT N = 1 INVARIANT Inv"
     assert [each.status for each in proof(tmp_path, text).properties] == [Status.UNKNOWN]
+
+
+@pytest.mark.parametrize(
+    "step",
+    [
+        r"y > 0 /\ (\A n \in Nat : (n + 1) \in DOMAIN [i \in n..(n + 1) |-> 0]) /\ x' = -4",
+        r"x' = (IF y > 0 THEN 7 \div (4 - N) ELSE x)",
+    ],
+)
+def test_a_step_that_only_the_translation_cannot_take_leaves_a_property_open(step, tmp_path):
+    text = rf"""CONSTANT N
+ASSUME N \in {{1, 6}}
+VARIABLES x, y
+Init == x = -1 /\ y = 0
+Next == (N > 5 /\ y' = 1 /\ x' = x) \/ ({step} /\ y' = y)
+False == y * y * y <= 0
+Inv == x # -4
+-- CONSTANT N = 1 INVARIANTS Inv False"""
+    assert Status.HOLDS not in [each.status for each in proof(tmp_path, text).properties]
 
 
 def test_the_scope_says_which_arm_of_a_case_counts(tmp_path):

@@ -8,8 +8,11 @@ from contextlib import suppress
 from dataclasses import replace
 
 from quorate.interpret.replay import place
+from quorate.language import ir
 from quorate.language import types as ty
+from quorate.language.analyses.expressions import Analysis
 from quorate.language.load import expressions_about
+from quorate.language.traverse import everything
 from quorate.source import SpecError
 from quorate.tla.comparison import Misfit
 from quorate.tla.errors import Difference, Refusal
@@ -28,6 +31,7 @@ from quorate.verdict.notes import Note, note_text, notes_in
 _UNDECIDED = "name a lemma with `--lemma`, or give the solver more work with `--solver-limit`"
 _NO_LIVENESS = "proofs of modules do not cover liveness"
 _MAY_BE_UNDEFINED = "a step may be undefined"
+_UNDEFINED_ALIKE = ir.Call, ir.Unwrap, ir.At, ir.Suffix, ir.Append, ir.SeqLiteral
 
 
 class ModuleVerdicts:
@@ -46,12 +50,15 @@ class ModuleVerdicts:
     def verdict(self, found: Verdict, *, has_liveness: bool = True) -> Verdict:
         """Unless it `has_liveness`, such properties are left out, and are not just open."""
         results = [*map(self._result, found.properties)]
-        if any(each.kind in ("defined", "range") and each.status is not Status.HOLDS for each in found.obligations):
-            # Under a quantifier that is cut, the translation can be undefined at each bound although the module is not.
-            status = Status.UNKNOWN if self._runs.translation.numbers.has_cut_quantifier else Status.HOLDS
+        if found.assurance is not Assurance.PROVED and not self._is_undefined_alike():
             results = [
-                replace(x, status=status, message=_MAY_BE_UNDEFINED) if x.status is Status.HOLDS else x for x in results
+                replace(x, status=Status.UNKNOWN, message=_MAY_BE_UNDEFINED)
+                if x.status is Status.HOLDS and x.message
+                else x
+                for x in results
             ]
+        if any(each.kind in ("defined", "range") and each.status is not Status.HOLDS for each in found.obligations):
+            results = [replace(x, message=_MAY_BE_UNDEFINED) if x.status is Status.HOLDS else x for x in results]
         real = {old.name for old, new in zip(found.properties, results, strict=True) if new.status is Status.VIOLATED}
         run = next((each.trace for each in found.properties if each.trace), None)
         verdict = replace(
@@ -69,6 +76,17 @@ class ModuleVerdicts:
             reason = "the module does not confirm a run of its translation"
             verdict = replace(verdict, assurance=Assurance.INCONCLUSIVE, reason=reason)
         return self._with_liveness(verdict, is_open=has_liveness)
+
+    def _is_undefined_alike(self) -> bool:
+        """Whether a claim about the defined steps of the translation is one about those of the module.
+
+        Other operations can be undefined only in the translation: `EXCEPT` outside the domain, a negative divisor, or
+        any that exceeds each bound under a quantifier that is cut.
+        """
+        analysis, parts = Analysis(self._spec), everything((self._spec.actions, self._spec.definitions))
+        partial = (each for each in parts if isinstance(each, ir.Expr) and not analysis.total_root(each))
+        is_cut = self._runs.translation.numbers.has_cut_quantifier
+        return not is_cut and all(isinstance(each, _UNDEFINED_ALIKE) for each in partial)
 
     def _with_liveness(self, verdict: Verdict, *, is_open: bool) -> Verdict:
         places = {name: place(span) if span else None for name, span in self._runs.translation.unproved.items()}

@@ -28,26 +28,32 @@ def drop_search_sections(config: Configuration) -> None:
 
 def drop_limiting_settings(modules: Modules, config: Configuration, order: Order) -> list[Setting]:
     """Removes and returns those that replace an infinite set by a part of it, such as `Nat <- Small`."""
-    dropped = list[Setting]()
+    numbers = [each for each in config.settings if each.name.text in _NUMBERS and each.replacement]
+    config.settings = [each for each in config.settings if each not in numbers]  # some are refused in a model
+    model = Model(modules, config, order)
+    dropped = [each for each in numbers if _has_only_numbers(model, each)]
+    config.settings += (each for each in numbers if each not in dropped)
     while limits := [*_limiting_settings(Model(modules, config, order))]:
         config.settings = [each for each in config.settings if each not in limits]
         dropped += limits
     return dropped
 
 
+def _has_only_numbers(model: Model, setting: Setting) -> bool:
+    items = setting.replacement and Constants(model.order).value(model.named(setting.replacement))
+    return isinstance(items, frozenset) and all(_is_number(_NUMBERS[setting.name.text], each) for each in items)
+
+
 def _limiting_settings(model: Model) -> Iterator[Setting]:
     values = Constants(model.order)
     for new in model.replaced_definitions:
         setting, old = model.originals[new]
-        items = None if new.parameters else values.value(Closure(new.body, {}))
-        if isinstance(old, Definition) and not is_of_library(old):
-            is_infinite = not old.parameters and _is_infinite_set(whole := Closure(old.body, {}))
-            if is_infinite and isinstance(items, frozenset) and all(_surely_has(values, whole, x) for x in items):
+        if not isinstance(old, Definition) or is_of_library(old):
+            yield from [setting] * (setting.name.text == "Seq")
+        elif not old.parameters and _is_infinite_set(whole := Closure(old.body, {})):
+            items = values.value(Closure(new.body, {}))
+            if isinstance(items, frozenset) and all(_surely_has(values, whole, each) for each in items):
                 yield setting
-        elif (name := setting.name.text) == "Seq" or (
-            name in _NUMBERS and isinstance(items, frozenset) and all(_is_number(_NUMBERS[name], x) for x in items)
-        ):
-            yield setting
 
 
 def _is_number(numbers: Op, item: Value) -> bool:
