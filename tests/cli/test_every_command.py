@@ -92,7 +92,7 @@ def files(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 def test_no_command_is_missing() -> None:
-    assert {command.split()[0] for command in RUNS | COMPILED_RUNS} | {"show", "lsp"} == set(VERBS)
+    assert {command.split()[0] for command in RUNS | COMPILED_RUNS} | {"show", "lsp", "rerun"} == set(VERBS)
 
 
 @pytest.mark.parametrize("command", [*RUNS, *(pytest.param(c, marks=pytest.mark.compiler) for c in COMPILED_RUNS)])

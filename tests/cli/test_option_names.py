@@ -20,6 +20,7 @@ MEANINGS = {
     "--full": "Show (the whole|.*complete states)",
     "--instance": "Use (only )?(this )?instance",
     "--junit": "Write JUnit XML",
+    "--length": "steps of a (walk|random run)",
     "--max-states": "states",
     "--memory": "Memory limit",
     "--out": "Output|Copy to",
@@ -27,6 +28,7 @@ MEANINGS = {
     "--seed": "Seed of the",
     "--set": "[Ss]et a size",
     "--time-limit": "Time limit",
+    "--walks": "walks|random runs",
 }
 
 

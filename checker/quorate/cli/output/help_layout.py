@@ -12,7 +12,7 @@ _COLUMN = 22  # longer names of options get a line of their own
 _UNGROUPED = 10  # a list of so many options needs no headings
 _GROUPS = {
     "Everyday": "--instance --set --write --only --invariant --watch --coverage --continue --changed --fail-fast "
-    "--guesses --trace --map --model --consistency --outline --variable --hide --witness --full --html",
+    "--lemma --guesses --trace --map --model --consistency --outline --variable --hide --witness --full --html",
     "Limits": "--time-limit --solver-limit --memory --jobs --depth --max-states --window --walks --length",
     "Input": "--config --library --without --only-specs --format --ignore --follow --initial --negative-balances "
     "--merge --concatenate",
