@@ -182,6 +182,26 @@ Inv == x # -4
     assert Status.HOLDS not in [each.status for each in proof(tmp_path, text).properties]
 
 
+@pytest.mark.parametrize(
+    "init",
+    [
+        r'(N <= 5 /\ x = "idle") \/ N > 5',
+        'IF N <= 5 THEN x = "idle" ELSE x # "idle"',
+        'N <= 5 => x = "idle"',
+        r'x = "idle" \/ (N > 5 /\ x \notin STRING)',
+    ],
+)
+def test_a_branch_of_init_without_a_value_is_an_assumption(init, tmp_path):
+    text = f'CONSTANT N\nVARIABLE x\nInit == {init}\nNext == UNCHANGED x\nInv == x = "idle"\n'
+    assert "Init_gives_each_variable_a_value" in proof(tmp_path, text + "-- CONSTANT N = 1 INVARIANT Inv").size_limit
+
+
+def test_the_type_of_a_variable_does_not_decide_a_test_before_its_assignment(tmp_path):
+    text = "CONSTANT N\nVARIABLE x\nInit == x = 0\nNext == x' = x \\/ (N > 5 /\\ x' \\notin Int)\nInv == x = 0\n"
+    with pytest.raises(SpecError, match="before it has a value"):
+        proof(tmp_path, text + "-- CONSTANT N = 1 INVARIANT Inv")
+
+
 def test_the_scope_says_which_arm_of_a_case_counts(tmp_path):
     text = "VARIABLE x\nInit == x = 0\nNext == CASE x < 1 -> x' = 0 [] x < 2 -> x' = 1\nInv == x = 0\n-- INVARIANT Inv"
     assert "a CASE takes its first true arm, as in TLC" in proof(tmp_path, text).scope.assumptions

@@ -44,19 +44,23 @@ class Actions:
 
     def __init__(self, formulas: Context, variables: frozenset[str], deepest: int) -> None:
         self._formulas, self._variables, self._deepest = formulas, variables, deepest
-        self._is_initial = self._is_hypothetical = False
+        self._is_initial = self._is_hypothetical = self._reads_open_variable = False
 
     def step(self, conjuncts: Iterable[Closure]) -> list[Statement]:
         """The statements of a whole step. It fails where it leaves a variable without a value."""
         return self._block([*map(_Conjunct, conjuncts)], frozenset(), is_last=True).statements
 
-    def start(self, conjuncts: Iterable[Closure]) -> None:
-        """Widens the types of the variables by their initial values."""
-        self._is_initial = True
+    def start(self, conjuncts: Iterable[Closure]) -> bool:
+        """Widens the types of the variables by their initial values.
+
+        Returns whether each branch gives each variable a value before it reads it, so that the types have all values.
+        """
+        self._is_initial, self._reads_open_variable = True, False
         try:
-            self.step(conjuncts)
+            statements = self.step(conjuncts)
         finally:
             self._is_initial = False
+        return not self._reads_open_variable and all(each.verb is not Verb.GUESS for each in nested(statements))
 
     def enabled(self, action: Closure) -> Term:
         before = self._is_initial, self._is_hypothetical
@@ -157,8 +161,10 @@ class Actions:
         return not {each.variable(mapped) for each in items} <= {None, *block.assigned}
 
     def _read(self, closure: Closure, block: _Block) -> Closure:
-        """A formula to evaluate. Its term is folded by types, but in `ENABLED` an open variable can have any value."""
-        if self._is_hypothetical:
+        """A formula to evaluate. Its term is folded by types, but an open variable can have any value."""
+        if self._is_initial:
+            self._reads_open_variable |= not closure.variables({}, primed=False) <= block.assigned
+        elif self._is_hypothetical or self._formulas.parameters.for_proof:
             _require_values(closure.variables(self._formulas.mapped, primed=True), block, closure.expr.span)
         return closure
 

@@ -106,10 +106,11 @@ class _Pass:
         self._formulas = self._new_formulas(is_strict=choices.is_strict)
         self._init, self._next, _, self._temporal = self._model.behaviour()
         self._whole = self._next.expr.data.name if self._next.op is Op.CALL else "Next"
+        self._has_all_starts = True
 
     def behaviour(self) -> None:
         with placed(self._next.expr.span):
-            self._formulas.actions.start(self._init)
+            self._has_all_starts = self._formulas.actions.start(self._init)
             for case in cases(self._formulas, self._next, self._whole):
                 self._add(case)
 
@@ -233,6 +234,7 @@ class _Pass:
             # A failed proof can still prove some properties, but the missing steps could violate any of them.
             self._result.assumptions.append((stated("translation_lacks_no_step"), None))
         self._result.fixed = parameters.fixed_formulas()
+        self._result.fixed += [stated("Init_gives_each_variable_a_value")] * (not self._has_all_starts)
         ends = (logic.comparison("<=", *each.term.unnamed.args) for each in parameters.inhabited)
         self._result.fixed += (each for each in ends if any(part.literal is None for part in each.args))
 
