@@ -140,5 +140,6 @@ def test_the_page_has_the_codes_of_the_program() -> None:
 def test_the_page_has_all_formats() -> None:
     from quorate.cli.output.report_files import _ANY_FILE, _TEXTS
 
-    shown = set(re.findall(r"^\| `--(\w+)", TEXT, re.MULTILINE))
+    page = (ROOT / "checker/quorate/explain/formats.md").read_text(encoding="utf-8")
+    shown = set(re.findall(r"^\| `--(\w+)", page, re.MULTILINE))
     assert shown == {"json", "github", *_TEXTS, *_ANY_FILE}
