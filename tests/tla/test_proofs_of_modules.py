@@ -202,6 +202,16 @@ def test_the_type_of_a_variable_does_not_decide_a_test_before_its_assignment(tmp
         proof(tmp_path, text + "-- CONSTANT N = 1 INVARIANT Inv")
 
 
+@pytest.mark.parametrize(
+    "formula", [r"\A n \in Nat : \E m \in Nat : m > n /\ m > N", r"~IsFiniteSet({n \in Nat : n >= N})"]
+)
+@pytest.mark.parametrize("assumed", ["", "ASSUME N > 0 \\/ Endless\n"])
+def test_an_infinite_set_is_refused_also_after_an_assumption_with_it(formula, assumed, tmp_path):
+    text = f"CONSTANT N\nVARIABLE x\nEndless == {formula}\n{assumed}Init == x = 0\nInv == x = 0\n"
+    with pytest.raises(SpecError, match="infinite"):
+        proof(tmp_path, text + "Next == x' = IF Endless THEN 1 ELSE 0\n-- CONSTANT N = 1 INVARIANT Inv")
+
+
 def test_the_scope_says_which_arm_of_a_case_counts(tmp_path):
     text = "VARIABLE x\nInit == x = 0\nNext == CASE x < 1 -> x' = 0 [] x < 2 -> x' = 1\nInv == x = 0\n-- INVARIANT Inv"
     assert "a CASE takes its first true arm, as in TLC" in proof(tmp_path, text).scope.assumptions

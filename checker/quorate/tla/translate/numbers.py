@@ -73,7 +73,7 @@ class NumberUses:
         positions = [position.of_operand] * len(term.args)
         match term.form:
             case Form.NUMBERS:
-                raise Unsupported("an infinite set of numbers would have to be listed", self._span, _HINT)
+                raise self._refusal("an infinite set of numbers would have to be listed")
             case Form.FORALL | Form.EXISTS if _is_endless(term.args[0]):
                 inner = self._below(term.form, position)
                 self._in_choices(term.args[0], inner.of_operand)
@@ -95,12 +95,15 @@ class NumberUses:
             self._visit(each, own)
         return None
 
+    def _refusal(self, message: str) -> Unsupported:
+        self._seen.clear()  # a caller can leave out this formula, and its parts must then be refused elsewhere too
+        return Unsupported(message, self._span, _HINT)
+
     def _below(self, quantifier: Form, position: _Position) -> _Position:
         if quantifier is position.kind:
             return position
         if position.is_in_cut:
-            message = "a quantifier over an infinite set of numbers is nested in another one"
-            raise Unsupported(message, self._span, _HINT)
+            raise self._refusal("a quantifier over an infinite set of numbers is nested in another one")
         self.has_cut_quantifier = True
         return _Position(quantifier, is_in_cut=True)
 
