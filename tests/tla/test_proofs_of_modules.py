@@ -212,6 +212,11 @@ def test_an_infinite_set_is_refused_also_after_an_assumption_with_it(formula, as
         proof(tmp_path, text + "Next == x' = IF Endless THEN 1 ELSE 0\n-- CONSTANT N = 1 INVARIANT Inv")
 
 
+def test_a_property_of_the_initial_state_is_not_listed_like_an_invariant(tmp_path):
+    found = proof(tmp_path, "VARIABLE x\nInit == x = 0\nNext == x' = x + 1\nP == x = 0\n-- PROPERTY P")
+    assert [(each.name, each.status) for each in found.properties] == [("P_initially", Status.HOLDS)]
+
+
 def test_the_scope_says_which_arm_of_a_case_counts(tmp_path):
     text = "VARIABLE x\nInit == x = 0\nNext == CASE x < 1 -> x' = 0 [] x < 2 -> x' = 1\nInv == x = 0\n-- INVARIANT Inv"
     assert "a CASE takes its first true arm, as in TLC" in proof(tmp_path, text).scope.assumptions

@@ -109,7 +109,7 @@ def temporal(
         target.goals.append(goal)
         target.is_fairness = clause.is_fairness
         target.needs_behaviour |= kind is not Kind.LIVENESS and not _is_written_as_safety(conjunct)
-    if len(found) == 1:
+    if len(found) == 1 and not (found[0].is_initial and formulas.parameters.for_proof):  # it would read as an invariant
         found[0].word = name
     return found or [Property(Kind.INVARIANT, name, name, formula.expr.span)]
 
