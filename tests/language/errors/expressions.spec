@@ -225,6 +225,7 @@ invariant Arguments
 #   help: to read a map or sequence, write `log[…]`
 #   note: it is declared here | state log: Seq[Ballot, Vote] = []
 #                                    ^^^^^^ Q0303: `max` takes 2 arguments (`a`, `b`), got 1
+#   help: for a set S, write `max x in S`
 
 invariant Places
     count[0] == 1 and nodes[0] == 1 and log[1] == log[zero] and votes[zero] == none and log[..3] == log
