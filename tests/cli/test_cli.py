@@ -726,16 +726,18 @@ def test_sigterm_prints_the_results_so_far(endless: str, place: str, arguments: 
 
 @pytest.mark.slow
 def test_the_second_sigterm_of_timeout_keeps_the_results(endless: str) -> None:
-    again = """\
-import quorate.check.portfolio.turns as turns
+    script = """\
+import signal
+from quorate.check.portfolio import turns
+from quorate.cli import interrupts, main
+from quorate.cli.output.progress import SearchProgress
+SearchProgress.__call__ = lambda _, now: now.states and not now.stage and signal.raise_signal(signal.SIGTERM)
 verdict = turns._Scheduler.verdict
 turns._Scheduler.verdict = lambda *given: signal.raise_signal(signal.SIGTERM) or verdict(*given)
-import quorate.cli.interrupts
-quorate.cli.interrupts._REPEAT = 600
+interrupts._REPEAT = 600
 main()
 """
-    script = SENDS_SIGTERM.removesuffix("main()\n") + again
-    command = [sys.executable, "-c", script, "quorate.cli.output.progress:ProgressLine/due", "check", endless]
+    command = [sys.executable, "-c", script, "check", endless]
     ran = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, timeout=600)
     assert ran.returncode == 130 and re.search(r"^unknown: interrupted; no violation among", ran.stdout, re.MULTILINE)
 
