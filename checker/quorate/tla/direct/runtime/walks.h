@@ -2,6 +2,10 @@
 #ifndef TLA_WALKS_H
 #define TLA_WALKS_H
 
+#ifndef WALKS
+#define WALKS 1
+#endif
+
 #include "outlines.h"
 #include "states.h"
 
