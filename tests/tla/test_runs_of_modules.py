@@ -207,3 +207,101 @@ def test_an_expression_of_a_spec_gives_no_name_another_meaning(quorate, options)
 @pytest.mark.parametrize("options", ["", "--engine interpreter"])
 def test_a_property_that_is_left_out_stays_a_part_of_the_specification(quorate, options):
     assert quorate(f"check --without Fair {options}", "SPECIFICATION Spec PROPERTY Fair Back", module=NAMESAKES)[0] == 0
+
+
+LEAPS = r"""VARIABLE x
+Init == x = 0
+Next == x < 9 /\ (x' = x + 1 \/ x' = x + 3)
+Short == x' - x < 2
+Low == x < 2
+Rises(i) == [][x' > x + i]_x
+Always(P) == []P
+"""
+
+
+@pytest.mark.parametrize(
+    "mixed",
+    [
+        r"[]Low /\ [][x' > x]_x",
+        r"x = 0 /\ Rises(0) /\ Always(Low)",
+        r"\A i \in {0} : [](x + i < 2) /\ Rises(i)",
+        r"[](ENABLED <<Low /\ Next>>_x) /\ [](~<<x' < x>>_x)",
+    ],
+)
+def test_explore_does_not_blame_the_steps_of_a_property_for_its_invariant(quorate, mixed):
+    _, out, _ = quorate("explore", "PROPERTY Mix", "1\n1\n1\ncheck\n", f"{LEAPS}Mix == {mixed}\n")
+    assert "Mix_invariant is false" in out and "Mix_step" not in out and "1 of 2 properties hold" in out
+
+
+@pytest.mark.parametrize(
+    ("mixed", "label"),
+    [
+        (r"[](x # 1) /\ [][x' # 1]_x", "false"),
+        (r"[](6 \div (1 - x) > 0) /\ [][x' # 1]_x", "false"),
+        (r"[](x # 1) /\ [][6 \div (1 - x') > 0]_x", "undefined"),
+    ],
+)
+def test_explore_gives_each_part_of_a_property_its_own_value(quorate, mixed, label):
+    assert f"Mix_step is {label}" in quorate("explore", "PROPERTY Mix", "1\ncheck\n", f"{LEAPS}Mix == {mixed}\n")[1]
+
+
+@pytest.mark.parametrize(
+    ("config", "condition", "end"),
+    [
+        ("", "x = 4", "2 Next x: [13] → 4"),
+        ("ACTION_CONSTRAINT Short", "x = 4", "4 Next x: 3 → 4"),
+        ("ACTION_CONSTRAINT Short", "~ENABLED Next", "9 Next x: 8 → 9"),
+        ("ACTION_CONSTRAINT Short", "x = 10", "not reachable from here.* false in all 10 states.*Short"),
+        ("ACTION_CONSTRAINT Short", "Low", "already true.*"),
+        ("CONSTRAINT Low", "x = 3", "not reachable from here.* false in all 2 states.*Low"),
+        ("", "FALSE", "not reachable from here.* false in all 12 states.*"),
+    ],
+)
+def test_until_takes_no_step_that_a_constraint_cuts(quorate, config, condition, end):
+    _, out, _ = quorate("explore", config, f"until {condition}\n", LEAPS)
+    assert re.search(f"{end}$", " ".join(out.split()))
+
+
+def test_until_does_not_continue_a_run_whose_last_step_is_cut(quorate):
+    config = "ACTION_CONSTRAINT Short INVARIANT Low"
+    Path("run.json").write_text(quorate("check --json", config, module=LEAPS)[1])
+    _, out, _ = quorate("explore --from run.json", config, "x\nuntil x = 4\n", LEAPS)
+    assert re.search("repeated 3 not reachable from here.*constraint Short$", " ".join(out.split()))
+
+
+@pytest.mark.parametrize(
+    "action",
+    [
+        r"6 \div (x' - x) = 0 \/ [FALSE]_x",
+        r"\A i \in {CHOOSE j \in 1..3 : x + j = x'} : [i = 0]_x",
+        r"[6 \div (x' - x) = 0]_x",
+    ],
+)
+def test_the_replay_of_a_step_evaluates_no_stuttering(quorate, action):
+    assert (
+        "violated: Never after 1 step"
+        in quorate("check", "PROPERTY Never", module=f"{LEAPS}Never == []({action})\n")[1]
+    )
+
+
+@pytest.mark.parametrize(("bound", "result"), [(4, "after 2 steps"), (20, "step +holds")])
+def test_an_invariant_behind_a_false_guard_leaves_the_steps_their_result(quorate, bound, result):
+    module = LEAPS + f"Mix == [](x # 3) /\\ [](6 \\div (x - 3) < 9) /\\ [][x # 3 \\/ x' < {bound}]_x\n"
+    _, out, _ = quorate("check --continue", "PROPERTY Mix", module=module)
+    assert re.search(f"Mix_step +{result}", out) and "undefined" not in out
+
+
+def test_an_undefined_subscript_is_an_error(quorate):
+    _, out, _ = quorate("check", "PROPERTY Odd", module=LEAPS + "Odd == [][TRUE]_(1 \\div x)\n")
+    assert "violated: undefined operation" in out
+
+
+def test_an_undefined_step_in_a_lambda_is_an_error(quorate):
+    module = LEAPS + "Each(F(_)) == [](F(1))\nOdd == Each(LAMBDA i : [i \\div (x' - 1) = 0]_x)\n"
+    assert "Odd is undefined" in quorate("explore", "PROPERTY Odd", "1\ncheck\n", module)[1]
+    assert "violated: undefined operation after 1 step" in quorate("check --continue", "PROPERTY Odd", "", module)[1]
+
+
+def test_explore_counts_no_false_part_as_holding(quorate):
+    module = LEAPS + "First(a, b) == a\nOdd == [](First(x < 1, <>TRUE))\n"
+    assert "Odd is false\n  0 of 1 properties hold" in quorate("explore", "PROPERTY Odd", "1\ncheck\n", module)[1]

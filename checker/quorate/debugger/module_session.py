@@ -18,7 +18,7 @@ from quorate.debugger.until import COMPILED_STATES
 from quorate.debugger.walk import Disabled, NamedStep, Reasons, Walk, refusal
 from quorate.report.formats.step_names import stored_event
 from quorate.report.text.trace import event
-from quorate.search.answer import Answer
+from quorate.search.answer import Answer, End, Found
 from quorate.search.problem import Options
 from quorate.search.progress import OnProgress
 from quorate.tla.configuration import Word
@@ -91,10 +91,14 @@ class ModuleSession(Walk[Successor]):
 
     # --- steps --------------------------------------------------------------------------------------
 
+    def _last_cut(self) -> str | None:
+        """The constraint that cuts the last step. A saved run can end with such a step."""
+        return self._stepper.cutting_constraint(*self._run[-2:]) if self.position else None
+
     def _all_steps(self) -> list[tuple[Successor, str | None]]:
-        """Each with the constraint that cuts it. None follows a step that is cut, with which a saved run can end."""
-        stepper, (*earlier, row) = self._stepper, self._run
-        if earlier and stepper.cutting_constraint(earlier[-1], row):
+        """Each with the constraint that cuts it. None follows a step that is cut."""
+        stepper, row = self._stepper, self._run[-1]
+        if self._last_cut():
             return []
         return [(each, stepper.cutting_constraint(row, each.values)) for each in stepper.expansion(row).steps]
 
@@ -167,16 +171,28 @@ class ModuleSession(Walk[Successor]):
         return *found, *[replace(DEADLOCK_RESULT, status=Status.VIOLATED)] * is_stuck
 
     def _result(self, claim: Claim) -> PropertyResult:
+        """The replay only adds the reason, because it evaluates the whole property and not this part."""
+        value, result = self._stepper.satisfies(claim, self._run), open_result(claim)
+        if value:
+            return replace(result, status=Status.HOLDS)
+        violated, message = None, "it has no value here"
         try:
             violated = self._stepper.replay.violated_part(claim, self._run)
         except Undefined as error:
-            return replace(open_result(claim), message=error.message)
-        return violated or replace(open_result(claim), status=Status.HOLDS)
+            message = error.message
+        if value is None:
+            return replace(result, message=message)
+        return violated or replace(result, status=Status.VIOLATED)
 
     def until(self, text: str, most: int | None, progress: OnProgress = None) -> Answer:
         stepper, options = self._stepper, Options(states=most or COMPILED_STATES)
-        if not isinstance(self._reference.value((word := self._expression(text)).text, self._state), bool):
+        is_true = self._reference.value((word := self._expression(text)).text, self._state)
+        if not isinstance(is_true, bool):
             raise refusal(f"`{text}` is not a condition", "compare it with a value")
+        if is_true:
+            return Answer(End.FOUND, 1, 0, 0, 1, (), (), {}, (Found(0, ()),))
+        if cut := self._last_cut():
+            return Answer(End.COMPLETE, 1, 0, 0, 0, (), (), {Constraint(cut): 1}, ())
         answer, run = stepper.nearest(self._run[-1], stepper.system.state_formula(word), options, progress)
         self._extend(stepper.replay.traces.steps_of(run))
         return answer

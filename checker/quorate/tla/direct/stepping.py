@@ -15,7 +15,7 @@ from quorate.tla.direct.graph import Node
 from quorate.tla.direct.replay import Replay, no_initial_state
 from quorate.tla.direct.runtime import Row, Runtime, Successor
 from quorate.tla.direct.safety import ERROR, FIRST_GOAL, Goal, Searched, searched, with_goals
-from quorate.tla.direct.system import Occasion, System
+from quorate.tla.direct.system import Claim, Occasion, System
 from quorate.tla.direct.traces import Traces
 from quorate.tla.reference import Evaluator
 from quorate.tla.values import LEVEL
@@ -67,6 +67,11 @@ class Stepper:
             (each.name for number, each in numbered if not self._runtime.meets_goal(number, [row, after])), None
         )
 
+    def satisfies(self, claim: Claim, run: Sequence[Row]) -> bool | None:
+        """The value of a claim of safety in the last state or step of a run, or None if it is undefined."""
+        rows = run[-2 if claim.occasion is Occasion.IN_STEPS else -1 :]
+        return self._runtime.meets_goal(FIRST_GOAL + self.system.safety.index(claim), rows)
+
     def findings(self, run: Sequence[Row]) -> Iterator[int]:
         """Those of the claims that the last state or step of a run violates, and `ERROR` for each undefined one."""
         for number, claim in enumerate(self.system.safety, FIRST_GOAL):
@@ -76,10 +81,10 @@ class Stepper:
                 yield from () if holds else [ERROR if holds is None else number]
 
     def nearest(self, start: Row, condition: Node, options: Options, progress: OnProgress) -> tuple[Answer, list[Row]]:
-        """A search from a state, and a shortest run to a state within the constraints in which a condition is true."""
+        """A search from a state, and a shortest run of uncut steps, at least one, after which a condition is true."""
         system, runtime, g = self.system, self._runtime, self.system.graph
         roots = system.roots()
-        goal = Goal(Occasion.IN_STATES, g.conjunction([*roots.constraints, condition]), Stop.ALONE)
+        goal = Goal(Occasion.IN_STEPS, g.conjunction([*roots.step_constraints, g.primed(condition)]), Stop.ALONE)
         stops = [Stop.IGNORED, Stop.NEVER, goal.stop]
         try:
             runtime.load_model(system.root_node(with_goals(system, roots, [goal])), system.variables, len(stops))
