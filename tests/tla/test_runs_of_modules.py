@@ -262,6 +262,13 @@ def test_until_takes_no_step_that_a_constraint_cuts(quorate, config, condition, 
     assert re.search(f"{end}$", " ".join(out.split()))
 
 
+@pytest.mark.parametrize("config", ["ACTION_CONSTRAINT Divides", "CONSTRAINT Divided"])
+def test_until_calls_nothing_unreachable_after_an_undefined_operation(quorate, config):
+    module = LEAPS + "Divides == 9 \\div (1 - x') > 0\nDivided == 9 \\div (1 - x) > 0\n"
+    _, out, _ = quorate("explore", config, "until x = 99\n", module)
+    assert re.search("not found, but may be reachable.*undefined operation", " ".join(out.split()))
+
+
 def test_until_does_not_continue_a_run_whose_last_step_is_cut(quorate):
     config = "ACTION_CONSTRAINT Short INVARIANT Low"
     Path("run.json").write_text(quorate("check --json", config, module=LEAPS)[1])

@@ -385,10 +385,11 @@ def _not_found(answer: Answer) -> str:
         return "the condition is already true in the current state"
     reduced = " up to symmetry" if answer.symmetry else ""
     states = f"{count(answer.states, 'state')}{reduced} to depth {answer.depth:,} from here"
+    if answer.end is End.COMPLETE and ERROR in subjects:
+        return f"not found, but may be reachable: false in {states}, and an undefined operation hides later states"
     if answer.end is End.COMPLETE:
-        gap = "; the states after undefined operations are missing" if ERROR in subjects else ""
         bounds = f"; bounds of the instance disable steps: {', '.join(sorted(map(str, answer.bounds)))}"
-        return f"not reachable from here in this instance: false in all {states}{gap}" + bounds * bool(answer.bounds)
+        return f"not reachable from here in this instance: false in all {states}" + bounds * bool(answer.bounds)
     reason = {End.STATES: "limit of `--max-states`", End.MEMORY: "out of memory", End.INTERRUPTED: "interrupted"}
     ended = reason.get(answer.end, answer.end.value)
     return f"not found, but may be reachable: the search ended after {states} ({ended})"
