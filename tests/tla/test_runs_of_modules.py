@@ -8,6 +8,7 @@ from pathlib import Path
 
 import pytest
 from quorate.cli import run
+from quorate.cli.commands.explore import _dialogue
 from quorate.report.arrivals import marks
 from quorate.report.html.page import page
 from quorate.report.processes import with_processes
@@ -267,6 +268,21 @@ def test_until_calls_nothing_unreachable_after_an_undefined_operation(quorate, c
     module = LEAPS + "Divides == 9 \\div (1 - x') > 0\nDivided == 9 \\div (1 - x) > 0\n"
     _, out, _ = quorate("explore", config, "until x = 99\n", module)
     assert re.search("not found, but may be reachable.*undefined operation", " ".join(out.split()))
+
+
+@pytest.mark.parametrize("deep", ['TLCGet("level") > 1', "Deep", "Down(2)", "ENABLED (Deep /\\ Next)"])
+def test_until_refuses_a_level_that_the_model_does_not_count(quorate, monkeypatch, deep):
+    lines = [f"until x > 0 /\\ {deep}"] * 2 + ["until x = 3"]
+    monkeypatch.setattr("quorate.cli.commands.explore._typed", lambda _: lines)
+    monkeypatch.setattr("quorate.cli.commands.explore._script", _dialogue)  # it goes on after an error
+    module = f"""{LEAPS}INSTANCE TLC
+Deep == TLCGet("level") > 1
+RECURSIVE Down(_)
+Down(n) == IF n = 0 THEN Deep ELSE Down(n - 1)
+"""
+    _, out, err = quorate("explore", "", module=module)
+    assert err.count("because the model does not read it") == 2
+    assert out.split() == ["1", "Next", "x:", "0", "→", "3"]
 
 
 def test_until_does_not_continue_a_run_whose_last_step_is_cut(quorate):

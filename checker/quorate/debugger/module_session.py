@@ -175,7 +175,7 @@ class ModuleSession(Walk[Successor]):
         value, result = self._stepper.satisfies(claim, self._run), open_result(claim)
         if value:
             return replace(result, status=Status.HOLDS)
-        violated, message = None, "it has no value here"
+        violated, message = None, "the search cannot evaluate it here; try `eval`"
         try:
             violated = self._stepper.replay.violated_part(claim, self._run)
         except Undefined as error:

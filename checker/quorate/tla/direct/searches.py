@@ -119,7 +119,7 @@ class Searches:
         goals, deadlock = self._goals(verdict, options)
         goals += (*(Goal(Occasion.IN_STATES, each.occurs) for each in self._premises), *more)
         is_symmetric = system.symmetry is not None and options.symmetry is not False
-        has_view = is_symmetric or self._config.view is not None or system.lowering.uses_level
+        has_view = is_symmetric or self._config.view is not None or system.has_level
         roots = with_goals(system, system.roots(), goals)._replace(view=system.view * has_view)
         stops = [deadlock, Stop.ALONE, *(each.stop for each in goals)]
         forecast, branches = Forecast(options, self._hunt), Branches(system) if options.coverage else None

@@ -110,11 +110,12 @@ class System:
             if not is_of_whole_runs and not is_liveness(each):
                 message = "this conjunct of the specification is not supported"
                 raise Unsupported(message, each.expr.span, "move it into `Init` or `Next`")
-        self.names = [*model.variables, *[LEVEL] * lowering.uses_level]
-        if lowering.uses_level and (self.liveness or lowering.composes):
+        self.has_level = lowering.uses_level  # a formula that is lowered later adds no variable
+        self.names = [*model.variables, *[LEVEL] * self.has_level]
+        if self.has_level and (self.liveness or lowering.composes):
             message = '`TLCGet("level")` is not supported together with liveness or `\\cdot`'
             raise Unsupported(message, behaviour.next.expr.span, "count the steps in a variable")
-        if lowering.uses_level:
+        if self.has_level:
             self.variables.append(lowering.level())
 
     @property
@@ -128,7 +129,7 @@ class System:
     def roots(self) -> Roots:
         """The model without goals, view and fairness."""
         g, initial = self.graph, [*self._initial]
-        if self.lowering.uses_level:
+        if self.has_level:
             initial.append(g.node(Code.ASSIGN, self.variables[-1], g.literal(1)))
         of_states = [each.formula for each in self.constraints if not each.is_of_steps]
         of_steps = [each.formula if each.is_of_steps else g.primed(each.formula) for each in self.constraints]
@@ -139,7 +140,7 @@ class System:
         return [*map(self._with_level, self.actions.by_label())]
 
     def _with_level(self, step: Node) -> Node:
-        if not self.lowering.uses_level:
+        if not self.has_level:
             return step
         g, level = self.graph, self.variables[-1]
         counted = g.node(Code.ASSIGN, g.primed(level), g.node(Code.PLUS, level, g.literal(1)))
@@ -169,7 +170,12 @@ class System:
     # --- the configuration --------------------------------------------------------------------------
 
     def state_formula(self, word: Word) -> Node:
-        return self._named(word, Level.STATE)
+        """A formula that the configuration does not name, over the variables that the system has."""
+        found = self._named(word, Level.STATE)
+        if self.lowering.uses_level and not self.has_level and found.reads & self.lowering.level().reads:
+            message = '`TLCGet("level")` is not supported here, because the model does not read it'
+            raise Unsupported(message, word.span, "remove it from the condition")
+        return found
 
     def _named(self, word: Word, level: Level) -> Node:
         found = self.lowering.of_closure(self.model.named(word))
