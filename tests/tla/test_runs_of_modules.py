@@ -270,19 +270,49 @@ def test_until_calls_nothing_unreachable_after_an_undefined_operation(quorate, c
     assert re.search("not found, but may be reachable.*undefined operation", " ".join(out.split()))
 
 
-@pytest.mark.parametrize("deep", ['TLCGet("level") > 1', "Deep", "Down(2)", "ENABLED (Deep /\\ Next)"])
-def test_until_refuses_a_level_that_the_model_does_not_count(quorate, monkeypatch, deep):
-    lines = [f"until x > 0 /\\ {deep}"] * 2 + ["until x = 3"]
+@pytest.mark.parametrize(
+    "refused", ['TLCGet("level") > 1', "Deep", "Down(2)", "ENABLED (Deep /\\ Next)", "Wide(2)", "I!Twice"]
+)
+def test_a_refused_condition_of_until_leaves_the_session_intact(quorate, monkeypatch, refused):
+    lines = [f"until x > 0 /\\ {refused}"] * 2 + ["until x = 3 /\\ ENABLED Next"]
     monkeypatch.setattr("quorate.cli.commands.explore._typed", lambda _: lines)
     monkeypatch.setattr("quorate.cli.commands.explore._script", _dialogue)  # it goes on after an error
+    inner = "EXTENDS Integers\nVARIABLE y\nUp == y' = y + 1\nTwice == ENABLED (Up \\cdot Up)"
+    Path("Inner.tla").write_text(f"---- MODULE Inner ----\n{inner}\n====\n")
     module = f"""{LEAPS}INSTANCE TLC
+I == INSTANCE Inner WITH y <- x + 1
 Deep == TLCGet("level") > 1
-RECURSIVE Down(_)
+RECURSIVE Down(_), Wide(_)
 Down(n) == IF n = 0 THEN Deep ELSE Down(n - 1)
+Wide(n) == IF n = 0 THEN TLCGet("diameter") > x ELSE Wide(n - 1)
 """
     _, out, err = quorate("explore", "", module=module)
-    assert err.count("because the model does not read it") == 2
+    assert err.count("error[Q1103]") == 2
     assert out.split() == ["1", "Next", "x:", "0", "→", "3"]
+
+
+@pytest.mark.parametrize(
+    ("step", "invariant", "config"),
+    [
+        ("IF Deep THEN 9 ELSE 1 - x", "x # 9", ""),
+        ("1 - x", "~Deep", ""),
+        ("1 - x", "TRUE", "PROPERTY Early"),
+        ("1 - x", "TRUE", "CONSTRAINT Shallow"),
+    ],
+)
+def test_a_search_that_merges_levels_says_that_it_assumes_a_view(quorate, step, invariant, config):
+    module = f"""VARIABLE x
+INSTANCE TLC
+Deep == TLCGet("level") > 3
+Shallow == ~Deep
+Init == x = 0
+Next == x' = {step}
+Inv == {invariant}
+Early == [][Shallow]_x
+"""
+    _, out, _ = quorate("check", f"INVARIANT Inv {config}", module=module)
+    assert "holds, assuming that `VIEW <<x>>` hides nothing" in out
+    assert "count the steps in a variable" in " ".join(out.split())
 
 
 def test_until_does_not_continue_a_run_whose_last_step_is_cut(quorate):

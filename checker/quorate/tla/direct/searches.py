@@ -255,6 +255,12 @@ class Searches:
         """The verdict with the view and the symmetry that it assumes."""
         config, notes = self._config, list[str]()
         assumed = [f"VIEW {config.view.text}"] if config.view else []
+        if self._system.has_level and not config.view:
+            assumed.append(f"VIEW <<{', '.join(self._system.names[:-1])}>>")
+            notes.append(
+                'as in TLC, states that differ only in `TLCGet("level")` are merged; '
+                "to check them all, count the steps in a variable"
+            )
         if symmetry and config.symmetry and (moved := symmetry.moved):
             sets = [
                 x.name.text for x in config.settings if isinstance(x.value, frozenset) and x.value and x.value <= moved

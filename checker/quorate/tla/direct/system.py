@@ -84,6 +84,7 @@ class System:
 
     def __init__(self, model: Model, left_out: Collection[str]) -> None:
         self.model, config, behaviour = model, model.config, model.behaviour()
+        self._left_out = left_out
         model.check_constants()
         self.lowering = lowering = Lowering(config.model_values(model.order))
         self.graph = g = lowering.graph
@@ -110,7 +111,7 @@ class System:
             if not is_of_whole_runs and not is_liveness(each):
                 message = "this conjunct of the specification is not supported"
                 raise Unsupported(message, each.expr.span, "move it into `Init` or `Next`")
-        self.has_level = lowering.uses_level  # a formula that is lowered later adds no variable
+        self.has_level = lowering.uses_level
         self.names = [*model.variables, *[LEVEL] * self.has_level]
         if self.has_level and (self.liveness or lowering.composes):
             message = '`TLCGet("level")` is not supported together with liveness or `\\cdot`'
@@ -170,12 +171,13 @@ class System:
     # --- the configuration --------------------------------------------------------------------------
 
     def state_formula(self, word: Word) -> Node:
-        """A formula that the configuration does not name, over the variables that the system has."""
-        found = self._named(word, Level.STATE)
-        if self.lowering.uses_level and not self.has_level and found.reads & self.lowering.level().reads:
+        """A formula that the configuration does not name. A copy tries it first, since a refusal spoils a lowering."""
+        trial = System(self.model, self._left_out)
+        trial._named(word, Level.STATE)
+        if trial.lowering.uses_level and not self.has_level:
             message = '`TLCGet("level")` is not supported here, because the model does not read it'
             raise Unsupported(message, word.span, "remove it from the condition")
-        return found
+        return self._named(word, Level.STATE)
 
     def _named(self, word: Word, level: Level) -> Node:
         found = self.lowering.of_closure(self.model.named(word))
