@@ -135,7 +135,8 @@ def test_the_laws_hold_in_all_small_structures(number):
     laws = {fact.formula for o in plan.obligations for fact in o.givens if fact.law}
     check = FiniteCheck(scope(plan, 3 if plan.spec.sorts else 2), 10.0)
     assert laws
-    assert isinstance(check.decide((), t.and_(*laws), smallest=False, model=False), Core)
+    for law in laws:  # together they can exceed the limit of one query
+        assert isinstance(check.decide((), law, smallest=False, model=False), Core)
     check.close()
 
 
