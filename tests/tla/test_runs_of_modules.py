@@ -276,7 +276,7 @@ def test_until_calls_nothing_unreachable_after_an_undefined_operation(quorate, c
 def test_a_refused_condition_of_until_leaves_the_session_intact(quorate, monkeypatch, refused):
     lines = [f"until x > 0 /\\ {refused}"] * 2 + ["until x = 3 /\\ ENABLED Next"]
     monkeypatch.setattr("quorate.cli.commands.explore._typed", lambda _: lines)
-    monkeypatch.setattr("quorate.cli.commands.explore._script", _dialogue)  # it goes on after an error
+    monkeypatch.setattr("quorate.cli.commands.explore._script", _dialogue)  # it continues after an error
     inner = "EXTENDS Integers\nVARIABLE y\nUp == y' = y + 1\nTwice == ENABLED (Up \\cdot Up)"
     Path("Inner.tla").write_text(f"---- MODULE Inner ----\n{inner}\n====\n")
     module = f"""{LEAPS}INSTANCE TLC

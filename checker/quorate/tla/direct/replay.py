@@ -130,7 +130,7 @@ class Replay:
         try:
             for state in self._reference.initial_states():
                 self._check_kinds(state, self._system.model.behaviour().inits[0].expr.span)
-                self.is_within_constraints((*state.values(), *[1] * (LEVEL in self._system.names)), None)
+                self.is_within_constraints((*state.values(), *[1] * self._system.has_level), None)
         except Undefined as error:
             return error
         return NoValue()

@@ -16,7 +16,6 @@ from quorate.tla.direct.system import Claim, Occasion, System
 from quorate.tla.errors import Difference, PerhapsUndefined, TooLarge, Undefined, Unsupported
 from quorate.tla.reference import Evaluator
 from quorate.tla.reference.temporal import Form
-from quorate.tla.values import LEVEL
 
 _WORK = 40_000
 """For each part of a sample. A unit takes a few microseconds."""
@@ -44,7 +43,7 @@ class Sampler:
         """Compares some initial states, and a state of each level that the search has expanded. The claims hold."""
         with self._limited():
             for state in islice(self._reference.initial_states(), _MOST_INITIAL):
-                self._check_arrival(runtime, search, claims, [(*state.values(), *[1] * (LEVEL in self._system.names))])
+                self._check_arrival(runtime, search, claims, [(*state.values(), *[1] * self._system.has_level)])
         samples = sorted(search.results.samples(), key=lambda each: each.depth)
         with self._limited():
             for each in self._chance.sample(samples, len(samples)):

@@ -256,7 +256,7 @@ class Searches:
         config, notes = self._config, list[str]()
         assumed = [f"VIEW {config.view.text}"] if config.view else []
         if self._system.has_level and not config.view:
-            assumed.append(f"VIEW <<{', '.join(self._system.names[:-1])}>>")
+            assumed.append(f"VIEW <<{', '.join(self._system.model.variables)}>>")
             notes.append(
                 'as in TLC, states that differ only in `TLCGet("level")` are merged; '
                 "to check them all, count the steps in a variable"

@@ -18,7 +18,6 @@ from quorate.tla.direct.safety import ERROR, FIRST_GOAL, Goal, Searched, searche
 from quorate.tla.direct.system import Claim, Occasion, System
 from quorate.tla.direct.traces import Traces
 from quorate.tla.reference import Evaluator
-from quorate.tla.values import LEVEL
 
 
 class Expansion(NamedTuple):
@@ -49,7 +48,7 @@ class Stepper:
         """The different initial states within the constraints. Raises Undefined if there is none."""
         seen = set[Row]()
         for state in self._reference.initial_states():
-            row = (*state.values(), *[1] * (LEVEL in self.system.names))
+            row = (*state.values(), *[1] * self.system.has_level)
             if row not in seen and self.replay.is_within_constraints(row, None):
                 seen.add(row)
                 yield row
@@ -69,15 +68,14 @@ class Stepper:
 
     def satisfies(self, claim: Claim, run: Sequence[Row]) -> bool | None:
         """The value of a claim of safety in the last state or step of a run, or None if it is undefined."""
-        rows = run[-2 if claim.occasion is Occasion.IN_STEPS else -1 :]
-        return self._runtime.meets_goal(FIRST_GOAL + self.system.safety.index(claim), rows)
+        return self._runtime.meets_goal(FIRST_GOAL + self.system.safety.index(claim), _last_rows(run, claim))
 
     def findings(self, run: Sequence[Row]) -> Iterator[int]:
         """Those of the claims that the last state or step of a run violates, and `ERROR` for each undefined one."""
         for number, claim in enumerate(self.system.safety, FIRST_GOAL):
             is_of_step = claim.occasion is Occasion.IN_STEPS
             if len(run) > 1 if is_of_step else claim.occasion is Occasion.IN_STATES or len(run) == 1:
-                holds = self._runtime.meets_goal(number, run[-1 - is_of_step :])
+                holds = self._runtime.meets_goal(number, _last_rows(run, claim))
                 yield from () if holds else [ERROR if holds is None else number]
 
     def nearest(self, start: Row, condition: Node, options: Options, progress: OnProgress) -> tuple[Answer, list[Row]]:
@@ -98,3 +96,8 @@ class Stepper:
                 return Answer(end, *sizes, (), (), bounds, tuple(Found(n, ()) for n in subjects if subjects[n])), run
         finally:
             self._load()
+
+
+def _last_rows(run: Sequence[Row], claim: Claim) -> Sequence[Row]:
+    """The last step of a run for a claim about steps, or else its last state."""
+    return run[-2 if claim.occasion is Occasion.IN_STEPS else -1 :]
