@@ -15,6 +15,7 @@ from packaging.version import Version
 from quorate.support.version import WITHOUT_GIT
 
 from tests.mutants import MUTANTS
+from tests.repository.checkouts import git
 
 ROOT = Path(__file__).parents[2]
 PAGES = [
@@ -89,3 +90,17 @@ def test_the_mutant_in_the_contributing_guide_exists() -> None:
     text = (ROOT / "CONTRIBUTING.md").read_text(encoding="utf-8")
     (example,) = re.findall(r"^```text\n(.*?)^```$", text, re.MULTILINE | re.DOTALL)
     assert example in [path.read_text(encoding="utf-8") for path in MUTANTS]
+
+
+TOP_LEVEL = {
+    *(".ci", ".git_archival.txt", ".gitattributes", ".github", ".gitignore", ".nav.yml", ".pre-commit-hooks.yaml"),
+    *("CHANGELOG.md", "CITATION.cff", "CONTRIBUTING.md", "LICENSE", "README.md", "SECURITY.md"),
+    *("MANIFEST.in", "action.yml", "pyproject.toml", "setup.py", "zensical.toml"),
+    *("bench", "case_studies", "checker", "docs", "editors", "models", "playground", "specs", "tests"),
+}
+
+
+@pytest.mark.every_commit
+def test_the_top_level_has_only_the_listed_entries() -> None:
+    """A scratch directory that is committed by accident can have other people's files."""
+    assert {path.partition("/")[0] for path in git(ROOT, "ls-files").splitlines()} == TOP_LEVEL

@@ -1,1 +1,0 @@
-for f in "$@"; do for s in 1 2; do for p in /work/main /tmp/rev98; do echo "$f $p $( (PYTHONPATH=$p/checker /usr/bin/time -f '%es %Uu' python -m quorate hunt $f --jobs 1 --seed $s --time-limit 25 2>&1) | grep -E '^(unknown|violated|error|  engine|Traceback|[0-9.]+s )' | cut -c1-75 | tr '\n' ' ')"; done; done; done
