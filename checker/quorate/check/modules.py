@@ -16,7 +16,7 @@ from quorate.search.progress import OnProgress
 from quorate.source import Diagnostic, SpecError
 from quorate.tla.direct.check import DirectCheck
 from quorate.tla.direct.runtime import NoValue
-from quorate.tla.errors import Refusal, TooLarge, Unsupported
+from quorate.tla.errors import BegunWithTextOrder, Refusal, TooLarge, Unsupported
 from quorate.tla.expectations import Expectations
 from quorate.tla.loading import LoadedModule, deep_calls
 from quorate.tla.request import Request
@@ -159,7 +159,13 @@ class ModuleInstance:
             invocation = Invocation(None, options.arguments)
             return check_instance(spec, decl, options, progress, engine=engine, invocation=invocation)
 
-        verdict = self._verdict(options, directly, translated, "--disk" if storage else "--dump" if keep else "")
+        direct_option = "--disk" if storage else "--dump" if keep else ""
+        try:
+            verdict = self._verdict(options, directly, translated, direct_option)
+        except BegunWithTextOrder:
+            self.request = replace(self.request, has_text_order=True)
+            self._open()
+            verdict = self._verdict(options, directly, translated, direct_option)
         skipped = {each.name for each in self.open_results(Options())} - {each.name for each in verdict.properties}
         return self._expectations.applied(verdict, skipped if not (liveness and options.deadlock) else ())
 

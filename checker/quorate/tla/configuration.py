@@ -29,15 +29,18 @@ class Setting:
     module: str | None
     value: Value | None
     replacement: Word | None
+    words: tuple[str, ...] = ()
+    """The strings and the names of the model values, in the order of the text."""
 
 
 @dataclass
 class Configuration:
-    """The sections of a configuration. `code` is its text without comments."""
+    """The sections of a configuration. `code` is its text without comments. `words` are those of the settings."""
 
     source: Source
     code: str
     settings: list[Setting] = field(default_factory=list)
+    words: list[str] = field(default_factory=list)
     specification: Word | None = None
     init: Word | None = None
     next: Word | None = None
@@ -77,8 +80,12 @@ def configuration(source: Source, overrides: Mapping[str, str]) -> Configuration
     found = Configuration(reader.source, reader.code)
     while reader.words:
         reader.section(found)
+    written = [*found.settings]
     for name, text in overrides.items():
         _override(found, name, _Reader(Source("--set", f"{name} = {text}")))
+    new = {each.name.text: each for each in found.settings if each.name.text in overrides}
+    in_place = [*(new.get(each.name.text, each) for each in written), *new.values()]
+    found.words = [word for each in in_place for word in each.words]
     if found.specification and (other := found.init or found.next):
         raise BadConfiguration("`SPECIFICATION` excludes `INIT` and `NEXT`", other.span, "delete one of them")
     if (one := found.init or found.next) and not (found.init and found.next):
@@ -137,27 +144,30 @@ class _Reader:
             module = self._name().text
             self._take(r"\]", "`]`")
         if sign.text == "=" or (self.words and self.words[-1].text in ("TRUE", "FALSE")):
-            return Setting(name, module, self._value(_DEEPEST), None)
+            words: list[str] = []
+            return Setting(name, module, self._value(_DEEPEST, words), None, (*words,))
         return Setting(name, module, None, self._name())
 
-    def _value(self, depth: int) -> Value:
+    def _value(self, depth: int, words: list[str]) -> Value:
+        """Reads a value, and adds its `words` to the list."""
         if depth and self._skip("{"):
             items: list[Value] = []
             span = self.words[-1].span if self.words else self._end
             while not self._skip("}"):
                 if items:
                     self._take(",", "`,` or `}`")
-                items.append(self._value(depth - 1))
+                items.append(self._value(depth - 1, words))
             if mixes_kinds(items):
                 raise BadConfiguration("this set mixes numbers and Booleans", span, "use a model value for a Boolean")
             return frozenset(items)
         wanted = "a number, a string, a model value or a set; for another value, write `<-` and name a definition"
         text = self._take(r'-?[0-9]{1,18}|".*"|\w*[A-Za-z]\w*', wanted).text
-        if text[0] == '"':
-            return text[1:-1]
         if text in ("TRUE", "FALSE"):
             return text == "TRUE"
-        return int(text) if re.fullmatch(r"-?[0-9]+", text) else ModelValue(text)
+        if re.fullmatch(r"-?[0-9]+", text):
+            return int(text)
+        words.append(text[1:-1] if text[0] == '"' else text)
+        return words[-1] if text[0] == '"' else ModelValue(text)
 
     def _goes_on(self) -> bool:
         self._skip(",")

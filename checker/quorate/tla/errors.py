@@ -89,3 +89,7 @@ class TooLarge(Refusal):
     """A limit of size or nesting is exceeded."""
 
     code = "Q1106"
+
+
+class BegunWithTextOrder(Exception):
+    """A search on disk did not begin with TLC's order of values, so the module must be loaded again."""

@@ -58,9 +58,10 @@ class Import:
             self._samples.explore(request.without)
             choices = Choices(request.without, request.is_kept, request.unbounded, symmetric=self._symmetric())
             self._choices = replace(choices, for_proof=request.for_proof, lemmas=self.module.lemmas)
-            finds_ties = not request.is_kept and not self._samples.reference.ambiguous  # one warning is enough
-            self._style = Style(request.unbounded, self._choices.symmetric is not None, finds_ties, request.for_proof)
             self._translate()
+            is_reported = bool(self._samples.reference.ambiguous)  # one warning is enough
+            finds_ties = not (request.is_kept or is_reported or self._translation.ty.has_known_order())
+            self._style = Style(request.unbounded, self._choices.symmetric is not None, finds_ties, request.for_proof)
             self._settle()
 
     @property
@@ -176,7 +177,7 @@ class Import:
             return
         if misfit.is_tie:
             message = "several values fit a `CHOOSE` or are folded here, and the translation cannot order their kinds"
-            span = span or next(iter(self._samples.reference.ambiguous), None)
+            span = span or next(iter(self._samples.reference.ties), None)
             raise Unsupported(message, span, "make the choice unique, or choose with `\\E`")
         rows = [] if misfit.row is None else [misfit.row, *self._samples.known_successors(misfit.row)]
         if outliers := [(row, name) for row in rows for name in self._ranges.misfits(self._samples.state(row))]:
@@ -241,7 +242,7 @@ class Import:
             with deep_calls(self._request.path):
                 yield
         except Difference as error:
-            if error.__cause__ is None and (places := self._samples.reference.ambiguous):
+            if error.__cause__ is None and (places := self._samples.reference.ties):
                 message = "this result depends on the order of values, and the translation may get another than TLC"
                 raise Unsupported(message, places[0], "make the choice unique") from error
             for name, span in self._model.variables.items() if error.__cause__ is None else ():

@@ -18,7 +18,7 @@ from quorate.tla.reference import Evaluator
 from quorate.tla.request import Request
 from quorate.tla.resolve.limits import drop_limiting_settings, drop_search_sections
 from quorate.tla.resolve.model import Model, check_hidden_names
-from quorate.tla.values import Order
+from quorate.tla.word_order import text_order, tlc_order
 
 _MOST_CALLS = 8000
 LAST_NUMBER = 3
@@ -28,7 +28,7 @@ LAST_NUMBER = 3
 class Doubt(Enum):
     """A reason why a result may differ from TLC's: the code, the message and the hint of its warning."""
 
-    TIE = "Q1108", "this result depends on the order of values, so TLC may get another", "make the choice unique"
+    TIE = "Q1108", "this result depends on values that TLC may take in another order", "make the choice unique"
     UNCHECKED = "Q1109", "this assumption cannot be evaluated, so it is not checked", "make sure that it is true"
     HIDING = "Q1110", "this replaces an operator of a library, so TLC may get another result", "use a name of your own"
     WEAKER = "Q1111", "the spec may have weaker fairness than this", "confirm a violation of liveness with the module"
@@ -54,7 +54,7 @@ class LoadedModule:
     ) -> None:
         modules, config = Modules(request.path, request.libraries), read_configuration(request)
         self.sources = sources_of(modules, config)
-        order = Order([config.code, *(each.text.code for each in modules.by_name.values())])
+        order = (text_order if request.has_text_order else tlc_order)(modules, config)
         if request.for_proof:
             drop_search_sections(config)
         is_unlimited = request.for_proof and not request.keeps_limits

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 import warnings
 from collections.abc import Iterator, Sequence
+from contextlib import suppress
 from dataclasses import replace
 from functools import cache
 from importlib.resources import files
@@ -14,7 +15,7 @@ from pathlib import Path
 import tree_sitter_tlaplus
 from tree_sitter import Language, Node, Parser
 
-from quorate.source import Source, Span
+from quorate.source import Source, Span, SpecError
 from quorate.support.frozen import frozen_by_identity
 from quorate.tla.errors import BadModule, MissingModule, TooLarge, Unsupported
 from quorate.tla.lexical import Text, module_starts, read, separated
@@ -107,6 +108,20 @@ class Modules:
         found = ((each, node) for each in own for node in _outside_proofs(each.node, "instance"))
         return [each.span(node) for each, node in found if node.parent and node.parent.type == "local_definition"]
 
+    def has_users_file(self, name: str) -> bool:
+        return any((directory / f"{name}.tla").is_file() for directory in self._directories)
+
+    def find_users_module(self, name: str) -> Module | None:
+        """The user's module that SANY reads, even if a check uses the library instead. None if it is missing or invalid."""
+        if name in self.by_name and not self.by_name[name].in_library:
+            return self.by_name[name]
+        for path in (directory / f"{name}.tla" for directory in self._directories):
+            if path.is_file():
+                with suppress(SpecError):
+                    return parse_file(read(str(path)), name, in_library=False)[0]
+                break
+        return None
+
     def _has_java(self, name: str) -> bool:
         places = [_in_library(name), *(each / f"{name}.class" for each in self._directories)]
         return name in _ONLY_IN_JAVA or any(each.is_file() for each in places)
@@ -139,15 +154,7 @@ class Modules:
         return module
 
     def _add(self, source: Source, name: str, *, in_library: bool) -> Module:
-        if not (starts := module_starts(source, re.escape(name)) or module_starts(source)):
-            hint = "begin it with `---- MODULE Name ----`"
-            raise BadModule(f"`{source.name}` has no module", Span(source, 1, 1, 1, 1), hint)
-        text = separated(source, starts[0])
-        check_nesting(text)
-        tree = _parsed(text.code)
-        _check(Module(source.name, text, tree, in_library))
-        nodes = _outside_proofs(tree, "module")
-        found = [Module(text_of(each.children_by_field_name("name")[0]), text, each, in_library) for each in nodes]
+        found = parse_file(source, name, in_library=in_library)
         self.by_name.update((each.name, each) for each in found)
         return found[0]
 
@@ -182,6 +189,19 @@ class Modules:
         if own.is_file():
             return Source(f"{name}.tla", own.read_text(encoding="utf-8")), True
         raise MissingModule(name, span)
+
+
+def parse_file(source: Source, name: str, *, in_library: bool) -> list[Module]:
+    """The module of this name, or else the first one, and then its nested modules. Raises a Refusal."""
+    if not (starts := module_starts(source, re.escape(name)) or module_starts(source)):
+        hint = "begin it with `---- MODULE Name ----`"
+        raise BadModule(f"`{source.name}` has no module", Span(source, 1, 1, 1, 1), hint)
+    text = separated(source, starts[0])
+    check_nesting(text)
+    tree = _parsed(text.code)
+    _check(Module(source.name, text, tree, in_library))
+    nodes = _outside_proofs(tree, "module")
+    return [Module(text_of(each.children_by_field_name("name")[0]), text, each, in_library) for each in nodes]
 
 
 def _in_library(name: str) -> Traversable:

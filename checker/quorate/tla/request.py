@@ -18,6 +18,7 @@ class Request:
     configuration in reports, and `expected` has the properties that it must violate.
     A spec that `is_kept` is for the user to edit and prove. Otherwise it has TLC's states, also under symmetry.
     One `for_proof` is only proved, with the `lemmas` in TLA+. Unless it `keeps_limits`, `Nat <- Small` is ignored.
+    One that `has_text_order` resumes a search on disk that did not begin with TLC's order of values.
     """
 
     path: str
@@ -35,6 +36,7 @@ class Request:
     for_proof: bool = False
     lemmas: Sequence[str] = ()
     keeps_limits: bool = False
+    has_text_order: bool = False
 
     @property
     def config_path(self) -> Path:

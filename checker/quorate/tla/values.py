@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable, Mapping
+from itertools import pairwise
 from typing import Any, ClassVar, TypeAlias
 
 
@@ -54,6 +54,10 @@ PRINTING = ("Print", "PrintT")
 """The operators of the library whose first argument TLC evaluates only to show it."""
 
 
+FOLDS = ("Fold", "SortedFold")
+"""The built-in operators of the library. TLC sorts the set of the second, and takes that of the first as it finds it."""
+
+
 def function(table: Mapping[Any, Value]) -> Value:
     """The function with these entries."""
     size = len(table)
@@ -95,11 +99,17 @@ def has_one_text(value: Value) -> bool:
 
 
 class Order:
-    """The order in which `CHOOSE` tries values. As in TLC, a word that occurs earlier in the texts is smaller."""
+    """The order in which `CHOOSE` tries values. Of two `words`, the earlier one is smaller.
 
-    def __init__(self, texts: Iterable[str]) -> None:
-        found = (each.strip('"') for text in texts for each in re.findall(r'"(?:[^"\\\n]|\\.)*"|\w+', text))
-        self._positions = {each: position for position, each in enumerate(dict.fromkeys(found))}
+    `other_ranks` has the positive rank that TLC gives a word with other options, if both of its ranks are known. Without
+    it, only numbers are known to have TLC's order. `has_lazy_unions`: TLC may fold a set of words without sorting it.
+    """
+
+    def __init__(
+        self, words: Iterable[str], other_ranks: Mapping[str, int] | None = None, *, has_lazy_unions: bool = True
+    ) -> None:
+        self._positions = {each: position for position, each in enumerate(dict.fromkeys(words))}
+        self.other_ranks, self.has_lazy_unions = other_ranks, has_lazy_unions
 
     @property
     def words(self) -> list[str]:
@@ -122,6 +132,38 @@ class Order:
 
     def sorted(self, values: Iterable[Any]) -> list[Any]:
         return sorted(values, key=self.key)
+
+    def is_known_less(self, lesser: Value, greater: Value) -> bool:
+        """Whether TLC is known to put two values in the order that they have here."""
+        if type(lesser) is type(greater) is int:
+            return True
+        if self.other_ranks is None:
+            return False
+        match lesser, greater:
+            case (ModelValue(), _) | (bool(), bool()):
+                return True
+            case str(), str():
+                return 0 < self.other_ranks.get(lesser, 0) < self.other_ranks.get(greater, 0)
+            case frozenset(), frozenset():
+                if len(lesser) != len(greater):
+                    return True
+                least = min(lesser - greater, key=self.key, default=None)
+                return least is not None and all(self.is_known_less(least, item) for item in greater - lesser)
+            case tuple() | Function(), tuple() | Function():
+                return self._is_known_less_function(entries(lesser), entries(greater))
+        return False
+
+    def _is_known_less_function(self, lesser: Mapping[Value, Value], greater: Mapping[Value, Value]) -> bool:
+        if lesser.keys() != greater.keys():
+            return self.is_known_less(frozenset(lesser), frozenset(greater))
+        keys = self.sorted(key for key in lesser if lesser[key] != greater[key])
+        if not keys or not self.is_known_less(lesser[keys[0]], greater[keys[0]]):
+            return False
+        return all(self.is_known_less(keys[0], key) for key in keys[1:])
+
+    def is_known_ascending(self, values: Iterable[Value]) -> bool:
+        """Whether TLC is known to sort some values as they are sorted here."""
+        return all(self.is_known_less(*pair) for pair in pairwise(values))
 
     def text(self, value: Value) -> str:
         """The value in the notation of TLA+."""

@@ -46,7 +46,7 @@ class DirectCheck:
         with deep_calls(request.path):
             self.module = LoadedModule(request, is_exact=True, work=BRIEF_WORK)
             self._model, config = self.module.model, self.module.model.config
-            self._remarks.places[Remark.TIE] |= dict.fromkeys(self.module.reference.ambiguous)
+            self._remarks.places[Remark.AMBIGUOUS] |= dict.fromkeys(self.module.reference.ambiguous)
             named = {each.text for each in (*config.invariants, *config.properties, *config.postcondition)}
             if not {each.text for each in config.postcondition} <= {*request.without} <= named:
                 raise Unavailable("it has a `POSTCONDITION`, or leaves out a part of the specification")
@@ -56,7 +56,7 @@ class DirectCheck:
     @property
     def warnings(self) -> tuple[Diagnostic, ...]:
         """They are complete after a verdict."""
-        ties, clashes = (self._remarks.places[each] for each in (Remark.TIE, Remark.CLASH))
+        ties, clashes = (self._remarks.places[each] for each in (Remark.AMBIGUOUS, Remark.CLASH))
         return *self.module.warnings(), *Doubt.TIE.at(ties), *Doubt.CLASH.at(clashes)
 
     def open_results(self, options: Options, *, liveness: bool = True) -> list[PropertyResult]:

@@ -34,12 +34,14 @@ from quorate.tla.direct.image import SOURCE
 from quorate.tla.direct.runtime import NoValue, Remark, Row, Runtime
 from quorate.tla.direct.safety import Searched, searched
 from quorate.tla.direct.system import System
+from quorate.tla.errors import BegunWithTextOrder
 
 BRIEF_STATES = 100_000
 LEAST_ROOM, MOST_ROOM = 64, 1 << 15
 _WALKS, _LONGEST_WALK, _MOST_STEPS = 30, 100, 10_000
 _REMARK_BITS = 8
 _CHANGED = "a module, the configuration or an option that changes the search is not the same"
+_TLC_ORDER = "order of TLC"
 
 _T = TypeVar("_T")
 
@@ -53,12 +55,13 @@ class DiskSearch:
         self._system, self._runtime, self._stops, self._goals, self._storage = system, runtime, stops, goals, storage
         texts = (f"{n.code.name} {n.span and n.span.text}" for n in runtime.nodes)
         self._node_keys = [zlib.crc32(each.encode()) << _REMARK_BITS for each in texts]
+        self._has_text_order = system.model.order.other_ranks is None
         self._clock = Stopwatch()
 
     def result(
         self, options: Options, progress: OnProgress, conclude: Callable[[Searched], _T]
     ) -> tuple[_T, Sequence[str]]:
-        """What `conclude` makes of the search, and notes. Raises SpecError and Suspended."""
+        """What `conclude` makes of the search, and notes. Raises SpecError, Suspended and BegunWithTextOrder."""
 
         def attempt(shards: Shards, resumed: Manifest | None) -> tuple[_T, Sequence[str]]:
             if resumed is not None:
@@ -83,6 +86,8 @@ class DiskSearch:
     ) -> tuple[_T, Sequence[str]]:
         while True:
             notes = [f"resumed from a checkpoint with {rows_of(first.files):,} states"] * bool(first.files)
+            if self._has_text_order:
+                notes.append("the search keeps the order of values that it began with, which can differ from TLC's")
             state = self._resumed(shards, first, options.depth) if first.files else self._begun(shards, first)
             search = LevelSearch(shards, state, limits_of(options, self._stops), self._storage.interval)
             watch = DiskWatch(search, options.budget, progress, self._clock, is_resumed=bool(first.files))
@@ -109,6 +114,8 @@ class DiskSearch:
         was, now, directory = stored.identity, self._identity(), self._storage.directory
         if (was.program, was.instance) != (now.program, now.instance):
             raise not_resumable(directory, _CHANGED)
+        if _TLC_ORDER in now.options and _TLC_ORDER not in was.options:
+            raise BegunWithTextOrder
         remarks = (stored.totals + stored.level.totals).remarks
         if was.layout != now.layout or {each >> _REMARK_BITS << _REMARK_BITS for each in remarks} - {*self._node_keys}:
             if (was.engine, was.version) == (now.engine, now.version):
@@ -133,7 +140,7 @@ class DiskSearch:
         layout = runtime.evaluator.atoms, system.names, labels, len(self._stops), runtime.permutations
         return SearchIdentity(
             engine=engine_digest(),
-            options=(),
+            options=() if self._has_text_order else (_TLC_ORDER,),
             program=digest("\n".join(filter(None, lines)).encode()),
             instance=digest(ascii((self._goals, added, runtime.has_view)).encode()),
             layout=digest(ascii(layout).encode()),
@@ -144,8 +151,9 @@ class DiskSearch:
 
     def _model(self, room: int) -> FlatModel:
         runtime, findings = self._runtime, len(self._stops)
-        parts = runtime.evaluator.atoms, runtime.image(), findings, runtime.permutations, self._node_keys
-        return FlatModel(including(SOURCE), *parts, runtime.has_view, room)
+        values = runtime.evaluator.atoms, runtime.evaluator.known_order
+        parts = runtime.image(), findings, runtime.permutations, self._node_keys
+        return FlatModel(including(SOURCE), *values, *parts, runtime.has_view, room)
 
     def _room_for(self, brief: Search) -> int:
         """More than the states on some random walks need. With too little room, the search would start again."""
@@ -173,8 +181,9 @@ class DiskSearch:
         for key, found in (divmod(each, 1 << _REMARK_BITS) for each in (state.totals + state.level.totals).remarks):
             remarks[key] = remarks.get(key, 0) | found
         for number, key in enumerate(self._node_keys):
-            if found := remarks.get(key >> _REMARK_BITS, 0):
-                runtime.add_remarks(number, Remark(found))
+            if stored := Remark(remarks.get(key >> _REMARK_BITS, 0)):
+                is_ambiguous = self._has_text_order and Remark.TIE in stored  # the release did not store that bit
+                runtime.add_remarks(number, stored | Remark.AMBIGUOUS if is_ambiguous else stored)
 
         def key_of(row: Row) -> bytes:
             """The words that the files compare. A state without room is in none of them."""

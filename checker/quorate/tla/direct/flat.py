@@ -19,7 +19,7 @@ from quorate.native.library import Library
 from quorate.search.answer import End
 from quorate.support.budget import UNLIMITED, Stopped
 from quorate.support.frozen import frozen
-from quorate.tla.direct.image import SOURCE, Atoms, Evaluator, Image
+from quorate.tla.direct.image import SOURCE, Atoms, Evaluator, Image, KnownOrder
 
 _T = TypeVar("_T")
 
@@ -33,6 +33,7 @@ class FlatModel:
 
     source: str
     atoms: Atoms
+    known_order: KnownOrder
     image: Image
     findings: int
     permutations: array[int]
@@ -47,7 +48,7 @@ class FlatModel:
         defines = f"FLAT={self.room}", *[f"VIEW_AT={self.room // 8}"] * self.has_view
         with own_copy(self.source, defines, "-O2", BREADTH_FIRST, UNLIMITED) as library:
             try:
-                yield FlatEvaluator(self, Evaluator(library, self.atoms), memory)
+                yield FlatEvaluator(self, Evaluator(library, self.atoms, self.known_order), memory)
             finally:
                 library.module_close()
 

@@ -22,6 +22,13 @@ class Atoms(NamedTuple):
     strings: bytes
 
 
+class KnownOrder(NamedTuple):
+    """The members of `known_order` in order.h."""
+
+    ranks: bytes | None
+    has_lazy_unions: bool
+
+
 class Image(NamedTuple):
     """The members of a `Program`. Each of `stored` is a position in `code` with the form and the items of its value."""
 
@@ -34,8 +41,8 @@ class Image(NamedTuple):
 class Evaluator:
     """One copy of the library. It keeps the data that C goes on reading. Its methods raise Stopped."""
 
-    def __init__(self, library: ctypes.CDLL, atoms: Atoms) -> None:
-        self.c, self.atoms = library, atoms
+    def __init__(self, library: ctypes.CDLL, atoms: Atoms, known_order: KnownOrder) -> None:
+        self.c, self.atoms, self.known_order = library, atoms, known_order
         library.module_open.restype = library.module_load.restype = library.module_is_too_large.restype = c_bool
         library.module_header.restype, library.module_bytes.restype = ctypes.POINTER(c_uint32), c_uint64
 
@@ -44,6 +51,7 @@ class Evaluator:
         types, strings = self.atoms
         self.c.module_close()
         self._nodes = 0
+        self.c.module_set_ranks(self.known_order.ranks, c_bool(self.known_order.has_lazy_unions))
         if not self.c.module_open(
             c_uint64(memory), len(types) - 1, types if any(types) else None, strings, len(strings) // 4
         ):

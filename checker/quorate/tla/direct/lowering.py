@@ -252,7 +252,7 @@ class Lowering:
         names = self.names_for(e, env, 1 + is_fold)
         parts = [self.node(each, env) for each in others]
         body = self.call(self.operator(operator, env), names)
-        return self.graph.node(Code.FOLD if is_fold else Code.SELECT, *names, *parts, body)
+        return self.graph.node(Code.FOLD if is_fold else Code.SELECT, *names, *parts, body, detail=bool(e.data))
 
     # --- calls --------------------------------------------------------------------------------------
 

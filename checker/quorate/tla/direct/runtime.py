@@ -20,7 +20,7 @@ from quorate.source import Span
 from quorate.support.budget import Budget, Cause, Stopped, stop_for
 from quorate.support.waiting import EVERY, on_wait
 from quorate.tla.direct.graph import Node
-from quorate.tla.direct.image import SOURCE, Atoms, Evaluator, Image
+from quorate.tla.direct.image import SOURCE, Atoms, Evaluator, Image, KnownOrder
 from quorate.tla.direct.lowering import Lowering
 from quorate.tla.direct.program import Program
 from quorate.tla.errors import TooLarge
@@ -58,6 +58,7 @@ class Remark(IntFlag):
     CLASH = 2
     ORDER = 4
     TAKEN = 8
+    AMBIGUOUS = 16
 
 
 class Remarks:
@@ -111,7 +112,8 @@ class Runtime:
         self._state_words = 64 if kernel is Kernel.WALKS else 4  # as in sizes.h
         self._tables: object = None  # the library reads them
         strings = array("I", [n for each in self._atoms if isinstance(each, str) for n in (len(each), *map(ord, each))])
-        self.evaluator = Evaluator(library, Atoms(bytes([0, *map(_type_of, lowering.model_values)]), strings.tobytes()))
+        atoms = Atoms(bytes([0, *map(_type_of, lowering.model_values)]), strings.tobytes())
+        self.evaluator = Evaluator(library, atoms, _known_order(order))
         self._open()
 
     def _open(self) -> None:
@@ -337,6 +339,13 @@ class Runtime:
                 return "".join(map(chr, items))
             case _Form.LARGE_NUMBER:
                 return int(struct.unpack("q", struct.pack("II", *items))[0])
+
+
+def _known_order(order: Order) -> KnownOrder:
+    if order.other_ranks is None:
+        return KnownOrder(None, order.has_lazy_unions)
+    ranks = array("I", [order.other_ranks.get(word, 0) for word in order.words])
+    return KnownOrder(ranks.tobytes(), order.has_lazy_unions)
 
 
 def _type_of(value: ModelValue) -> int:

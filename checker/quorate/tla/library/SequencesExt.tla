@@ -2,7 +2,7 @@
 EXTENDS Sequences, FiniteSetsExt, Bags
 ToSet(s) == {s[i] : i \in DOMAIN s}
 ToBag(s) == [item \in ToSet(s) |-> Cardinality({i \in DOMAIN s : s[i] = item})]
-SetToSeq(S) == Fold(LAMBDA item, s : Append(s, item), <<>>, S)
+SetToSeq(S) == SortedFold(LAMBDA item, s : Append(s, item), <<>>, S)
 SetToSortSeq(S, Less(_, _)) == SortSeq(SetToSeq(S), Less)
 LOCAL Longer(seqs, S) == UNION {{Append(s, item) : item \in S \ ToSet(s)} : s \in seqs}
 SetToSeqs(S) == Fold(LAMBDA i, seqs : Longer(seqs, S), {<<>>}, 1..Cardinality(S))

@@ -64,8 +64,13 @@ class Evaluator:
         return self._machine.choices
 
     @property
-    def ambiguous(self) -> list[Span]:
+    def ties(self) -> list[Span]:
         """The choices and folds whose result has depended on the order of values other than numbers."""
+        return self._machine.ties
+
+    @property
+    def ambiguous(self) -> list[Span]:
+        """The choices and folds for which TLC may get another result, because its order is not known."""
         return self._machine.ambiguous
 
     @ambiguous.setter

@@ -2,18 +2,22 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import suppress
 from functools import partial
+from itertools import tee
 from typing import Any
 
+from quorate.source import Span
 from quorate.tla.errors import PerhapsUndefined, Undefined, Unsupported
 from quorate.tla.reference.calls import operator
-from quorate.tla.reference.machine import Cell, Machine, Rule, in_order, lazy, placed, taking
+from quorate.tla.reference.machine import Cell, Machine, Rule, in_order, lazy, placed, rivals, taking
 from quorate.tla.reference.sets import ascending, bindings, contains, tuples
 from quorate.tla.reference.terms import Code, Frame, Term
 from quorate.tla.reference.unlisted import UnlistedFunction, mismatch
-from quorate.tla.values import Function, function
+from quorate.tla.values import FOLDS, Function, function
+
+_COMPOUND = frozenset, tuple, Function
 
 
 def _junction(decisive: bool) -> Rule:
@@ -36,12 +40,12 @@ def _quantifier(decisive: bool) -> Rule:
         frames, test = bindings(m, t), m.test(t.parts[-1])
 
         def run(frame: Frame) -> Any:
-            for inner in frames(frame):
+            for inner in (rest := iter(frames(frame))):
                 try:
                     if test(inner) is decisive:
                         return decisive
                 except Undefined as error:
-                    raise in_order(error, inner[len(frame) :]) from None
+                    raise in_order(m, error, inner[len(frame) :], (each[len(frame) :] for each in rest)) from None
             return not decisive
 
         return run
@@ -80,22 +84,26 @@ def _conditional(m: Machine, t: Term, loose: bool) -> Code:
     return lambda frame: arm(frame)(frame)
 
 
-def _note_if(m: Machine, t: Term, items: Iterable[Any], differs: Callable[[], bool]) -> None:
-    """Notes a place whose value depends on the order of values other than numbers."""
-    if any(type(each) is not int for each in items):
-        span = (m.caller if t.scope.module.in_library and m.caller else t).span
-        if span not in m.ambiguous and differs() and span not in m.ambiguous:
-            m.ambiguous.append(span)
+def _note_if(m: Machine, t: Term, places: list[Span], differs: Callable[[], bool]) -> None:
+    """Adds the place of a term to a list, if another order of values changes its result."""
+    span = (m.caller if t.scope.module.in_library and m.caller else t).span
+    if span not in places and differs() and span not in places:
+        places.append(span)
 
 
 def _choose(m: Machine, t: Term, loose: bool) -> Code:
     candidates, test = ascending(m, t.parts[0]), m.test(t.parts[1])
 
-    def fits(frame: Frame) -> bool:
-        m.spend(1)
-        with suppress(Undefined, Unsupported):
-            return bool(test(frame))
-        return False
+    def note_ties(frame: Frame, item: Any, later: Iterator[Any]) -> None:
+        def fits(other: Any) -> bool | None:
+            m.spend(1)
+            with suppress(Undefined, Unsupported):
+                return bool(test((*frame, other)))
+            return None
+
+        for_ties, for_rivals = tee(other for other in later if type(other) is not int or type(item) is not int)
+        _note_if(m, t, m.ties, lambda: any(map(fits, for_ties)))
+        _note_if(m, t, m.ambiguous, lambda: any(fits(other) is not False for other in rivals(m, item, for_rivals)))
 
     def run(frame: Frame) -> Any:
         rest = iter(items := candidates(frame))
@@ -104,11 +112,11 @@ def _choose(m: Machine, t: Term, loose: bool) -> Code:
             try:
                 is_it = test((*frame, item))
             except Undefined as error:
-                raise in_order(error, [item]) from None
+                raise in_order(m, error, (item,), zip(rest)) from None
             if is_it:
                 m.choices.add((t.span, item))
-                rivals = (other for other in rest if type(other) is not int) if type(item) is int else rest
-                _note_if(m, t, items, partial(any, (fits((*frame, other)) for other in rivals)))
+                if any(type(each) is not int for each in items):
+                    note_ties(frame, item, rest)
                 return item
         raise placed(Undefined("no value fits this `CHOOSE`", None, "exclude this case with a guard"), t)
 
@@ -128,6 +136,10 @@ def _fold(m: Machine, t: Term, loose: bool) -> Code:
             raise PerhapsUndefined.of(error) from None
         return result
 
+    def has_known_order(items: Sequence[Any]) -> bool:
+        is_sorted = t.kind == "SortedFold" or not (m.order.has_lazy_unions or isinstance(items[-1], _COMPOUND))
+        return is_sorted and m.order.is_known_ascending(items)
+
     def run(frame: Frame) -> Any:
         def differs() -> bool:
             with suppress(Undefined, Unsupported):
@@ -135,7 +147,9 @@ def _fold(m: Machine, t: Term, loose: bool) -> Code:
             return True
 
         result = folded(frame, items := m.sorted(members(frame)))
-        _note_if(m, t, items if len(items) > 1 else (), differs)
+        if len(items) > 1 and any(type(each) is not int for each in items):
+            _note_if(m, t, m.ties, differs)
+            _note_if(m, t, m.ambiguous, lambda: not has_known_order(items) and differs())
         return result
 
     return run
@@ -269,7 +283,7 @@ RULES: dict[str, Rule] = {
     "function_literal": _function,
     "function_evaluation": _application,
     "except": _except,
-    "Fold": taking(3, _fold),
+    **dict.fromkeys(FOLDS, taking(3, _fold)),
     "SelectSeq": taking(2, _select),
     "Assert": taking(2, _assert),
 }

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import sys
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from contextlib import suppress
 from functools import lru_cache
 from typing import Any, TypeAlias
 
@@ -24,6 +25,7 @@ NOW, AFTER = 1, 2
 
 _FORMULAS = frozenset({"\\land", "\\lor", "\\lnot", "\\implies", "\\eq", "\\neq", "\\in", "forall", "exists"})
 _MOST_SORTED, _MOST_KEYS = 5_000, 100_000
+_MOST_COMPARED = 500
 
 
 class Machine:
@@ -44,6 +46,7 @@ class Machine:
         self.loop_from = self.position = 0
         self.work, self.most_work = 0, sys.maxsize
         self.choices: set[tuple[Span, Any]] = set()
+        self.ties: list[Span] = []
         self.ambiguous: list[Span] = []
         self.caller: Term | None = None
         self.enabling: Context | None = None
@@ -166,9 +169,22 @@ def lazy(code: Code) -> Code:
     return run
 
 
-def in_order(error: Undefined, elements: Iterable[Any]) -> Undefined:
-    """The error of a loop over these elements that can end early. Only for numbers is the order known to be TLC's."""
-    return error if all(type(each) is int for each in elements) else PerhapsUndefined.of(error)
+def in_order(m: Machine, error: Undefined, bound: Frame, later: Iterable[Frame]) -> Undefined:
+    """The error of a loop that can end early, at the `bound` values. TLC may take one of the `later` ones first."""
+    if all(type(each) is int for each in bound):
+        return error
+    with suppress(Refusal):
+        others = rivals(m, bound[::-1], (each[::-1] for each in later))  # the first variable changes fastest
+        if next(others, None) is None:
+            return error
+    return PerhapsUndefined.of(error)
+
+
+def rivals(m: Machine, item: Any, later: Iterable[Any]) -> Iterator[Any]:
+    """Yield the later elements that TLC may take before an element. Only the first few hundred are compared."""
+    for position, other in enumerate(later):
+        if position >= _MOST_COMPARED or not m.order.is_known_less(item, other):
+            yield other
 
 
 def unsupported(m: Machine, t: Term, loose: bool) -> Code:

@@ -9,7 +9,7 @@ from typing import Any, TypeAlias
 from quorate.tla.errors import PerhapsUndefined, Refusal, Undefined, Unsupported
 from quorate.tla.reference.calls import TRANSPARENT, arguments_in, entry, primed, unfolded, variable
 from quorate.tla.reference.expressions import branch
-from quorate.tla.reference.machine import AFTER, NOW, Machine, Rule, in_order, placed, taking
+from quorate.tla.reference.machine import AFTER, NOW, Machine, Rule, placed, taking
 from quorate.tla.reference.scopes import Context, Mapped
 from quorate.tla.reference.sets import bindings, contains
 from quorate.tla.reference.terms import Code, Frame, Term
@@ -137,7 +137,9 @@ def _quantifier(m: Machine, t: Term) -> Step:
         try:
             yield from all_of([(body, each) for each in frames], known)
         except Undefined as error:
-            raise in_order(error, (value for each in frames for value in each[depth:])) from None
+            bound = [each[depth:][::-1] for each in frames]  # the first variable changes fastest
+            is_known = all(type(value) is int for each in bound for value in each) or m.order.is_known_ascending(bound)
+            raise (error if is_known else PerhapsUndefined.of(error)) from None
 
     def run(frame: Frame, known: State) -> Iterable[State]:
         _enter(m, known)

@@ -86,7 +86,7 @@ class Constants:
         """Whether a value may depend on the order of values other than numbers, which the configuration decides."""
         self._ties: list[Span] = []
         self._choices: list[tuple[Span, Value, Iterator[Value]]] = []
-        """Each `CHOOSE` that is not yet tested for a tie, with its value and the further ones that fit."""
+        """Each `CHOOSE` that is not yet tested for a tie, with its value and those that fit and may precede it in TLC."""
 
     def value(self, closure: Closure) -> Value | None:
         if closure.is_constant and closure.expr not in self._failed:
@@ -164,7 +164,8 @@ class Constants:
                 chosen = next(itertools.chain(fitting, iter(_fail, None)))
                 self.has_used_order |= not isinstance(chosen, int)
                 if not isinstance(chosen, int) and closure.expr.span:
-                    self._choices.append((closure.expr.span, chosen, fitting))
+                    rivals = (item for item in fitting if not self._order.is_known_less(chosen, item))
+                    self._choices.append((closure.expr.span, chosen, rivals))
                 return chosen
             case Op.FOLD:
                 result = value(parts[1])
@@ -175,7 +176,7 @@ class Constants:
         return self._bound(closure, parts) if closure.expr.binds else self._listed(op, data, self._operands(op, parts))
 
     def ties(self, tested: Container[tuple[Span, Value]]) -> list[Span]:
-        """The first `CHOOSE` that several values may fit. No search sees a choice that is evaluated here.
+        """The first `CHOOSE` for which TLC may take another value. No search sees a choice that is evaluated here.
 
         The reference evaluator has `tested` some places and results. They get a short test, as arguments can differ.
         """

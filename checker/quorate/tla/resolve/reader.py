@@ -15,7 +15,7 @@ from quorate.tla.errors import HINTS, BadModule, Refusal, Unsupported, Untransla
 from quorate.tla.modules import text_of
 from quorate.tla.resolve.expressions import Binder, Definition, Expr, Op
 from quorate.tla.resolve.scopes import Instance, Meaning, Scope, child, children, name_of, symbol
-from quorate.tla.values import Order, Value
+from quorate.tla.values import FOLDS, Order, Value
 
 _SIGNS = {"plus": "+", "minus": "-", "mul": "*", "div": "/", "mod": "%", "pow": "^"}
 BUILT_IN: dict[str, tuple[Op, int, str | None]] = {
@@ -36,7 +36,7 @@ BUILT_IN: dict[str, tuple[Op, int, str | None]] = {
         "Append": Op.APPEND, "SelectSeq": Op.SELECT, "Assert": Op.ASSERT,
     }.items()},
     "SubSeq": (Op.SUBSEQUENCE, 3, None),
-    "Fold": (Op.FOLD, 3, None),
+    "Fold": (Op.FOLD, 3, None), "SortedFold": (Op.FOLD, 3, True),
 }  # fmt: skip
 """For each built-in name: its operator, its number of operands, and the `data` of its expressions."""
 
@@ -148,7 +148,7 @@ class Reader(ABC):
                 return Expr(Op.NOT, (self.use(_NEGATED[word], arguments, scope, span),), span)
             case "\\supseteq" if arguments:
                 return Expr(Op.SUBSET_EQ, tuple(arguments[::-1]), span)
-            case str(word) if word in _NEGATED or (word in BUILT_IN and (word != "Fold" or scope.module.in_library)):
+            case str(word) if word in _NEGATED or (word in BUILT_IN and (word not in FOLDS or scope.module.in_library)):
                 op, count, data = BUILT_IN[_NEGATED.get(word, word)]
                 if len(arguments) == count:
                     return Expr(op, tuple(arguments), span, scope.mapped if op is Op.ENABLED else data)

@@ -340,6 +340,11 @@ class Types:
         key = self.order.key(Function(dict.fromkeys(member.fields, 0)) if isinstance(member, Record) else example)
         return key, key
 
+    def has_known_order(self) -> bool:
+        """Whether all strings and names of fields are known to have the order that they have in TLC."""
+        fields = (key[1] for key in self._table if isinstance(key, tuple))
+        return self.order.is_known_ascending(self.order.sorted({*self._enums, *fields}))
+
     def is_ordered(self, type_: Type) -> bool:
         """Whether `choose` of a spec follows the `order`. It tries `none` first, and compares maps entry by entry."""
         members = sorted(type_, key=lambda each: (each != self.sentinel(type_), self.ends(each)))

@@ -85,12 +85,25 @@ BINDER(function)
 
 /* --- results that can depend on the order of values ------------------------------------------------------------------ */
 
-/* TLC is known to have the same order only for numbers. One remark for each node is enough. */
-HOT bool seeks_tie(const Node *n, Value set)
+/* A tie among values other than numbers can break a symmetry. It is also ambiguous if TLC may take them in another order.
+ * `is_sorted`: TLC sorts this set. One remark of each kind for a node is enough. */
+HOT bool seeks_tie(Machine *m, const Node *n, Value set, bool is_sorted)
 {
     const Value *items = items_of(set);
-    if (length_of(set) < 2 || has_remark(n, TIE)) return false;
-    return kind_of(items[0]) != NUMBER_KIND || kind_of(items[length_of(set) - 1]) != NUMBER_KIND;
+    if (length_of(set) < 2) return false;
+    if (kind_of(items[0]) == NUMBER_KIND && kind_of(items[length_of(set) - 1]) == NUMBER_KIND) return false;
+    return !has_remark(n, TIE) || !(has_remark(n, AMBIGUOUS) || (is_sorted && has_known_order(m, set)));
+}
+
+/* Tests an element after the chosen one, and returns whether it has caused a new remark. */
+static bool note_rival(Machine *m, const Node *n, Value chosen, Value rival, const Node *body)
+{
+    bool may_be_tie = !has_remark(n, TIE), may_precede = !has_remark(n, AMBIGUOUS) && !is_known_less(m, chosen, rival);
+    if (!may_be_tie && !may_precede) return false;
+    Value fits = attempt(m, evaluate_part, body);
+    uint8_t what = (may_be_tie && fits == TRUE_VALUE ? TIE : 0) | (may_precede && fits != FALSE_VALUE ? AMBIGUOUS : 0);
+    if (what) remark(n, what);
+    return what;
 }
 
 BINDER(choose)
@@ -101,11 +114,9 @@ BINDER(choose)
         if (!chosen) {
             if (!test(m, body)) continue;
             chosen = *item;
-            if (!seeks_tie(n, over)) break;
+            if (!seeks_tie(m, n, over, true)) break;
         } else if (kind_of(chosen) != NUMBER_KIND || kind_of(*item) != NUMBER_KIND) {
-            if (attempt(m, evaluate_part, body) != TRUE_VALUE) continue;
-            remark(n, TIE);
-            break;
+            if (note_rival(m, n, chosen, *item, body) && !seeks_tie(m, n, over, true)) break;
         }
     }
     require(m, chosen);
@@ -130,12 +141,15 @@ HOT Value fold_elements(Machine *m, const Node *n, bool is_backwards)
 
 static Value fold_backwards(Machine *m, const Node *n) { return fold_elements(m, n, true); }
 
+/* TLC sorts the set of a fold with `detail`. For the others it lists products and their unions in an order of its own. */
 OPERATION(fold)
 {
-    Value v = fold_elements(m, n, false);
-    if (!seeks_tie(n, evaluate(m, n->parts[3]))) return v;
+    Value v = fold_elements(m, n, false), set = evaluate(m, n->parts[3]);
+    if (!length_of(set)) return v;
+    bool is_sorted = n->detail || !(known_order.has_lazy_unions || kind_of(items_of(set)[length_of(set) - 1]) >= SET_KIND);
+    if (!seeks_tie(m, n, set, is_sorted)) return v;
     if (!has_remark(n, ORDER)) remark(n, ORDER);
-    if (attempt(m, fold_backwards, n) != v) remark(n, TIE);
+    if (attempt(m, fold_backwards, n) != v) remark(n, is_sorted && has_known_order(m, set) ? TIE : TIE | AMBIGUOUS);
     return v;
 }
 

@@ -88,6 +88,13 @@ bool module_open(uint64_t bytes, uint32_t model_values, const uint8_t *types, co
     return answer_query(store_texts, (Query){.words = strings, .count = words});
 }
 
+/* `ranks` must stay until the evaluator is closed. See `known_order`. */
+void module_set_ranks(const uint32_t *ranks, bool has_lazy_unions)
+{
+    known_order.ranks = ranks;
+    known_order.has_lazy_unions = has_lazy_unions;
+}
+
 /* `code` must stay until the next program. `sizes` has the members of `program` from `node_count` to `changing`. */
 bool module_load(const int32_t *code, size_t words, const uint32_t *sizes, void *const *functions)
 {

@@ -23,13 +23,14 @@
 #define REVIEW_EVERY (1 << 18) /* units of work */
 #define INTERVALS 64
 #define MOST_CHOICES 4
+#define ORDERED_SETS 61
 
 /* As in runtime.py. */
 typedef enum { NO_FAILURE, UNDEFINED, TOO_LARGE, TOO_DEEP, NO_MEMORY, STOPPED, NO_ROOM } Failure;
 
 /* What has happened at a node: a tie, a comparison of different kinds on which TLC may stop, a fold over values other than
- * numbers, or a step through a branch. */
-enum { TIE = 1, CLASH = 2, ORDER = 4, TAKEN = 8 };
+ * numbers, a step through a branch, or a tie that TLC may decide in another way. Checkpoints store these bits. */
+enum { TIE = 1, CLASH = 2, ORDER = 4, TAKEN = 8, AMBIGUOUS = 16 };
 
 typedef struct Node Node;
 typedef struct Machine Machine;
@@ -68,6 +69,7 @@ struct Machine {
     Failure failure;
     bool has_clashed;  /* `compare` has met different kinds */
     bool is_settled;   /* one way through an action is enough, and it is found */
+    Value ordered_sets[ORDERED_SETS]; /* some sets whose order is known to be TLC's */
     uint32_t unassigned;
     uint32_t steps;    /* so far, within the constraints */
     const Node *label; /* of the step that is being taken */

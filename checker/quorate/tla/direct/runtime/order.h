@@ -122,6 +122,61 @@ HOT uint32_t position_in(Machine *m, Value set, Value v)
     return i < count && items[i] == v ? i : count;
 }
 
+/* --- what is known of TLC's order ------------------------------------------------------------------------------------ */
+
+/* As in `Order`. `ranks` has the other rank of each string of the module, or 0. If it is NULL, only numbers are known. */
+static struct {
+    const uint32_t *ranks;
+    bool has_lazy_unions;
+} known_order;
+
+HOT uint32_t other_rank(Value string) { return string < FIRST_STORED ? known_order.ranks[string - heap.first_string] : 0; }
+
+static bool is_known_less(Machine *m, Value a, Value b);
+
+/* For sets of one size. The least element that only one of them has decides. */
+static bool is_known_less_set(Machine *m, Value a, Value b)
+{
+    uint32_t count = length_of(a), first = first_difference(items_of(a), items_of(b), count);
+    for (const Value *item = items_of(b) + first; item < items_of(b) + count; item++)
+        if (find_word(items_of(a), count, *item) >= count && !is_known_less(m, items_of(a)[first], *item)) return false;
+    return true;
+}
+
+/* For functions of one size. The domains decide, and then the least key at which the values differ. */
+static bool is_known_less_function(Machine *m, Value a, Value b)
+{
+    Value domain = domain_of(m, a);
+    if (domain != domain_of(m, b)) return is_known_less(m, domain, domain_of(m, b));
+    const Value *x = items_of(a), *y = items_of(b), *keys = items_of(domain);
+    uint32_t first = first_difference(x, y, length_of(a));
+    for (uint32_t i = first + 1; i < length_of(a); i++)
+        if (x[i] != y[i] && !is_known_less(m, keys[first], keys[i])) return false;
+    return is_known_less(m, x[first], y[first]);
+}
+
+/* Whether `a`, which is less than `b` here, is known to be less in TLC too. */
+static bool is_known_less(Machine *m, Value a, Value b)
+{
+    Kind kind = kind_of(a);
+    if (!known_order.ranks) return kind == NUMBER_KIND && kind_of(b) == NUMBER_KIND;
+    if (kind != kind_of(b)) return kind == MODEL_KIND;
+    if (kind == STRING_KIND) return other_rank(a) && other_rank(a) < other_rank(b);
+    if (kind < SET_KIND || length_of(a) != length_of(b)) return true;
+    check_depth(m);
+    return kind == SET_KIND ? is_known_less_set(m, a, b) : is_known_less_function(m, a, b);
+}
+
+static bool has_known_order(Machine *m, Value set)
+{
+    Value *known = &m->ordered_sets[set % ORDERED_SETS];
+    if (*known == set) return true;
+    for (uint32_t i = 1; i < length_of(set); i++)
+        if (!is_known_less(m, items_of(set)[i - 1], items_of(set)[i])) return false;
+    *known = set;
+    return true;
+}
+
 /* --- clashes --------------------------------------------------------------------------------------------------------- */
 
 static bool always_clash(Machine *m, Value a, Value b)

@@ -1,0 +1,88 @@
+"""The words and the imports of one module, in the order in which SANY, the parser of TLC, reads them."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+
+from tree_sitter import Node
+
+from quorate.support.frozen import frozen
+from quorate.tla.lexical import STRING
+from quorate.tla.modules import Module, text_of
+
+_BACKSLASH_OPERATORS = """
+    A AA E EE X approx asymp bigcirc bullet cap cdot circ cong cup div doteq equiv exists forall geq gg in intersect land
+    leq ll lnot lor mod neg notin o odot ominus oplus oslash otimes prec preceq propto sim simeq sqcap sqcup sqsubset
+    sqsubseteq sqsupset sqsupseteq star subset subseteq succ succeq supset supseteq times union uplus wr
+"""
+_OTHER_TOKENS = (
+    STRING,
+    r"-{4,}\s*MODULE",
+    r"/\\|\\/",
+    r"\\[bB][01]+|\\[oO][0-7]+|\\[hH][0-9a-fA-F]+",
+    *(rf"\\{name}" for name in sorted(_BACKSLASH_OPERATORS.split(), key=len, reverse=True)),
+    r"<(?:\d+|[*+])>\w*",
+    r"(?:\]|>>|〉|⟩)_",
+)
+"""The tokens that contain letters or digits but are not words, or that decide where a word begins."""
+
+_TOKEN = re.compile("|".join([*_OTHER_TOKENS, r"([WS]F_|\w+)"]), re.ASCII)
+
+
+@frozen
+class ModuleWords:
+    """`tokens` has the identifiers, keywords and numbers. The words include those of the `nested` modules.
+
+    The order of the `unordered` strings is not known, because they are in a proof that the grammar cannot read.
+    """
+
+    extends: tuple[str, ...] = ()
+    instances: tuple[str, ...] = ()
+    tokens: tuple[str, ...] = ()
+    strings: tuple[str, ...] = ()
+    unordered: tuple[str, ...] = ()
+    nested: tuple[tuple[str, ModuleWords], ...] = ()
+
+
+def read_words(module: Module) -> ModuleWords:
+    """Return the words of a module that is not nested. Each word is listed only where it first occurs."""
+    tokens = dict.fromkeys(filter(None, _TOKEN.findall(module.text.code)))
+    strings: dict[str, bool] = {}
+    for node in _string_nodes(module.node):
+        for quoted in re.findall(STRING, text_of(node)):
+            strings.setdefault(quoted[1:-1], node.type == "string")
+    unordered = (text for text, is_ordered in strings.items() if not is_ordered)
+    imports = _read_imports(module.node)
+    return ModuleWords(imports.extends, imports.instances, (*tokens,), (*strings,), (*unordered,), imports.nested)
+
+
+def _read_imports(module: Node) -> ModuleWords:
+    extends, instances, nested = list[str](), list[str](), list[tuple[str, ModuleWords]]()
+    todo = module.named_children[::-1]
+    while todo:
+        node = todo.pop()
+        if node.type == "module":
+            nested.append((text_of(node.children_by_field_name("name")[0]), _read_imports(node)))
+            continue
+        if node.type == "extends":
+            extends += map(text_of, node.named_children)
+        elif node.type == "instance":
+            instances.append(text_of(node.named_children[0]))
+        todo += reversed(node.named_children)
+    return ModuleWords((*extends,), (*instances,), nested=(*nested,))
+
+
+def _string_nodes(module: Node) -> Iterator[Node]:
+    """Yield the strings in the order of SANY's semantic analysis. A unit with a syntax error is yielded whole."""
+    todo = module.named_children[::-1]
+    while todo:
+        node = todo.pop()
+        parts = node.named_children
+        if node.type == "string" or (node.has_error and node.type != "module"):
+            yield node
+        elif node.type == "set_map":  # the sets of `{e : x \in S}` come before `e`
+            bounds = [part for part in parts if part.type == "quantifier_bound"]
+            todo += reversed([*bounds, *(part for part in parts if part not in bounds)])
+        else:
+            todo += reversed(parts)

@@ -1,0 +1,159 @@
+"""The order of strings and model values in TLC, which ranks each word when it first meets it.
+
+TLC meets the values of the configuration, the parser's own words, the tokens of each module in the order of loading, and
+then the strings of each module, which follows those that it imports.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Iterator, Mapping
+from dataclasses import replace
+from functools import cache
+from importlib.resources import files
+from typing import Any, NamedTuple
+
+from quorate.tla.configuration import Configuration
+from quorate.tla.lexical import STRING
+from quorate.tla.module_words import ModuleWords, read_words
+from quorate.tla.modules import Modules
+from quorate.tla.values import Order
+
+TRACE_MODULE = "_TLCTrace"
+"""TLC adds it to the root's `EXTENDS`, unless it runs with `-noGenerateSpecTE`. That can change the ranks."""
+
+_PARSER_WORDS = ("STRING", "FALSE", "TRUE", "BOOLEAN", "SUBSET", "UNION", "DOMAIN", "ENABLED", "UNCHANGED")
+PLAIN_WORD = re.compile(
+    r"(?!N_|Formal_|NewParam|Token |Not a node|LAMBDA|null(?:ODN|OpArg|LabelNode))(?:\w[\w .,:/-]*)?", re.ASCII
+)
+"""A word that is not a symbol or an internal name of the parser, whose ranks are not recorded."""
+
+_LAZY_UNION = re.compile(r"\bUNION\b(?!\s*\{)|\bUNION\s*\{[^:]*(?:\\in\b|∈)|\bFlattenSet\b")
+"""A union whose operand is not plainly a list of sets or `{e : x \\in S}`. TLC may not sort its elements."""
+
+
+def tlc_order(modules: Modules, config: Configuration) -> Order:
+    """Return the order of TLC with `-noGenerateSpecTE`, which also knows the ranks without that option."""
+    loader = _Loader(modules)
+    ranks = loader.rank_words(config)
+    default_ranks = loader.rank_words(config, TRACE_MODULE)
+    other_ranks = {
+        word: rank for rank, (word, is_known) in enumerate(default_ranks.items(), 1) if is_known and ranks.get(word)
+    }
+    codes = (module.text.code for module in modules.by_name.values() if not module.in_library)
+    return Order(ranks, other_ranks, has_lazy_unions=any(map(_LAZY_UNION.search, codes)))
+
+
+def text_order(modules: Modules, config: Configuration) -> Order:
+    """Return the order of the first release with modules on disk, which took the words as the texts have them.
+
+    A search that it began keeps this order. `library/former_words.json` has the words that its library had.
+    """
+    library = _read_data("former_words.json")
+    texts = (library.get(name, "") if x.in_library else x.text.code for name, x in modules.by_name.items())
+    return Order(word.strip('"') for text in (config.code, *texts) for word in re.findall(rf"{STRING}|\w+", text))
+
+
+def recorded_words(name: str) -> ModuleWords | None:
+    """Return the words of a module in the jar of TLC or of the CommunityModules.
+
+    `library/words.json` has the result of `read_words` for each, with only the plain strings.
+    `python -m tests.tla.recorded_words` writes it.
+    """
+    if (entry := _read_data("words.json").get(name)) is None:
+        return None
+    extends, instances, tokens = ((*entry[key].split(),) for key in ("extends", "instances", "tokens"))
+    return ModuleWords(extends, instances, tokens, (*entry["strings"],))
+
+
+@cache
+def _read_data(name: str) -> Mapping[str, Any]:
+    data: Mapping[str, Any] = json.loads((files(__package__) / "library" / name).read_text(encoding="utf-8"))
+    return data
+
+
+class _Import(NamedTuple):
+    """The module `importer` extends or instantiates the module `name`."""
+
+    importer: str
+    name: str
+    is_instance: bool
+
+
+class _Loader:
+    """Follows SANY as it loads the files of a model."""
+
+    def __init__(self, modules: Modules) -> None:
+        self._modules, self._root = modules, modules.root.name
+        self._words: dict[str, ModuleWords] = {}
+        self._file_of: dict[str, str] = {}
+        self._unknown: set[str] = set()
+        self._read_file(self._root)
+        self._root_extends = self._words[self._root].extends
+
+    def rank_words(self, config: Configuration, *added_modules: str) -> dict[str, bool]:
+        """Return the words in their order, each with whether its rank is known."""
+        self._words[self._root] = replace(self._words[self._root], extends=(*self._root_extends, *added_modules))
+        imports = self._resolve_imports()
+        ranks = {word: "\\" not in word for word in config.words}
+        is_complete = True
+
+        def add(words: tuple[str, ...], unordered: tuple[str, ...] = ()) -> None:
+            for word in words:
+                if word not in ranks:
+                    ranks[word] = is_complete and word not in unordered and bool(PLAIN_WORD.fullmatch(word))
+
+        add(_PARSER_WORDS)
+        for name in dict.fromkeys([self._root, *(each.name for each in imports)]):
+            is_complete &= name not in self._unknown
+            add(self._words[name].tokens)
+        for name in self._order_of_analysis(self._root, imports, set()):
+            add(self._words[name].strings, self._words[name].unordered)
+        return ranks
+
+    def _read_file(self, name: str) -> None:
+        if name in self._words:
+            return
+        module = self._modules.find_users_module(name)
+        words = read_words(module) if module else recorded_words(name)
+        if words is None or (module is None and self._modules.has_users_file(name)):
+            self._unknown.add(name)
+        todo = [(name, words or ModuleWords())]
+        for inner_name, inner in todo:  # the list grows
+            self._words[inner_name], self._file_of[inner_name] = inner, name
+            todo += inner.nested
+
+    def _resolve_imports(self) -> list[_Import]:
+        """Return the imports in the order in which they are resolved. Each `EXTENDS` goes before any `INSTANCE`."""
+        resolved: dict[_Import, None] = {}
+        while True:
+            reachable = [*self._reachable_imports(self._root, resolved, set())]
+            missing = [each for each in reachable if each not in resolved]
+            if not missing:
+                return [*resolved]
+            first = min(missing, key=lambda each: each.is_instance)
+            resolved[first] = None
+            self._read_file(first.name)
+
+    def _reachable_imports(self, name: str, resolved: Mapping[_Import, None], seen: set[str]) -> Iterator[_Import]:
+        """Yield the imports of a module, then those of each module that it has loaded or contains."""
+        if name in seen:
+            return
+        seen.add(name)
+        words = self._words[name]
+        imports = [_Import(name, other, False) for other in words.extends]
+        imports += (_Import(name, other, True) for other in words.instances)
+        yield from imports
+        for other in (*(each.name for each in imports if each in resolved), *dict(words.nested)):
+            yield from self._reachable_imports(other, resolved, seen)
+
+    def _order_of_analysis(self, file: str, imports: list[_Import], seen: set[str]) -> Iterator[str]:
+        """Yield the files that a file extends, then those that it instantiates, and then the file."""
+        if file in seen:
+            return
+        seen.add(file)
+        direct = (each for each in imports if self._file_of[each.importer] == file)
+        for each in sorted(direct, key=lambda each: each.is_instance):
+            yield from self._order_of_analysis(self._file_of[each.name], imports, seen)
+        yield file
