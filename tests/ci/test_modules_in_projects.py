@@ -23,7 +23,7 @@ Next == fill < Most /\ fill' = fill + 1
 Dry == fill < Rim
 Low == fill < Rim + 1
 Rising == Dry /\ [][fill' > fill /\ fill < Rim]_fill
-Tied == (CHOOSE word \in {"a", "b"} : TRUE) # ""
+Tied == (CHOOSE word \in {"+", "-"} : TRUE) # ""
 ====
 """
 SAFE = '[[module]]\npath = "tla/Tank.tla"\nlibraries = ["lib"]\ndeadlock = false\n'

@@ -41,6 +41,10 @@ REPORTS = {
     "gitlab.out.json": ("check lease.spec --gitlab gitlab.out.json", 1),
     "sarif.out.json": ("check lease.spec --sarif sarif.out.json", 1),
     "itf.out.json": ("check lease.spec --itf itf.out.json", 1),
+    "module_holds.json": ("check Relay.tla --no-deadlock --json=module_holds.json", 0),
+    "module_violated.json": ("check Relay.tla --config Relay_busy.cfg --json=module_violated.json", 1),
+    "module_ci.json": ("ci --config modules.toml --jobs 1 --json=module_ci.json", 0),
+    "module_scenarios.out.json": ("generate Relay.tla -o module_scenarios.out.json", 0),
     **{
         f"brief_{name}.out.json": (f"{command} --json=brief_{name}.out.json --brief", code)
         for name, (command, code) in BRIEF.items()
@@ -51,13 +55,33 @@ REPORTS = {
 SEARCHES = {"queues": "check queues.spec", "bags": "check bags.spec --no-symmetry"}
 """The commands of the `--disk` directories. Their states have all shapes."""
 
+MODULE_SEARCHES = {
+    "relay": "check Relay.tla --no-deadlock",
+    "relay_symmetric": "check Relay.tla --no-deadlock --config Relay_symmetric.cfg",
+}
+"""Those of modules. The file `NAME.resumed.json` has the report of the release when it resumes a copy."""
+
 ON_DISK = "--depth 5 --memory 1M --threads 1"
+
+_WITHOUT_BRIEF_SEARCH = """
+import contextlib, sys, quorate.cli, quorate.tla.direct.disk as disk
+disk.searched = lambda *_: contextlib.nullcontext((None, disk.End.STATES))
+disk.DiskSearch._room_for = lambda *_: disk.LEAST_ROOM
+sys.exit(quorate.cli.run(sys.argv[1:]))
+"""
+"""The command, but a small module goes to the disk too."""
+
+
+def checks_modules(release):
+    """Whether the release in this directory has settings, scenarios and `--disk` directories for modules."""
+    return "command generate --config" in (release / "surface.txt").read_text()
 
 
 def reports_of(release):
     """The part of `REPORTS` that the release in this directory can write."""
     has_brief = "command check --brief" in (release / "surface.txt").read_text()
-    return {file: report for file, report in REPORTS.items() if has_brief or not file.startswith("brief_")}
+    lacking = ("brief_",) * (not has_brief) + ("module_",) * (not checks_modules(release))
+    return {file: report for file, report in REPORTS.items() if not file.startswith(lacking)}
 
 
 def record(name, python, package="quorate"):
@@ -83,6 +107,13 @@ def record(name, python, package="quorate"):
             ran = run("-m", package, *command.split(), *ON_DISK.split(), "--disk", directory)
             assert "the states are in" in ran.stdout, ran
             shutil.copytree(work / directory, target / directory)
+        for directory, command in MODULE_SEARCHES.items() if checks_modules(target) else ():
+            ran = run("-c", _WITHOUT_BRIEF_SEARCH, *command.split(), "--depth", "4", "--disk", directory)
+            assert "the states are in" in ran.stdout, ran
+            shutil.copytree(work / directory, target / directory)
+            report = f"--json={target / directory}.resumed.json"
+            ran = run("-m", package, *command.split(), "--disk", directory, "--resume", report)
+            assert "resumed from a checkpoint" in ran.stdout, ran
 
 
 if __name__ == "__main__":

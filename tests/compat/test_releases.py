@@ -16,7 +16,7 @@ pytestmark = pytest.mark.every_commit
 
 SCHEMA = json.loads((Path(__file__).parents[2] / "docs" / "verdict.schema.json").read_text())
 RECORDED = sorted(path.parent for path in RELEASES.glob("*/surface.txt"))
-VERDICTS = [release / name for release in RECORDED for name in REPORTS if ".out." not in name]
+VERDICTS = [release / name for release in RECORDED for name in reports_of(release) if ".out." not in name]
 
 
 def label(path):

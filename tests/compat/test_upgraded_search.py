@@ -17,7 +17,7 @@ from tests.edits import replaced
 
 pytestmark = [pytest.mark.compiler, pytest.mark.every_commit]
 
-STORED = sorted(path.parent for path in RELEASES.rglob("quorate.checkpoint"))
+STORED = sorted(path.parent for path in RELEASES.rglob("quorate.checkpoint") if path.parent.name in SEARCHES)
 UNIDENTIFIED, IDENTIFIED = RELEASES / "ce5a28a" / "bags", RELEASES / "b7a3196f" / "earlier" / "bags"
 CHECKPOINT = Path("states/quorate.checkpoint")
 ASSUMES = "the verdict assumes that the spec and the instance have not changed"

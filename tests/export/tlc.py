@@ -27,13 +27,20 @@ def _without_network() -> list[str]:
     return loopback.unshare()
 
 
-def tlc(module: Exported, configuration: str, directory: Path, libraries: Collection[str] = ()) -> str:
+def tlc(
+    module: Exported,
+    configuration: str,
+    directory: Path,
+    libraries: Collection[str] = (),
+    *,
+    writes_traces: bool = False,
+) -> str:
     """The output of TLC for the text of a configuration. With one worker, it finds shortest counterexamples."""
     (directory / f"{module.name}.tla").write_text(module.text, encoding="utf-8")
     (directory / f"{module.name}.cfg").write_text(configuration, encoding="utf-8")
     jars = os.pathsep.join(str(Path(each).resolve()) for each in (str(TOOLS), *libraries))
     java = ["java", *_QUICK_START, f"-Djava.io.tmpdir={directory}", "-cp", jars, "tlc2.TLC"]
-    options = ["-workers", "1", "-fpmem", "0.05", "-noGenerateSpecTE", "-cleanup"]
+    options = ["-workers", "1", "-fpmem", "0.05", *["-noGenerateSpecTE"] * (not writes_traces), "-cleanup"]
     command = [*_without_network(), *java, *options, module.name]
     ran = subprocess.run(command, cwd=directory, capture_output=True, text=True, timeout=900)
     return ran.stdout + ran.stderr

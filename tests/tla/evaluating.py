@@ -8,7 +8,7 @@ from quorate.source import Source
 from quorate.tla.configuration import configuration
 from quorate.tla.modules import Modules
 from quorate.tla.reference import Evaluator
-from quorate.tla.values import Order
+from quorate.tla.word_order import tlc_order
 
 
 def write_module(directory: Path, name: str, body: str) -> Path:
@@ -19,4 +19,5 @@ def write_module(directory: Path, name: str, body: str) -> Path:
 def evaluator(directory: Path, body: str, settings: str = "") -> Evaluator:
     """The evaluator of the module `Main`, whose `body` begins in line 2."""
     modules = Modules(str(write_module(directory, "Main", body)))
-    return Evaluator(modules, configuration(Source("Main.cfg", settings), {}), Order([settings, body]))
+    config = configuration(Source("Main.cfg", settings), {})
+    return Evaluator(modules, config, tlc_order(modules, config))

@@ -324,7 +324,7 @@ def test_a_model_without_an_initial_state_is_an_error(quorate):
 
 
 def test_an_error_that_tlc_may_skip_has_a_run_and_is_unknown(quorate):
-    module = LOCK.replace("Init ==", "Odd == \\A c \\in Client : size[c].typo = 0\nInit ==", 1)
+    module = LOCK.replace("Init ==", 'Odd == \\A c \\in {"+", "-"} : size[c] = 0\nInit ==', 1)
     code, output = quorate("check Lock.tla", module, "INVARIANT Odd")
     assert code == 4 and "Possible undefined operation in the initial state" in output, output
 
@@ -419,7 +419,7 @@ def test_itf_has_plain_strings_and_records(quorate):
     ],
 )
 def test_a_shown_value_carries_its_notation(value, text):
-    assert brief(shown(value, Order(["len items"]))) == text
+    assert brief(shown(value, Order(["len", "items"]))) == text
 
 
 def test_a_constant_can_be_set(quorate):
@@ -633,7 +633,7 @@ def test_a_proof_lists_that_the_translation_may_lack_steps(action, tmp_path):
 CHOOSING = r"""---- MODULE Lock ----
 EXTENDS Naturals, Sequences
 VARIABLES x, y
-Site == {"east", "west"}
+Site == {"east", "west", "+"}
 Some == CHOOSE s \in Site : x >= 0
 RECURSIVE Listed(_)
 Listed(S) == IF S = {} THEN <<>> ELSE LET e == CHOOSE s \in S : TRUE IN <<e>> \o Listed(S \ {e})
@@ -648,15 +648,15 @@ View == <<x, y, Some>>
     [("Some", "", 1), ("Listed(Site)[1]", "", 1), ("y", "VIEW View", 1), (r"CHOOSE s \in Site : s = y", "", 0)],
 )
 @pytest.mark.every_commit
-def test_a_tie_in_any_state_is_reported(late, config, warnings, quorate):
+def test_a_tie_with_an_unknown_order_in_any_state_is_reported(late, config, warnings, quorate):
     code, output = quorate(
         "check Lock.tla --jobs 1", replaced(CHOOSING, ("LATE", late)), f"SPECIFICATION Spec {config}"
     )
     assert (code, output.count("warning[Q1108]")) == (0, warnings), output
 
 
-@pytest.mark.parametrize(("condition", "warnings"), [("v # Nil", 0), (r"v # Nil \/ x = 70", 1)])
-def test_a_tie_among_only_numbers_is_not_reported(condition, warnings, quorate):
+@pytest.mark.parametrize("condition", ["v # Nil", r"v # Nil \/ x = 70"])
+def test_a_tie_among_numbers_and_model_values_is_not_reported(condition, quorate):
     module = rf"""---- MODULE Lock ----
 EXTENDS Integers
 CONSTANT Nil
@@ -666,7 +666,7 @@ Next == x' = (x + 1) % 71 /\ y' = CHOOSE v \in {{x, 7, Nil}} : {condition}
 Spec == Init /\ [][Next]_<<x, y>>
 ===="""
     code, output = quorate("check Lock.tla --jobs 1", module, "SPECIFICATION Spec CONSTANT Nil = Nil")
-    assert (code, output.count("warning[Q1108]")) == (0, warnings), output
+    assert (code, output.count("warning[Q1108]")) == (0, 0), output
 
 
 def test_an_import_takes_one_configuration(quorate):

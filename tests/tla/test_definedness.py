@@ -40,12 +40,9 @@ none == [i \in 0..139 |-> {}]
 
 SKIPPABLE = {
     r"Late = 0 \/ <<1, 2, x>> \in {<<a, b>> \in Seq(Nat) : a < b}",
-    r'\A n \in {"p", "q"} : st[n] \in {"a", "b"}',
     r"ENABLED (x' = r.a /\ x' \in Int /\ UNCHANGED <<st, q, r, s, table>>)",
-    r"\A <<a, b>> \in v : a + b = 3",
-    r"IF Late = 0 THEN Move ELSE \A <<a, b>> \in {<<1, 2, 3>>} : Skip(a)",
 }
-"""The cases whose error is in a filter, in `ENABLED`, or in a loop over values other than numbers."""
+"""The cases whose error is in a filter or in `ENABLED`."""
 
 
 def error_of(formula: str) -> str:
@@ -238,7 +235,7 @@ sum[n \in 0..2] == IF n = 0 THEN 0 ELSE x[n] + sum[n - 1]
         r"[s \in SUBSET {1, 2} |-> CHOOSE e \in s : e > Len(x)]",
         r"{p \in {1, 2} \X {1, 2} : x[p[1]] = 1}",
         r"{i \in UNION {1..n : n \in 1..2} : x[i] = 1}",
-        r'\E e \in {"UNKNOWN", "TRUE"} : ("TRUE" :> Len(x))[e] >= 0',
+        r'\E e \in {"UNKNOWN", "+"} : ("+" :> Len(x))[e] >= 0',
     ],
 )
 def test_an_error_in_a_value_that_tlc_keeps_lazy_is_no_violation(value: str, tmp_path: Path) -> None:
@@ -258,10 +255,13 @@ def test_a_function_is_computed_as_far_as_in_tlc(formula: str, result: str, tmp_
 @pytest.mark.parametrize(
     ("guard", "result"),
     [
-        (r'\A c \in {"a", "b"} : Head(q[c]) = 1', "perhaps an error"),
-        (r'(\E c \in {"a", "b"} : Head(q[c]) = 2) = TRUE', "perhaps an error"),
+        (r'\A c \in {"a", "b"} : Head(q[c]) = 1', "error"),
+        (r'\A c \in {"a", "+"} : Head(q[c]) = 1', "perhaps an error"),
+        (r'(\E c \in {"a", "b"} : Head(q[c]) = 2) = TRUE', "error"),
+        (r'(\E c \in {"a", "+"} : Head(q[c]) = 2) = TRUE', "perhaps an error"),
         (r"""ENABLED (\E c \in {"a", "b"} : Head(q[c]) = 2 /\ q' = q)""", "perhaps an error"),
-        (r'(CHOOSE c \in {"a", "b"} : Head(q[c]) = 2) = "b"', "perhaps an error"),
+        (r'(CHOOSE c \in {"a", "b"} : Head(q[c]) = 2) = "b"', "error"),
+        (r'(CHOOSE c \in {"a", "+"} : Head(q[c]) = 2) = "b"', "perhaps an error"),
         ("SortSeq(<<1, 2, 3>>, LAMBDA a, b : CASE a = b + 1 -> FALSE [] b = a + 1 -> q # q) # q", "perhaps an error"),
         (r'\A i \in 1..2 : q["a"][i] = 1', "error"),
         (r'\E c \in {"a", "b"} : Head(q[c]) = 2', "error"),

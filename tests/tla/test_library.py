@@ -41,7 +41,7 @@ def test_the_reference_gives_each_example_its_value(module: str, tmp_path: Path)
 
 def test_each_operator_has_an_example() -> None:
     operators = {(module, name) for module, names in BUILT_IN.items() for name in names.split()}
-    for file in (files("quorate.tla") / "library").iterdir():
+    for file in (each for each in (files("quorate.tla") / "library").iterdir() if each.name.endswith(".tla")):
         heads = re.findall(r"(?m)^(?!LOCAL)(?:(\w+)(?:\(.*?\))?|\w+ (\S+) \w+) ==", file.read_text("utf-8"))
         assert heads, file.name
         operators |= {(file.name.removesuffix(".tla"), name or symbol) for name, symbol in heads}

@@ -260,7 +260,7 @@ def test_a_fold_without_an_order_is_refused_at_its_set(tmp_path: Path) -> None:
 
 def test_choose_among_all_functions_takes_the_least(tmp_path: Path) -> None:
     text = f'{COUNTER}RECURSIVE F(_)\nF(S) == CHOOSE f \\in [S -> {{"b", "a"}}]: f[0] # f[2] \\/ (FALSE /\\ F(S) = f)\n'
-    assert outcome(tmp_path, text + 'Inv == F(0..2) = (0 :> "b" @@ 1 :> "b" @@ 2 :> "a")\n-- INVARIANT Inv') == "3"
+    assert outcome(tmp_path, text + 'Inv == F(0..2) = (0 :> "a" @@ 1 :> "a" @@ 2 :> "b")\n-- INVARIANT Inv') == "3"
 
 
 # --- the environment --------------------------------------------------------------------------------

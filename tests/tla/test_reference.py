@@ -131,7 +131,7 @@ def test_a_setting_without_a_module_does_not_reach_copies(tmp_path: Path) -> Non
 def test_a_result_that_depends_on_the_order_is_noted(text: str, places: int, tmp_path: Path) -> None:
     reference = evaluator(tmp_path, f"{HEAD}It == {text}")
     reference.value("It", {})
-    assert [each.line for each in reference.ambiguous] == [3] * places
+    assert [each.line for each in reference.ties] == [3] * places and not reference.ambiguous
 
 
 def test_work_is_limited(tmp_path: Path) -> None:

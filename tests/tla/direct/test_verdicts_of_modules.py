@@ -79,7 +79,7 @@ def test_a_view_is_an_assumption_and_hides_no_fair_run(tmp_path):
 
 
 @pytest.mark.parametrize(
-    "formula", [r'<>(x = CHOOSE s \in {"a", "b"} : TRUE)', r'\A p \in {CHOOSE s \in {"a", "b"} : TRUE} : <>(x = p)']
+    "formula", [r'<>(x = CHOOSE s \in {"+", "-"} : TRUE)', r'\A p \in {CHOOSE s \in {"+", "-"} : TRUE} : <>(x = p)']
 )
 def test_a_tie_in_a_temporal_formula_is_a_warning(formula, tmp_path):
     text = f'VARIABLE x\nSpec == x = "a" /\\ [][x\' = "b"]_x\nP == {formula}\n-- SPECIFICATION Spec PROPERTY P'

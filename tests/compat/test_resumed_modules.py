@@ -1,0 +1,71 @@
+"""The search of a module on disk continues after an upgrade, with the order of values that it began with."""
+
+import json
+import shutil
+from contextlib import nullcontext
+from pathlib import Path
+
+import pytest
+from quorate.cli import run
+from quorate.tla.direct import disk
+
+from tests.compat.record import INPUTS, MODULE_SEARCHES, RELEASES
+from tests.edits import replaced
+
+pytestmark = [pytest.mark.compiler, pytest.mark.slow, pytest.mark.every_commit]
+
+STORED = sorted(path.parent for path in RELEASES.rglob("quorate.checkpoint") if path.parent.name in MODULE_SEARCHES)
+WITH_TEXT_ORDER = RELEASES / "bbfab05d" / "relay"
+
+
+@pytest.fixture
+def check(tmp_path, monkeypatch, capsys):
+    """Returns the exit code, the verdict and the diagnostics of a search in the directory `states`."""
+    monkeypatch.chdir(shutil.copytree(INPUTS, tmp_path / "project"))
+    monkeypatch.setattr("os.fsync", lambda _: None)
+    monkeypatch.setattr(disk, "searched", lambda *_: nullcontext((None, disk.End.STATES)))
+    monkeypatch.setattr(disk.DiskSearch, "_room_for", lambda *_: disk.LEAST_ROOM)
+
+    def check(name, *options):
+        code = run([*MODULE_SEARCHES[name].split(), "--disk", "states", "--json=verdict.json", *options])
+        verdicts = json.loads(Path("verdict.json").read_text())["verdicts"]
+        return code, next(iter(verdicts), None), capsys.readouterr().err
+
+    return check
+
+
+def outcome_of(verdict):
+    counts = [verdict["census"][key] for key in ("states", "transitions", "depth", "symmetry")]
+    return counts, verdict["assurance"], verdict["assumes_view"], [each["status"] for each in verdict["properties"]]
+
+
+@pytest.mark.parametrize("stored", STORED, ids=lambda path: path.relative_to(RELEASES).as_posix())
+def test_a_stored_search_ends_as_in_its_release(stored, check):
+    shutil.copytree(stored, "states")
+    (expected,) = json.loads(stored.with_suffix(".resumed.json").read_text())["verdicts"]
+    assert check(stored.name, "--resume", "--depth", "6")[1]["assurance"] == "bounded"
+    code, verdict, _ = check(stored.name, "--resume")
+    assert (code, outcome_of(verdict)) == (0, outcome_of(expected))
+    assert verdict["notes"][0].startswith("resumed from a checkpoint")
+
+
+def test_the_former_order_still_warns_about_the_ties_before_the_checkpoint(check):
+    shutil.copytree(WITH_TEXT_ORDER, "states")
+    _, verdict, diagnostics = check("relay", "--resume")
+    assert verdict["census"]["states"] == 1 + 4**3 and "keeps the order of values" in verdict["notes"][1]
+    assert diagnostics.count("warning[Q1108]") == 2
+
+
+def test_a_new_search_has_the_order_of_tlc(check):
+    check("relay", "--depth", "4")
+    _, verdict, diagnostics = check("relay", "--resume")
+    assert verdict["notes"][0].startswith("resumed from a checkpoint")
+    assert verdict["census"]["states"] == 1 + 3**3 and "Q1108" not in diagnostics
+
+
+def test_a_changed_module_is_refused(check):
+    shutil.copytree(WITH_TEXT_ORDER, "states")
+    module = Path("Relay.tla")
+    module.write_text(replaced(module.read_text(), ("slow |-> 3", "slow |-> 2")))
+    code, _, diagnostics = check("relay", "--resume")
+    assert code == 2 and "cannot be resumed" in diagnostics

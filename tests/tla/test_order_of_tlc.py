@@ -1,0 +1,144 @@
+"""`CHOOSE`, quantifiers and folds take values in the order of TLC, and warn where that is not known."""
+
+import json
+import os
+import re
+from pathlib import Path
+
+import pytest
+from quorate.export.tla import Exported
+from quorate.search.problem import Options
+from quorate.tla.direct.check import DirectCheck
+from quorate.tla.importer import Import
+from quorate.tla.loading import LoadedModule
+from quorate.tla.request import Request
+
+from tests.catalogue import THOROUGH
+from tests.export.tlc import needs_tlc, tlc
+from tests.tla.importing import direct_verdict_of, models, result_of, verdict_of, written
+from tests.tla.random_ties import RandomModel
+from tests.tla.recorded_words import LIBRARY, derive_words
+
+COMMUNITY_MODULES = os.environ.get("COMMUNITY_MODULES")
+FIRST_SEED = int(os.environ.get("QUORATE_TIES_SEED", "0"))
+MODELS = models("ties.txt")
+
+needs_community_modules = pytest.mark.skipif(
+    not COMMUNITY_MODULES, reason="COMMUNITY_MODULES does not name a jar of the community modules"
+)
+each_model = pytest.mark.parametrize("model", MODELS, ids=lambda model: model.name)
+
+
+def check_directly(path, **request):
+    """The verdict, and the lines with a warning about the order."""
+    check = DirectCheck(Request(path, **request))
+    verdict = check.verdict(Options(threads=1))
+    return verdict, {each.span.line for each in check.warnings if each.code == "Q1108"}
+
+
+def run_tlc(path, *, writes_traces=False):
+    root = Path(path)
+    module, config = Exported(root.stem, root.read_text(), {}), root.with_suffix(".cfg").read_text()
+    return tlc(module, config, root.parent, [COMMUNITY_MODULES], writes_traces=writes_traces)
+
+
+@pytest.mark.compiler
+@pytest.mark.every_commit
+@each_model
+def test_a_check_has_the_result_of_tlc_or_warns(model, tmp_path):
+    verdict, lines = check_directly(written(tmp_path, model.text))
+    assert result_of(verdict) + ", warns" * bool(lines) == model.result
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("model", [x for x in MODELS if x.name.startswith("choice")], ids=lambda model: model.name)
+def test_a_translation_has_the_same_result_and_warning(model, tmp_path):
+    path = written(tmp_path, model.text)
+    warns = any(each.code == "Q1108" for each in Import(Request(path)).warnings)
+    assert result_of(verdict_of(path)) + ", warns" * warns == model.result
+
+
+@pytest.mark.compiler
+@pytest.mark.every_commit
+def test_a_tie_without_a_warning_keeps_the_symmetry_an_assumption(tmp_path):
+    text = r"""CONSTANT Node
+VARIABLE x
+Init == x = {}
+Next == x # Node /\ x' = x \cup {CHOOSE n \in Node : n \notin x}
+Symmetry == Permutations(Node)
+-- CONSTANT Node = {a, b} SYMMETRY Symmetry"""
+    verdict, lines = check_directly(written(tmp_path, text))
+    assert verdict.assumes_view and not lines
+
+
+@pytest.mark.compiler
+def test_a_value_from_the_command_line_has_the_place_of_its_setting(tmp_path):
+    text = r"""CONSTANT Node, Last
+VARIABLE x
+Init == x = CHOOSE n \in Node : TRUE
+Next == UNCHANGED x
+Inv == x # Last
+-- CONSTANT Node = {a, b} Last = a INVARIANT Inv"""
+    path = written(tmp_path, text)
+    assert result_of(direct_verdict_of(path)) == "violated"
+    assert result_of(direct_verdict_of(path, overrides={"Node": "{b, a}"})) == "1"
+
+
+def known_picks(directory, seed):
+    """The path of a random model, and the value of each tie without a warning. Both evaluators must agree on them."""
+    model = RandomModel(seed)
+    path = written(directory, model.text + "-- INVARIANT Never\n")
+    root = Path(path)
+    root.write_text(root.read_text().replace("\nNext ==", "\nNever == picks = <<>>\nNext =="))
+    reference = LoadedModule(Request(path), is_exact=True).reference
+    (state,) = reference.initial_states()
+    verdict, lines = check_directly(path)
+    assert result_of(verdict) == "violated", seed  # the reference has replayed the state
+    assert lines == {span.line for span in reference.ambiguous}, seed
+    rows = root.read_text().split("\n")
+    warned = {int(re.match(r"Tie(\d+)", rows[line - 1])[1]) for line in lines}
+    return path, {number: pick for number, pick in enumerate(state["picks"]) if number not in warned}, state["picks"]
+
+
+@pytest.mark.compiler
+@pytest.mark.slow
+@pytest.mark.every_commit
+def test_both_evaluators_agree_on_random_ties(tmp_path):
+    counts = [len(known_picks(tmp_path, seed)[1]) for seed in range(100 if THOROUGH else 12)]
+    assert 6 * len(counts) < sum(counts) < 12 * len(counts)
+
+
+def picks_of_tlc(output):
+    found = re.search(r"picks = (<<[\s\d,<>]*>>)", output)
+    assert found, output
+    listed = json.loads(found[1].replace("<<", "[").replace(">>", "]"))
+    return [tuple(each) if isinstance(each, list) else each for each in listed]
+
+
+@pytest.mark.tlc
+@needs_tlc
+@needs_community_modules
+@pytest.mark.parametrize("seed", range(FIRST_SEED, FIRST_SEED + 30))
+def test_tlc_takes_the_same_value_in_each_random_tie_without_a_warning(seed, tmp_path, record_property):
+    path, known, picks = known_picks(tmp_path, seed)
+    plain, with_traces = (picks_of_tlc(run_tlc(path, writes_traces=each)) for each in (False, True))
+    record_property("ties", (len(picks), len(known), sum(a == b for a, b in zip(picks, plain, strict=True))))
+    assert known == {number: plain[number] for number in known} == {number: with_traces[number] for number in known}
+
+
+@pytest.mark.tlc
+@needs_tlc
+@needs_community_modules
+@pytest.mark.parametrize("model", [x for x in MODELS if " " not in x.result], ids=lambda model: model.name)
+def test_tlc_has_the_result_of_each_model_without_a_warning(model, tmp_path):
+    output = run_tlc(written(tmp_path, model.text))
+    wanted = {"violated": "Invariant Inv is violated", "error": "Attempted to apply Head to the empty sequence"}
+    assert wanted.get(model.result, f" {model.result} distinct states found, 0 states left") in output
+    assert ("No error has been found" in output) == model.result.isdecimal()
+
+
+@pytest.mark.tlc
+@needs_tlc
+@needs_community_modules
+def test_the_recorded_words_are_those_of_the_jars():
+    assert json.loads((LIBRARY / "words.json").read_text()) == derive_words()
