@@ -41,7 +41,7 @@ REPORTS = {
     "gitlab.out.json": ("check lease.spec --gitlab gitlab.out.json", 1),
     "sarif.out.json": ("check lease.spec --sarif sarif.out.json", 1),
     "itf.out.json": ("check lease.spec --itf itf.out.json", 1),
-    "module_holds.json": ("check Relay.tla --no-deadlock --json=module_holds.json", 0),
+    "module_holds.json": ("check Relay.tla --no-deadlock --invariant Signed --json=module_holds.json", 0),
     "module_violated.json": ("check Relay.tla --config Relay_busy.cfg --json=module_violated.json", 1),
     "module_ci.json": ("ci --config modules.toml --jobs 1 --json=module_ci.json", 0),
     "module_scenarios.out.json": ("generate Relay.tla -o module_scenarios.out.json", 0),

@@ -36,7 +36,7 @@ def check(tmp_path, monkeypatch, capsys):
 
 def outcome_of(verdict):
     counts = [verdict["census"][key] for key in ("states", "transitions", "depth", "symmetry")]
-    return counts, verdict["assurance"], verdict["assumes_view"], [each["status"] for each in verdict["properties"]]
+    return counts, verdict["assurance"], verdict.get("assumes_view"), [each["status"] for each in verdict["properties"]]
 
 
 @pytest.mark.parametrize("stored", STORED, ids=lambda path: path.relative_to(RELEASES).as_posix())

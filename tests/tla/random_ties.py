@@ -3,10 +3,16 @@
 from random import Random
 
 # Some are identifiers of the standard modules, of the community modules or of the module that TLC adds for traces.
-FIELDS = ["a", "b", "n", "s", "x", "val", "out", "seq", "acc", "base", "fun", "op", "node", "edge", "level", "state", "zeta", "alpha", "msg", "to", "from", "kind", "busy", "idle"]
+FIELDS = [
+    "a", "b", "n", "s", "x", "val", "out", "seq", "acc", "base", "fun", "op", "node", "edge", "level", "state",
+    "zeta", "alpha", "msg", "to", "from", "kind", "busy", "idle",
+]  # fmt: skip
 STRINGS = [*FIELDS, "", "7", "0", "Init", "TRUE", "IN", "in", "not yet", "n2", "k1", "commit", "abort", "Len"]
 MODEL_VALUES = ["n1", "n2", "k1", "zed", "abe"]
-LIBRARIES = ["Naturals", "Sequences", "FiniteSets", "TLC", "Bags", "TLCExt", "Functions", "FiniteSetsExt", "SequencesExt", "BagsExt", "Graphs"]
+LIBRARIES = [
+    "Naturals", "Sequences", "FiniteSets", "TLC", "Bags", "TLCExt",
+    "Functions", "FiniteSetsExt", "SequencesExt", "BagsExt", "Graphs",
+]  # fmt: skip
 
 FORMS = [
     "<<?, ?>>",
@@ -26,7 +32,7 @@ FORMS = [
 
 
 class RandomModel:
-    """`text` has the form of `constructs.txt`. The variable `picks` has the values of the `ties`, as positions in lists."""
+    """`text` has the form of `constructs.txt`. Its variable `picks` has the positions that the `ties` take."""
 
     def __init__(self, seed):
         self._chance, self._count = Random(seed), 0

@@ -112,7 +112,7 @@ class Modules:
         return any((directory / f"{name}.tla").is_file() for directory in self._directories)
 
     def find_users_module(self, name: str) -> Module | None:
-        """The user's module that SANY reads, even if a check uses the library instead. None if it is missing or invalid."""
+        """Return the user's module that SANY reads, even if the library replaces it. None if missing or invalid."""
         if name in self.by_name and not self.by_name[name].in_library:
             return self.by_name[name]
         for path in (directory / f"{name}.tla" for directory in self._directories):

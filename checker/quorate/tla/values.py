@@ -55,7 +55,7 @@ PRINTING = ("Print", "PrintT")
 
 
 FOLDS = ("Fold", "SortedFold")
-"""The built-in operators of the library. TLC sorts the set of the second, and takes that of the first as it finds it."""
+"""The built-in operators that only the library can use. TLC always sorts the set of the second one."""
 
 
 def function(table: Mapping[Any, Value]) -> Value:
@@ -101,8 +101,9 @@ def has_one_text(value: Value) -> bool:
 class Order:
     """The order in which `CHOOSE` tries values. Of two `words`, the earlier one is smaller.
 
-    `other_ranks` has the positive rank that TLC gives a word with other options, if both of its ranks are known. Without
-    it, only numbers are known to have TLC's order. `has_lazy_unions`: TLC may fold a set of words without sorting it.
+    `other_ranks` has the positive rank that TLC gives a word with other options, if both of its ranks are known.
+    If it is None, only numbers are known to have TLC's order.
+    `has_lazy_unions`: TLC may fold a set of words without sorting it.
     """
 
     def __init__(

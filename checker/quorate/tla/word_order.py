@@ -1,7 +1,7 @@
 """The order of strings and model values in TLC, which ranks each word when it first meets it.
 
-TLC meets the values of the configuration, the parser's own words, the tokens of each module in the order of loading, and
-then the strings of each module, which follows those that it imports.
+TLC meets the values of the configuration, the parser's own words, the tokens of each module in the order of loading,
+and then the strings of each module, which follows those that it imports.
 """
 
 from __future__ import annotations

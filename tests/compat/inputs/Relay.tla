@@ -12,6 +12,7 @@ Send(n) == mode # "off" /\ sent[n] < Limit[mode] /\ sent' = [sent EXCEPT ![n] = 
 Next == Start \/ \E n \in Node : Send(n)
 Bounded == \A n \in Node : sent[n] <= 3
 Idle == \E n \in Node : sent[n] < 2
+Signed == (CHOOSE sign \in {"+", "-"} : TRUE) # ""
 Symmetry == Permutations(Node)
 
 \* The words of the library were part of the former order.

@@ -86,7 +86,7 @@ class Constants:
         """Whether a value may depend on the order of values other than numbers, which the configuration decides."""
         self._ties: list[Span] = []
         self._choices: list[tuple[Span, Value, Iterator[Value]]] = []
-        """Each `CHOOSE` that is not yet tested for a tie, with its value and those that fit and may precede it in TLC."""
+        """Each `CHOOSE` that is not yet tested for a tie, with its value and the others that TLC may take."""
 
     def value(self, closure: Closure) -> Value | None:
         if closure.is_constant and closure.expr not in self._failed:
