@@ -151,9 +151,9 @@ class DiskSearch:
 
     def _model(self, room: int) -> FlatModel:
         runtime, findings = self._runtime, len(self._stops)
-        values = runtime.evaluator.atoms, runtime.evaluator.known_order
-        parts = runtime.image(), findings, runtime.permutations, self._node_keys
-        return FlatModel(including(SOURCE), *values, *parts, runtime.has_view, room)
+        atoms, known_order = runtime.evaluator.atoms, runtime.evaluator.known_order
+        parts = atoms, known_order, runtime.image(), findings, runtime.permutations, self._node_keys
+        return FlatModel(including(SOURCE), *parts, runtime.has_view, room)
 
     def _room_for(self, brief: Search) -> int:
         """More than the states on some random walks need. With too little room, the search would start again."""

@@ -36,7 +36,7 @@ BUILT_IN: dict[str, tuple[Op, int, str | None]] = {
         "Append": Op.APPEND, "SelectSeq": Op.SELECT, "Assert": Op.ASSERT,
     }.items()},
     "SubSeq": (Op.SUBSEQUENCE, 3, None),
-    "Fold": (Op.FOLD, 3, None), "SortedFold": (Op.FOLD, 3, True),
+    "Fold": (Op.FOLD, 3, None), "SortedFold": (Op.FOLD, 3, "sorted"),
 }  # fmt: skip
 """For each built-in name: its operator, its number of operands, and the `data` of its expressions."""
 
