@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from quorate.source import Diagnostic, Span, SpecError
+from quorate.verdict.check import FAILED_ASSERTION
 
 HINTS = {
     "TLCGet": "delete it; to limit the depth of a search, use `--depth`",
@@ -59,6 +60,10 @@ class Unsupported(Refusal):
     code = "Q1103"
 
 
+class UnknownName(Unsupported):
+    """A name that neither a module nor the library of TLC defines."""
+
+
 class UntranslatedLevel(Unsupported):
     """`TLCGet("level")`, which has a value only in a direct search."""
 
@@ -73,6 +78,23 @@ class Undefined(Refusal):
     """An expression has no value, or an assertion or an assumption is false."""
 
     code = "Q1105"
+    code_of_result = code  # if a search finds it, and shows a run
+
+
+class FalseAssertion(Undefined):
+    """The condition of an `Assert` is false."""
+
+    code_of_result = FAILED_ASSERTION
+
+
+class EarlyRead(Undefined):
+    """The `variable` is read before an action or the initial predicate has given it a value."""
+
+    variable: str
+
+
+class IncompleteAction(Undefined):
+    """An action gives no value to a variable that its step or its subscript needs."""
 
 
 class PerhapsUndefined(Undefined):

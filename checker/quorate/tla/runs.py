@@ -137,7 +137,7 @@ class Runs:
         trace = Trace(trace.variables, trace.states[: last + 1], trace.steps[:last], trace.constants, watched=watched)
         at, kind = place(error.span) if error.span else None, "undefined"
         status = Status.UNKNOWN if isinstance(error, PerhapsUndefined) else result.status
-        return PropertyResult(ERROR_NAMES[kind], kind, status, at, trace, (), error.message, error.code)
+        return PropertyResult(ERROR_NAMES[kind], kind, status, at, trace, (), error.message, error.code_of_result)
 
     def _error(self, run: Sequence[Row]) -> Undefined | None:
         """Why TLC would stop on a run. In a state that a constraint cuts, it checks only safety."""

@@ -25,7 +25,8 @@ class Code(Enum):
     NAT, INT, STRINGS, SEQUENCES = auto(), auto(), auto(), auto()
 
     UNDEFINED, NOT, AND, OR, OR_OF_ALL, IFF, CASE = auto(), auto(), auto(), auto(), auto(), auto(), auto()
-    EQUAL, SAME, KEPT, OF_KIND, PERHAPS_OF_KIND, PRIME, ENABLED = auto(), auto(), auto(), auto(), auto(), auto(), auto()
+    EQUAL, SAME, OF_KIND, PERHAPS_OF_KIND, PRIME, ENABLED = auto(), auto(), auto(), auto(), auto(), auto()
+    ASSIGNED = auto()  # true, but undefined unless each part, a primed variable, has a value
     PLUS, MINUS, TIMES, QUOTIENT, REMAINDER, POWER = auto(), auto(), auto(), auto(), auto(), auto()
     LESS, AT_MOST, GREATER, AT_LEAST, RANGE, BETWEEN = auto(), auto(), auto(), auto(), auto(), auto()
     SET, CARDINALITY, IN, TUPLES, WITH, WITHOUT, UNION = auto(), auto(), auto(), auto(), auto(), auto(), auto()

@@ -13,9 +13,10 @@ from quorate.tla.values import Value
 _MOST_KEYS = 24
 _LEAST_COST, _COSTLY = 8, 10
 _CHEAP = frozenset({
-    Code.APPLY, Code.DOMAIN, Code.EQUAL, Code.SAME, Code.KEPT, Code.LESS, Code.AT_MOST, Code.GREATER, Code.AT_LEAST,
+    Code.APPLY, Code.DOMAIN, Code.EQUAL, Code.SAME, Code.LESS, Code.AT_MOST, Code.GREATER, Code.AT_LEAST,
     Code.PLUS, Code.MINUS, Code.TIMES, Code.NOT, Code.AND, Code.OR, Code.OR_OF_ALL, Code.CASE, Code.LENGTH, Code.HEAD,
     Code.CARDINALITY, Code.IN, Code.BETWEEN, Code.OF_KIND, Code.PERHAPS_OF_KIND, Code.LET, Code.IS_SEQUENCE,
+    Code.ASSIGNED,
 })  # fmt: skip
 """The operations that need no loop, and make no value."""
 

@@ -155,10 +155,9 @@ class Replay:
         for after in self.successors(last):
             self._check_kinds(self.state(after), system.model.behaviour().next.expr.span)
             self.is_within_constraints(after, last)
-        for states in ([self.state(each) for each in run[-count:]] for count in (1, 2)):
-            for claim in system.liveness:
-                list(self._reference.conjuncts(claim.origin, states, 0))
-                self._reference.unfair(states, 0)
+        for length in (1, 2) if system.liveness else ():
+            states = [*map(self.state, run[-length:])]
+            self._reference.evaluate_liveness([claim.origin for claim in system.liveness], states)
 
     def _check_kinds(self, state: State, span: Span | None) -> None:
         for name, value in state.items():
@@ -169,4 +168,4 @@ class Replay:
     def _of_error(self, error: Undefined, run: Sequence[Row]) -> PropertyResult:
         status = Status.UNKNOWN if isinstance(error, PerhapsUndefined) else Status.VIOLATED
         at, trace, kind = place(error.span) if error.span else None, self.traces.trace(run), "undefined"
-        return PropertyResult(ERROR_NAMES[kind], kind, status, at, trace, (), error.message, error.code)
+        return PropertyResult(ERROR_NAMES[kind], kind, status, at, trace, (), error.message, error.code_of_result)

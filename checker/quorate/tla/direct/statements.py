@@ -30,16 +30,8 @@ class Statements:
         self._unfinished: list[tuple[Recursion, Mode | None]] = []
 
     def enabled(self, action: Node) -> Node:
-        """`ENABLED action`. In `ENABLED <<A>>_v`, a variable of `v` to which `A` gives no value can change."""
-        g = self._graph
-        if action.code is not Code.ANGLE:
-            return g.node(Code.ENABLED, self.statement(action, Mode.ENABLED))
-        step, unchanged = action.parts
-        tests = unchanged.parts if unchanged.code is Code.AND else (unchanged,)
-        kept = (g.node(Code.KEPT, *each.parts) if each.parts[0].code is Code.PRIMED else each for each in tests)
-        return g.node(
-            Code.ENABLED, self.all_of([self.statement(step, Mode.ENABLED), g.negation(g.node(Code.AND, *kept))])
-        )
+        """Return the node of `ENABLED action`."""
+        return self._graph.node(Code.ENABLED, self.statement(action, Mode.ENABLED))
 
     def statement(self, n: Node, mode: Mode) -> Node:
         if (n, mode) not in self._known:
@@ -77,7 +69,7 @@ class Statements:
             case Code.OR | Code.BOX:
                 return g.node(Code.ANY, *(self.statement(each, mode) for each in parts))
             case Code.ANGLE:
-                return self.all_of([self.statement(parts[0], mode), g.negation(parts[1])])
+                return self.all_of([self.statement(parts[0], mode), *self._subscript_guards(parts[1])])
             case Code.CASE:
                 return g.node(Code.BRANCH, *with_arms(parts, lambda each: self.statement(each, mode)))
             case Code.EXISTS | Code.FORALL | Code.LET:
@@ -95,6 +87,19 @@ class Statements:
             case Code.SUBSET_EQ if is_assignment:
                 return g.node(Code.ASSIGN_ANY, parts[0], g.node(Code.SUBSETS, parts[1]), n)
         return n
+
+    def _subscript_guards(self, unchanged: Node) -> list[Node]:
+        """Return the guards that follow `A` in `<<A>>_v`. As in TLC, all of `v'` needs a value, even if a part changes.
+
+        In TLA+, a variable that `A` leaves out could change. A fair action would then be enabled without a step that
+        takes it, and the runs in which it waits would count as unfair.
+        """
+        g = self._graph
+        tests = unchanged.parts if unchanged.code is Code.AND else (unchanged,)
+        primed = [test.parts[0] for test in tests]
+        assigned = g.node(Code.ASSIGNED, *(each for each in primed if each.code is Code.PRIMED))
+        evaluated = [g.node(Code.SAME, each, each) for each in primed if each.code is not Code.PRIMED]
+        return [assigned, *evaluated, g.negation(unchanged)]
 
     def _guard(self, n: Node, mode: Mode) -> Node:
         if mode is Mode.ENABLED or (exhaustive := self._exhaustive(n)) is n:

@@ -7,7 +7,7 @@ from contextlib import suppress
 from operator import itemgetter
 from typing import Any, TypeAlias
 
-from quorate.tla.errors import Refusal, TooLarge, Undefined, Unsupported
+from quorate.tla.errors import EarlyRead, Refusal, TooLarge, Unsupported
 from quorate.tla.reference.machine import AFTER, NOW, Cell, Machine, Rule, placed, taking, unsupported
 from quorate.tla.reference.scopes import Mapped, is_from_library
 from quorate.tla.reference.terms import Code, Frame, Term
@@ -180,7 +180,9 @@ def _variable(m: Machine, t: Term, loose: bool) -> Code:
             return m.now[name]
         except KeyError:
             hint = "give it a value in an earlier conjunct"
-            raise placed(Undefined(f"`{name}` is read before it has a value", None, hint), t) from None
+            error = EarlyRead(f"`{name}` is read before it has a value", t.span, hint)
+            error.variable = name
+            raise error from None
 
     return run
 

@@ -11,7 +11,7 @@ from itertools import islice
 
 from quorate.source import Span
 from quorate.tla.configuration import Configuration
-from quorate.tla.errors import BadConfiguration, Refusal, TooLarge, Undefined, Unsupported
+from quorate.tla.errors import BadConfiguration, IncompleteAction, Refusal, TooLarge, Undefined, Unsupported
 from quorate.tla.modules import Module, Modules
 from quorate.tla.reference import calls, expressions, operators, sets, steps, temporal
 from quorate.tla.reference.machine import Machine, placed
@@ -199,6 +199,16 @@ class Evaluator:
         conjuncts = self._specification.temporal
         return next((t.span for t, frame in conjuncts if not self._holds(t, frame, run, loop_from)), None)
 
+    def evaluate_liveness(self, names: Iterable[str], run: Sequence[State]) -> None:
+        """Evaluate each part of these properties and of the specification's fairness, on a run that repeats itself.
+
+        Raises the first error, which the value of the whole formula may not need.
+        """
+        properties = [(self._named(name), self._frame) for name in names]
+        for t, frame in (*properties, *self._specification.temporal):
+            with self._on(t, run, 0) as m:
+                temporal.evaluate_parts(m, t, frame)
+
     def _holds(self, t: Term, frame: Frame, run: Sequence[State], loop_from: int | None) -> bool:
         with self._on(t, run, loop_from) as m:
             return bool(m.test(t)(frame))
@@ -225,7 +235,9 @@ class Evaluator:
                     name = next(each for each in self.variables if each not in state)
                     if before is None:
                         raise Undefined(f"an initial state has no value for `{name}`", None, f"add `{name} = ...`")
-                    raise Undefined(f"a step gives `{name}` no value", None, f"add `UNCHANGED {name}` to its action")
+                    subject, span = steps.action_without(m, *conjuncts[0], {}, name)
+                    hint = f"add `UNCHANGED {name}` to {subject}"
+                    raise IncompleteAction(f"{subject} gives `{name}` no value", span, hint)
             yield {name: state[name] for name in self.variables}
 
     @contextmanager

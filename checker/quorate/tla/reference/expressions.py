@@ -7,7 +7,7 @@ from contextlib import suppress
 from functools import partial
 from typing import Any
 
-from quorate.tla.errors import PerhapsUndefined, Undefined, Unsupported
+from quorate.tla.errors import FalseAssertion, PerhapsUndefined, Undefined, Unsupported
 from quorate.tla.reference.calls import operator
 from quorate.tla.reference.machine import Cell, Machine, Rule, in_order, lazy, placed, taking
 from quorate.tla.reference.sets import ascending, bindings, contains, tuples
@@ -167,7 +167,7 @@ def _assert(m: Machine, t: Term, loose: bool) -> Code:
         message = "this assertion is false"
         with suppress(Undefined, Unsupported):
             message = value if isinstance(value := shown(frame), str) else m.order.text(value)
-        raise placed(Undefined(message, None, "correct the model or this `Assert`"), t)
+        raise placed(FalseAssertion(message, None, "correct the model or this `Assert`"), t)
 
     return run
 

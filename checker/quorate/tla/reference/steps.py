@@ -3,14 +3,16 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
+from contextlib import suppress
 from functools import cache
-from typing import Any, TypeAlias
+from typing import Any, NamedTuple, TypeAlias
 
-from quorate.tla.errors import PerhapsUndefined, Refusal, Undefined, Unsupported
+from quorate.source import Span
+from quorate.tla.errors import EarlyRead, IncompleteAction, PerhapsUndefined, Refusal, Undefined, Unsupported
 from quorate.tla.reference.calls import TRANSPARENT, arguments_in, entry, primed, unfolded, variable
 from quorate.tla.reference.expressions import branch
 from quorate.tla.reference.machine import AFTER, NOW, Machine, Rule, in_order, placed, taking
-from quorate.tla.reference.scopes import Context, Mapped
+from quorate.tla.reference.scopes import Context, Mapped, is_from_library, name_of
 from quorate.tla.reference.sets import bindings, contains
 from quorate.tla.reference.terms import Code, Frame, Term
 from quorate.tla.values import State
@@ -20,8 +22,8 @@ Step: TypeAlias = Callable[[Frame, State], Iterable[State]]
 
 Goal: TypeAlias = tuple[Step, Frame]
 
-_OWED = ""
-"""Within `ENABLED`, this entry of a state has the subscripts that must change. They are tested at the end."""
+_IN_ENABLED = ""
+"""The key of an entry that marks the new states within `ENABLED`."""
 
 
 def step(m: Machine, t: Term) -> Step:
@@ -38,7 +40,7 @@ def _while_open(m: Machine, t: Term, branches: Step) -> Step:
     guard = cache(lambda: _guard(m, t))
 
     def run(frame: Frame, known: State) -> Iterable[State]:
-        is_open = len(known) < m.variable_count or _OWED in known
+        is_open = len(known) < m.variable_count or _IN_ENABLED in known
         return (branches if is_open else guard())(frame, known)
 
     return run
@@ -245,21 +247,80 @@ def _or_stutter(m: Machine, t: Term) -> Step:
 def _no_stutter(m: Machine, t: Term) -> Step:
     action, components = step(m, t.parts[0]), _components(m, t.parts[1])
 
-    def run(frame: Frame, known: Any) -> Iterator[State]:
+    def run(frame: Frame, known: State) -> Iterator[State]:
         parts = components(frame)
-        for state in action(frame, {**known, _OWED: (*known[_OWED], parts)} if _OWED in known else known):
-            if _can_change(m, parts, state):
+        for state in action(frame, known):
+            m.after = state
+            if key := _first_unassigned(m, parts):
+                subject, span = action_without(m, t.parts[0], frame, known, key)
+                name = key.rpartition("!")[2]  # as in `Mapped.key`
+                message = f"{subject} gives `{name}` no value, but the subscript at {t.parts[1].span.place} needs one"
+                hint = f"add `UNCHANGED {name}` to {subject}, or take `{name}` out of the subscript"
+                raise IncompleteAction(message, span, hint)
+            if not all(_stays(m, part, inner) for part, inner in parts):
                 yield state
 
     return run
 
 
-def _can_change(m: Machine, parts: Iterable[tuple[Term, Frame]], state: State) -> bool:
-    m.after = state
-    return any(
-        (_OWED in state and (name := variable(m, part)) and name not in state) or not _stays(m, part, inner)
-        for part, inner in parts
-    )
+def _first_unassigned(m: Machine, subscript: Iterable[tuple[Term, Frame]]) -> str | None:
+    """Return a variable that these parts of a subscript read, and to which the step has given no value."""
+    for part, frame in subscript:
+        if (key := variable(m, part)) and key not in m.after:
+            return key
+        try:
+            primed(m, m.code(part), frame)
+        except EarlyRead as error:
+            return error.variable
+    return None
+
+
+class NamedAction(NamedTuple):
+    """An action as the subject of a message, and its place."""
+
+    subject: str
+    span: Span
+
+
+def action_without(m: Machine, t: Term, frame: Frame, known: State, key: str) -> NamedAction:
+    """Return the last definition on the way to a branch of an action that gives the variable `key` no value.
+
+    As for the names of steps, the branches end at the first conjunction below the whole action.
+    """
+    named, is_whole = NamedAction("this action", t.span), True
+
+    def omits(part: Term, inner: Frame, least_values: int = 0) -> bool:
+        return any(key not in state and len(state) >= least_values for state in step(m, part)(inner, known))
+
+    with suppress(Refusal, StopIteration):
+        while not t.scope.module.in_library:
+            _enter(m, known)
+            if t.kind in TRANSPARENT and not variable(m, t):
+                named = _named_action(t) or named
+                t, frame = entry(m, t)(frame)
+            elif t.kind == "\\lor":
+                t, is_whole = next(part for part in t.parts if omits(part, frame)), False
+            elif t.kind == "exists":
+                frame = next(inner for inner in [*bindings(m, t)(frame)] if omits(t.parts[-1], inner))
+                t, is_whole = t.parts[-1], False
+            elif t.kind == "\\land" and len(t.parts) == 1:
+                t = t.parts[0]
+            elif t.kind == "\\land" and is_whole:
+                choices = [part for part in t.parts if unfolded(m, part, frame)[0].kind in ("\\lor", "exists")]
+                t = next(part for part in choices if omits(part, frame, len(known) + 1))
+            else:
+                break
+    return named
+
+
+def _named_action(t: Term) -> NamedAction | None:
+    """Return the name and the place of the definition that a term calls, unless a `LET` or the library has it."""
+    if t.kind != "definition" or is_from_library(t.detail):
+        return None
+    unit = t.detail.node.parent
+    if unit.type != "operator_definition" or unit.parent.type == "let_in":
+        return None
+    return NamedAction(f"`{name_of(unit.child_by_field_name('name'))}`", t.detail.scope.module.span(unit))
 
 
 def _composition(m: Machine, t: Term) -> Step:
@@ -283,6 +344,8 @@ def _is_possible(m: Machine, action: Step, frame: Frame, known: State, enabling:
     m.is_initial, m.enabling = False, enabling
     try:
         return next(iter(action(frame, known)), None) is not None
+    except IncompleteAction:
+        raise
     except Undefined as error:  # TLC stops at the first step, in its own order
         raise PerhapsUndefined.of(error) from None
     finally:
@@ -292,18 +355,18 @@ def _is_possible(m: Machine, action: Step, frame: Frame, known: State, enabling:
 def _enabled(m: Machine, t: Term, loose: bool) -> Code:
     action, substitutes, has_mapped = step(m, t.parts[0]), t.scope.context.substitutes, t.scope.context.has_mapped
 
-    def completed(frame: Frame, known: State) -> Iterable[State]:
-        states: Iterable[Any] = action(frame, known)
-        return (state for state in states if all(_can_change(m, each, state) for each in state[_OWED]))
-
     def run(frame: Frame) -> bool:
         if substitutes and (not has_mapped or _takes_variable(m, t, frame)):
             message = "this `ENABLED`, `WF` or `SF` is not supported within an instance that has variables"
             hint = "write it in the module that declares them, and pass it no action or variable as an argument"
             raise placed(Unsupported(message, None, hint), t)
-        return _is_possible(m, completed, frame, {_OWED: ()}, t.scope.context)
+        return _is_possible(m, action, frame, {_IN_ENABLED: True}, t.scope.context)
 
     return run
+
+
+def is_constant(m: Machine, t: Term, frame: Frame) -> bool:
+    return not (_has_variable(m, t, set()) or _takes_variable(m, t, frame))
 
 
 def _takes_variable(m: Machine, t: Term, frame: Frame) -> bool:

@@ -11,6 +11,7 @@ from quorate.tla.reference.calls import arguments_in, unfolded
 from quorate.tla.reference.machine import AFTER, NOW, Machine, Rule, placed, taking
 from quorate.tla.reference.scopes import Slot
 from quorate.tla.reference.sets import bindings
+from quorate.tla.reference.steps import is_constant
 from quorate.tla.reference.terms import Code, Frame, Term
 from quorate.tla.values import Value
 
@@ -82,6 +83,25 @@ def conjuncts(m: Machine, t: Term, frame: Frame, witnesses: Witnesses = ()) -> l
     return [Conjunct(form is Form.LATE, t, frame, witnesses)]
 
 
+def evaluate_parts(m: Machine, t: Term, frame: Frame) -> None:
+    """Evaluate each formula without time within a term, except those that a constant condition leaves out."""
+    t, frame = unfolded(m, t, frame)
+    if not _is_temporal_in(m, t, frame):
+        m.test(t)(frame)
+    elif t.kind == "fairness":
+        for part in _taken_and_enabled(t):
+            m.test(part)(frame)
+    elif t.kind in ("forall", "exists"):
+        for inner in bindings(m, t)(frame):
+            evaluate_parts(m, t.parts[-1], inner)
+    elif t.kind in ("\\implies", "if_then_else") and is_constant(m, t.parts[0], frame):
+        for arm in t.parts[1:2] if m.test(t.parts[0])(frame) else t.parts[2:]:
+            evaluate_parts(m, arm, frame)
+    else:
+        for part in t.parts:
+            evaluate_parts(m, part, frame)
+
+
 def _values(m: Machine, t: Term, test: Code, frame: Frame, start: int) -> Iterator[bool]:
     """The value of a test at each position that the behaviour reaches from `start`."""
     if not m.run:
@@ -122,9 +142,14 @@ def _leads_to(m: Machine, t: Term, loose: bool) -> Code:
     return run
 
 
+def _taken_and_enabled(fairness: Term) -> tuple[Term, Term]:
+    """Return `<<A>>_v` and `ENABLED <<A>>_v` for `WF_v(A)` or `SF_v(A)`."""
+    action = Term("step_expr_no_stutter", fairness.node, fairness.scope, fairness.parts[::-1])
+    return action, Term("\\enabled", fairness.node, fairness.scope, [action])
+
+
 def _fairness(m: Machine, t: Term, loose: bool) -> Code:
-    action = Term("step_expr_no_stutter", t.node, t.scope, t.parts[::-1])
-    is_taken, is_enabled = m.code(action), m.code(Term("\\enabled", t.node, t.scope, [action]))
+    is_taken, is_enabled = map(m.code, _taken_and_enabled(t))
     is_owed = any if t.detail else all
     return lambda frame: (
         any(_values(m, t, is_taken, frame, m.loop_from)) or not is_owed(_values(m, t, is_enabled, frame, m.loop_from))

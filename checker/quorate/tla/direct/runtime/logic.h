@@ -67,11 +67,11 @@ OPERATION(same)
     return truth(are_same(m, n, a, evaluate(m, n->b)));
 }
 
-/* Like `same`, but false if the primed variable `a` has no value, because it can then get any. */
-OPERATION(kept)
+/* It reads only the registers, because a variable of an instance must not fall back on its expression here. */
+OPERATION(assigned)
 {
-    Value a = m->registers[n->a->reg];
-    return truth(a && are_same(m, n, a, evaluate(m, n->b)));
+    for (uint32_t i = 0; i < n->count; i++) require(m, m->registers[n->parts[i]->reg]);
+    return TRUE_VALUE;
 }
 
 /* The test of a kind before a membership. Another kind is undefined, or only gets a remark. */
