@@ -143,9 +143,7 @@ def test_a_name_can_look_like_an_element_of_a_sort(text: str, tmp_path: Path) ->
     [
         (r"~ENABLED <<\A i \in {1} : y' = y>>_y", "1"),
         (r"~ENABLED <<\A i \in {x} : Keep(y)>>_y", "1"),
-        (r"ENABLED (<<x' = x>>_<<x, y>> /\ x = 0)", "1"),
         (r"~ENABLED (UNCHANGED y /\ <<x' = x>>_<<x, y>>)", "1"),
-        (r"ENABLED (<<x' = x>>_<<x, y>> /\ UNCHANGED y)", "refused: <<x' = x>>_<<x, y>>"),
         (r"ENABLED ((<<TRUE>>_x \/ x = 1) /\ Next)", "refused: <<TRUE>>_x"),
         (r"ENABLED (~UNCHANGED x /\ Next)", "refused: ~UNCHANGED x"),
         ("ENABLED ~Keep(y)", "refused: ~Keep(y)"),
@@ -157,11 +155,18 @@ def test_enabled_assumes_nothing_about_an_open_variable(formula: str, result: st
     assert outcome(tmp_path, f"{text}Inv == {formula}\n-- INVARIANT Inv") == result
 
 
+@pytest.mark.parametrize("rest", ["x = 0", "UNCHANGED y", "y' = 1"])
+def test_a_subscript_needs_all_its_values_directly_after_its_action(rest: str, tmp_path: Path) -> None:
+    text = "VARIABLES x, y\nInit == x = 0 /\\ y = 0\nNext == UNCHANGED <<x, y>>\n"
+    with pytest.raises(SpecError, match=r"gives `y` no value|`y'` is read before it has a value"):
+        verdict_of(written(tmp_path, f"{text}Inv == ENABLED (<<x' = x>>_<<x, y>> /\\ {rest})\n-- INVARIANT Inv"))
+
+
 @pytest.mark.parametrize(
     ("formula", "result"),
     [
         (r"ENABLED (b' = b + 1 /\ b < 1)", "1"),
-        ("ENABLED <<b' = b>>_<<a, b>>", "1"),
+        ("ENABLED <<b' = b /\\ a' = 1>>_<<a, b>>", "1"),
         (r"Can(b' = 1 /\ b > 0)", "refused: ENABLED A"),
         ("Can(a' = a)", "refused: ENABLED A"),
     ],

@@ -80,8 +80,8 @@ def test_an_error_has_its_place(text: str, error: type[Refusal], culprit: str, t
         (r"UNCHANGED <<x, <<y>>>> \/ (x' = 1 /\ UNCHANGED <<x, y>>)", [(0, 0)]),
         (r"(x' = x + 1 /\ y' = y) \cdot (x' = x + 1 /\ y' = x)", [(2, 1)]),
         (r"ENABLED (x' = 1) /\ ~ENABLED <<x' = 0>>_x /\ x' = 2 /\ y' = 2", [(2, 2)]),
-        (r"~ENABLED (<<x' = x>>_<<x, y>> /\ UNCHANGED y) /\ x' = 2 /\ y' = 2", [(2, 2)]),
-        (r"ENABLED (<<x' = x>>_<<x, y>> /\ y' = 1) /\ x' = 2 /\ y' = 2", [(2, 2)]),
+        (r"~ENABLED (UNCHANGED y /\ <<x' = x>>_<<x, y>>) /\ x' = 2 /\ y' = 2", [(2, 2)]),
+        (r"ENABLED (y' = 1 /\ <<x' = x>>_<<x, y>>) /\ x' = 2 /\ y' = 2", [(2, 2)]),
         (r"Inner(3)!Add /\ Inner(4)!Moves /\ y' = y", [(3, 0)]),
     ],
 )

@@ -297,7 +297,7 @@ Wide(n) == IF n = 0 THEN TLCGet("diameter") > x ELSE Wide(n - 1)
         ("IF Deep THEN 9 ELSE 1 - x", "x # 9", ""),
         ("1 - x", "~Deep", ""),
         ("1 - x", "TRUE", "PROPERTY Early"),
-        ("1 - x", "TRUE", "CONSTRAINT Shallow"),
+        ("1 - x", "TRUE", "CONSTRAINT Late"),
     ],
 )
 def test_a_search_that_merges_levels_says_that_it_assumes_a_view(quorate, step, invariant, config):
@@ -305,6 +305,7 @@ def test_a_search_that_merges_levels_says_that_it_assumes_a_view(quorate, step, 
 INSTANCE TLC
 Deep == TLCGet("level") > 3
 Shallow == ~Deep
+Late == Deep \\/ x < 2
 Init == x = 0
 Next == x' = {step}
 Inv == {invariant}
@@ -357,4 +358,5 @@ def test_an_undefined_step_in_a_lambda_is_an_error(quorate):
 
 def test_explore_counts_no_false_part_as_holding(quorate):
     module = LEAPS + "First(a, b) == a\nOdd == [](First(x < 1, <>TRUE))\n"
-    assert "Odd is false\n  0 of 1 properties hold" in quorate("explore", "PROPERTY Odd", "1\ncheck\n", module)[1]
+    _, out, _ = quorate("explore", "PROPERTY Odd", "1\ncheck\n", module)
+    assert "Odd is false\n" in out and "`x < 1` is false" in out and "0 of 1 properties hold" in out

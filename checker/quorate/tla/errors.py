@@ -111,3 +111,7 @@ class TooLarge(Refusal):
     """A limit of size or nesting is exceeded."""
 
     code = "Q1106"
+
+
+def false_assumption(span: Span | None) -> Undefined:
+    return Undefined("this assumption is false", span, "change the constants of the configuration")

@@ -12,7 +12,8 @@ from quorate.formatting.formatter import arranged
 from quorate.language.ir import InstanceDecl, Spec
 from quorate.language.load import Loaded, load_source
 from quorate.language.syntax.added_invariants import with_invariants
-from quorate.source import Diagnostic, Source, Span, SpecError, is_option
+from quorate.search.engine import Unavailable
+from quorate.source import Diagnostic, Severity, Source, Span, SpecError, is_option
 from quorate.tla.comparison import Comparison, Misfit
 from quorate.tla.errors import (
     BadConfiguration,
@@ -27,6 +28,7 @@ from quorate.tla.errors import (
 from quorate.tla.loading import LAST_NUMBER, Doubt, LoadedModule, deep_calls
 from quorate.tla.request import Request
 from quorate.tla.resolve.expressions import Definition
+from quorate.tla.resolve.fair_actions import find_omissions
 from quorate.tla.runs import Runs
 from quorate.tla.samples import Row, Samples
 from quorate.tla.translate.translation import Choices, settled, translate
@@ -79,7 +81,20 @@ class Import:
             ties = reference.ambiguous or self._possible_ties or constants.ties(reference.choices)
         weaker = (each.span for each in self._translation.fairness if not each.is_exact and self._request.is_kept)
         clashes = (each for each in self._translation.ty.clashes if each and not self._choices.is_strict(each))
-        return *self.module.warnings(), *Doubt.TIE.at(ties), *Doubt.WEAKER.at(weaker), *Doubt.CLASH.at(clashes)
+        doubts = *Doubt.TIE.at(ties), *Doubt.WEAKER.at(weaker), *Doubt.CLASH.at(clashes)
+        return *self.module.warnings(), *doubts, *self._incomplete_fair_actions()
+
+    def _incomplete_fair_actions(self) -> list[Diagnostic]:
+        """Return a warning for each fair action that may leave out a variable, if the spec has its fairness."""
+        formulas = self._model.behaviour().others if self._translation.fairness else []
+        warnings = []
+        with self._working():
+            for action, variable, span in (each for formula in formulas for each in find_omissions(formula)):
+                subject = f"`{action}`" if action else "this action"
+                message = f"{subject} may give `{variable}` no value, on which TLC stops"
+                hint = f"give `{variable}'` a value in each branch, or take `{variable}` out of the subscript"
+                warnings.append(Diagnostic("Q1111", message, span, hint, severity=Severity.WARNING))
+        return warnings
 
     def allow_negative_numbers(self, variables: Iterable[str]) -> None:
         """Writes the spec again, without the guess that these variables have only natural numbers."""
@@ -254,13 +269,16 @@ class Import:
 def import_instead(request: Request, reason: Exception | None) -> Import:
     """The import of a module that is not checked directly for this reason.
 
-    If both refuse it, the translation may name something that only it lacks. So the first reason is raised.
+    If both refuse it, the translation may name something that only it lacks. So the first reason is raised, or else
+    the refusal says why the module is translated.
     """
     if isinstance(reason, SpecError) and not isinstance(reason, Unsupported | TooLarge):
         raise reason
     try:
         return Import(request)
     except (Unsupported, UnsupportedProperty, TooLarge) as error:
-        if isinstance(reason, Refusal) and reason.span not in (None, error.span):
+        if isinstance(reason, Refusal) and (reason.span is None or reason.span != error.span):
             raise reason from None
+        if isinstance(reason, Unavailable):
+            error.restate(f"{error.message}; the module needs a translation, because {reason}", error.span)
         raise

@@ -10,6 +10,7 @@ from enum import Enum
 from itertools import count
 
 from quorate.source import Diagnostic, Severity, Source, Span
+from quorate.support.nesting import large_stack, stack_limit
 from quorate.tla.configuration import Configuration, Word, configuration
 from quorate.tla.errors import BadConfiguration, TooLarge
 from quorate.tla.lexical import read
@@ -20,7 +21,6 @@ from quorate.tla.resolve.limits import drop_limiting_settings, drop_search_secti
 from quorate.tla.resolve.model import Model, check_hidden_names
 from quorate.tla.values import Order
 
-_MOST_CALLS = 8000
 LAST_NUMBER = 3
 """Where `Nat` ends in the runs in which the translation for a proof is compared with its module."""
 
@@ -61,6 +61,7 @@ class LoadedModule:
         self.dropped = drop_limiting_settings(modules, config, order) if is_unlimited else []
         self.model = Model(modules, config, order)
         self.reference = Evaluator(modules, config, order, is_exact, last_number if request.for_proof else None)
+        self.model.check_names_in_assumptions()
         self.unchecked = self.reference.check_assumptions(work)
         self._add_invariants("--invariant", "Invariant", request.invariants, request.without)
         self.lemmas = self._add_invariants(
@@ -110,15 +111,12 @@ class LoadedModule:
 @contextmanager
 def deep_calls(path: str) -> Iterator[None]:
     """A block in which the definitions of a module can be nested deeply. Raises TooLarge if that is not enough."""
-    limit = sys.getrecursionlimit()
-    sys.setrecursionlimit(max(limit, _MOST_CALLS))
-    try:
-        yield
-    except RecursionError:
-        message = f"the definitions of `{path}` are nested too deeply, or are defined by themselves"
-        raise TooLarge(message, None, f"simplify them; the limit is {_MOST_CALLS:,} nested calls of Python") from None
-    finally:
-        sys.setrecursionlimit(limit)
+    with large_stack():
+        try:
+            yield
+        except RecursionError:
+            message = f"the definitions of `{path}` are nested too deeply, or are defined by themselves"
+            raise TooLarge(message, None, f"simplify them; {stack_limit()}") from None
 
 
 def check_syntax(request: Request) -> None:

@@ -164,6 +164,12 @@ class Modules:
             if not self.by_name[name].in_library and any(self.by_name[each].in_library for each in path):
                 self.used_by_library.add(self.by_name[name])
 
+    @property
+    def has_unknown_operators(self) -> bool:
+        """Whether a module of the library has operators whose names Quorate does not know."""
+        names = (name for name, module in self.by_name.items() if module.in_library)
+        return any(name == "Apalache" or name.endswith(("Theorems", "Induction")) for name in names)
+
     def _find(self, name: str, span: Span) -> tuple[Source, bool]:
         for directory in () if name in _STANDARD else self._directories:
             if (directory / f"{name}.tla").is_file():

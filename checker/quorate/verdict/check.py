@@ -128,6 +128,8 @@ class Verdict:
     error_free_but_liveness: bool = False
     is_safe_without_ranges: bool = False
     """Whether a proof without the `open_ranges` shows all of safety, including assertions and defined operations."""
+    depth_limit: str = ""
+    """The formula of a module that bounds `TLCGet("level")`. The instance has no longer runs than it allows."""
 
     @property
     def assumption(self) -> str:

@@ -214,6 +214,8 @@ def _whole(verdict: Verdict) -> str:
     reduced = verdict.census.reduced
     covered = f"every reachable state, covered by {_states(verdict)}"
     states = covered if reduced else f"all {_states(verdict)}, depth {verdict.census.depth:,}"
+    if verdict.depth_limit:
+        states += printable(f", within the depth that `{verdict.depth_limit}` allows")
     is_open = (reduced or verdict.engine == "reduced") and all(p.kind != "deadlock" for p in verdict.properties)
     deadlocks = ", except for deadlocks" if is_open and NO_DEADLOCK.name not in verdict.unchecked else ""
     return f"{states}; exhaustive for this instance{deadlocks}"

@@ -11,6 +11,9 @@ from quorate.verdict.values import TlaFunction, TlaSequence, field_name
 SHORT = 28
 """A value of at most this number of characters is shown in full instead of as a difference."""
 
+_MAX_DEPTH = 8
+"""The longest path to a change. A link that is added to a chain changes the entries at each depth."""
+
 
 @frozen
 class Change:
@@ -20,26 +23,28 @@ class Change:
     text: str
 
 
-def changes(before: ShownValue, after: ShownValue, arrow: str = "→") -> list[Change]:
-    """The differences between two values; empty if they are equal."""
+def changes(before: ShownValue, after: ShownValue, arrow: str = "→", depth: int = 0) -> list[Change]:
+    """The differences between two values; empty if they are equal. They are parts at this `depth` of a variable."""
     if before == after and type(before) is type(after):
         return []
+    if depth >= _MAX_DEPTH and isinstance(after, MapValue | SeqValue) and _is_long(before, after):
+        return [Change("", "changed further inside")]
     match before, after:
         case MapValue(old), MapValue(new):  # in TLA+, `f[a, b]` is one entry
-            return _entries(dict(old), dict(new), arrow, joins_keys=not isinstance(after, TlaFunction))
+            return _entries(dict(old), dict(new), arrow, depth, joins_keys=not isinstance(after, TlaFunction))
         case RecordValue(), RecordValue() if _is_long(before, after) and before.name == after.name:
             pairs = zip(before.fields, after.fields, strict=True)
             return [
                 Change(f".{name}{change.path}", change.text)
                 for (name, old_field), (_, new_field) in pairs
-                for change in changes(old_field, new_field, arrow)
+                for change in changes(old_field, new_field, arrow, depth + 1)
             ]
         case SetValue(old_items), SetValue(new_items) if _is_long(before, after):
             return _members(dict.fromkeys(old_items, 1), dict.fromkeys(new_items, 1))
         case BagValue(old_counts), BagValue(new_counts):
             return _members(dict(old_counts), dict(new_counts))
         case SeqValue(), SeqValue() if _is_long(before, after):
-            return _elements(before, after, arrow)
+            return _elements(before, after, arrow, depth)
         case _:
             return [Change("", f"{brief(before)} {arrow} {brief(after)}")]
 
@@ -90,12 +95,12 @@ def _is_long(before: ShownValue, after: ShownValue) -> bool:
 
 
 def _entries(
-    old: dict[ShownValue, ShownValue], new: dict[ShownValue, ShownValue], arrow: str, *, joins_keys: bool
+    old: dict[ShownValue, ShownValue], new: dict[ShownValue, ShownValue], arrow: str, depth: int, *, joins_keys: bool
 ) -> list[Change]:
     """Entries that were added, changed and removed. With `joins_keys`, keys with equal changes share one line."""
     alike: dict[tuple[tuple[Change, ...], ShownValue], list[ShownValue]] = {}
     for key, before in old.items():
-        if found := tuple(changes(before, new.get(key, before), arrow)):
+        if found := tuple(changes(before, new.get(key, before), arrow, depth + 1)):
             alike.setdefault((found, None if joins_keys else key), []).append(key)
     return [
         *(Change(selector(key), f"+ {brief(value)}") for key, value in new.items() if key not in old),
@@ -115,7 +120,7 @@ def _members(before: dict[ShownValue, int], after: dict[ShownValue, int]) -> lis
     return [Change("", ", ".join(marks))]
 
 
-def _elements(before: SeqValue, after: SeqValue, arrow: str) -> list[Change]:
+def _elements(before: SeqValue, after: SeqValue, arrow: str, depth: int) -> list[Change]:
     """Changes of a sequence that was extended, truncated, or changed at some positions."""
     old, new, first = before.items, after.items, after.first
     common = min(len(old), len(new))
@@ -128,5 +133,5 @@ def _elements(before: SeqValue, after: SeqValue, arrow: str) -> list[Change]:
     return [
         Change(f"[{first + i}]{change.path}", change.text)
         for i in range(common)
-        for change in changes(old[i], new[i], arrow)
+        for change in changes(old[i], new[i], arrow, depth + 1)
     ]

@@ -8,7 +8,7 @@ from quorate.source import Span
 from quorate.support.budget import Budget
 from quorate.tla.direct.lowering import Lowering
 from quorate.tla.direct.runtime import Kernel, NoValue, Remarks, opened
-from quorate.tla.errors import TooLarge, Unsupported
+from quorate.tla.errors import TooLarge, Unsupported, false_assumption
 from quorate.tla.loading import LoadedModule
 
 BRIEF_WORK = 100_000
@@ -16,13 +16,16 @@ BRIEF_WORK = 100_000
 
 
 def check_long_assumptions(module: LoadedModule, remarks: Remarks, budget: Budget) -> None:
-    """Reduces those that are `unchecked`. Only the reference says that one is false, so it raises that Refusal."""
+    """Reduce those that are `unchecked`. Raises Undefined if one is false."""
     model, true = module.model, set[Span]()
     lowering = Lowering(model.config.model_values(model.order))
     with opened(Kernel.PLAIN, lowering, model.order, budget, remarks) as runtime:
         for each in (each for each in model.assumptions if each.body.span in module.unchecked):
             with suppress(Unsupported, TooLarge, NoValue):
-                if runtime.constant(lowering.node(each.body, {})) is True and each.body.span:
+                if (value := runtime.constant(lowering.node(each.body, {}))) is False:
+                    module.unchecked = []  # the error replaces the warnings
+                    raise false_assumption(each.body.span)
+                if value is True and each.body.span:
                     true.add(each.body.span)
         remarks.add(runtime)
     module.unchecked = module.reference.check_assumptions(known=true)

@@ -21,6 +21,7 @@ from quorate.tla.direct.runtime import Kernel, NoValue, Remark, Remarks, opened
 from quorate.tla.direct.searches import Searches
 from quorate.tla.direct.stepping import Stepper
 from quorate.tla.direct.system import System
+from quorate.tla.errors import UnsupportedProperty
 from quorate.tla.loading import Doubt, LoadedModule, deep_calls
 from quorate.tla.request import Request
 from quorate.verdict import Assurance, PropertyResult, Status, Verdict
@@ -48,8 +49,11 @@ class DirectCheck:
             self._model, config = self.module.model, self.module.model.config
             self._remarks.places[Remark.TIE] |= dict.fromkeys(self.module.reference.ambiguous)
             named = {each.text for each in (*config.invariants, *config.properties, *config.postcondition)}
-            if not {each.text for each in config.postcondition} <= {*request.without} <= named:
-                raise Unavailable("it has a `POSTCONDITION`, or leaves out a part of the specification")
+            for word in (each for each in config.postcondition if each.text not in request.without):
+                hint = f"delete it, or leave it out with `--without {word.text}`"
+                raise UnsupportedProperty("`POSTCONDITION` is not supported", word.span, hint)
+            if not {*request.without} <= named:
+                raise Unavailable("it leaves out a part of the specification")
             self._system = System(self._model, request.without) if self.module.has_behaviour or named else None
         self.name = self._model.modules.root.name
 
@@ -90,7 +94,7 @@ class DirectCheck:
     def hunt(self, plan: Hunt, options: Options, progress: OnProgress = None) -> Verdict:
         """Raises as `verdict`. A hunt for fair runs needs the translation."""
         if self._system is None or self._system.liveness:
-            raise Unavailable("it has no behaviour, or a liveness property")
+            raise Unavailable("it has a liveness property" if self._system else "it has no behaviour")
         return self._decided(options, False, lambda searches, open_: searches.hunt(open_, plan, options, progress))
 
     def simulate(self, walks: Walks, options: Options, progress: OnProgress = None) -> Verdict:

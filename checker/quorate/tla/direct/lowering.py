@@ -12,7 +12,8 @@ from quorate.tla.direct.statements import Statements, with_arms
 from quorate.tla.direct.unlisted import Unlisted
 from quorate.tla.errors import BadModule, TooLarge, Unsupported, UntranslatedLevel
 from quorate.tla.resolve.closures import Closure
-from quorate.tla.resolve.expressions import Binder, Definition, Expr, Instantiation, Level, Op
+from quorate.tla.resolve.expressions import Binder, Definition, Expr, Instantiation, Level, Op, reachable_from
+from quorate.tla.resolve.primes import primed_parameters
 from quorate.tla.values import LEVEL, PRINTING, ModelValue
 
 _MOST_INSTANCES = 64
@@ -192,7 +193,7 @@ class Lowering:
         shown, *others = e.args
         result = self.node(others[0], env) if others else self.graph.true
         operators = (each.definition for each in _operators(env[name] for name in shown.facts.free))
-        if any(isinstance(each, Expr) and each.op is Op.UNSUPPORTED for each in _reachable([shown, *operators])):
+        if any(isinstance(each, Expr) and each.op is Op.UNSUPPORTED for each in reachable_from([shown, *operators])):
             return self.graph.node(Code.OPAQUE, result)
         return self.graph.node(Code.PRINT, self.node(shown, env), result)
 
@@ -300,15 +301,18 @@ class Lowering:
             raise Unsupported("a recursive temporal formula is not supported", g.span, "write it with `\\A` or `\\E`")
         operators = [*_operators([operator, *arguments])]
         may_prime = any(each.definition.facts.primes_names for each in operators)
+        primed = primed_parameters([each.definition for each in operators]) if may_prime else set()
         instances = self._recursions.setdefault(definition, {})
         outer = [key for key, each in instances.items() if each.body is None]
 
-        def is_fixed(argument: Meaning) -> bool:
+        def is_fixed(parameter: Binder, argument: Meaning) -> bool:
             """A formula keeps its branches, unless the recursion builds it."""
             is_given = not outer or any(argument in key for key in outer)
-            return (is_given and _has_branches(argument)) or not self._is_passed_by_value(argument, may_prime)
+            changing = PRIMES | VARIABLES if parameter in primed else PRIMES if may_prime else 0
+            return (is_given and _has_branches(argument)) or not self._is_passed_by_value(argument, changing)
 
-        fixed = [x if not definition.is_entry and is_fixed(x) else None for x in arguments]
+        pairs = zip(definition.parameters, arguments, strict=True)
+        fixed = [x if not definition.is_entry and is_fixed(parameter, x) else None for parameter, x in pairs]
         if (key := (operator, self._enabling, *fixed)) not in instances:
             self._check_nesting(definition)
             outside = self.reads([operator, *filter(None, fixed)])
@@ -327,8 +331,9 @@ class Lowering:
             message = f"each call of `{definition.name}` gets another operator, action or unlisted set"
             raise TooLarge(message, self.graph.span, "pass this argument on unchanged")
 
-    def _is_passed_by_value(self, argument: Meaning, may_prime: bool) -> bool:
-        if not isinstance(argument, Node) or (may_prime and argument.reads & (VARIABLES | PRIMES)):
+    def _is_passed_by_value(self, argument: Meaning, changing: int) -> bool:
+        """`changing` has the registers that can have other values where the operator reads the argument."""
+        if not isinstance(argument, Node) or argument.reads & changing:
             return False
         if argument.code in (Code.VARIABLE, Code.PRIMED):  # the operator may give it its value
             return False
@@ -338,7 +343,7 @@ class Lowering:
     def _mentioned(self, operators: Iterable[Operator]) -> int:
         """The variables that these operators, or any that they call, can read."""
         g, reads, own = self.graph, 0, self._enabling.variables if self._enabling else []
-        for each in _reachable([each.definition for each in operators]):
+        for each in reachable_from([each.definition for each in operators]):
             if isinstance(each, Definition):
                 reads |= g.variable(each).reads if each in own else 0
             elif each.op is Op.VARIABLE:
@@ -407,15 +412,4 @@ def _operators(meanings: Iterable[Meaning]) -> Iterable[Operator]:
 
 
 def _has_setting_with_state(e: Expr) -> bool:
-    return any(isinstance(each, Definition) and each.setting and each.facts.level for each in _reachable([e]))
-
-
-def _reachable(todo: list[Expr | Definition]) -> Iterator[Expr | Definition]:
-    """These, their parts, and the definitions that they call."""
-    seen = set[Expr | Definition]()
-    while todo:
-        if (found := todo.pop()) not in seen:
-            seen.add(found)
-            yield found
-            called = [found.data] if isinstance(found, Expr) and isinstance(found.data, Definition) else []
-            todo += (*found.args, *called) if isinstance(found, Expr) else [found.body]
+    return any(isinstance(each, Definition) and each.setting and each.facts.level for each in reachable_from([e]))

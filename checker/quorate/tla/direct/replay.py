@@ -60,10 +60,13 @@ class Replay:
         """The result without a trace, if the end of a run violates a claim of safety."""
         is_invariant = any(word.text == claim.origin for word in self._config.invariants)
         form = Form.NOW if is_invariant or claim.occasion is Occasion.INITIALLY else Form.ALWAYS
-        states = [*map(self.state, run[-2 if claim.occasion is Occasion.IN_STEPS else -1 :])]
+        is_of_step = claim.occasion is Occasion.IN_STEPS
+        states = [*map(self.state, run[-2 if is_of_step else -1 :])]
         if (reason := self._reference.why_false(claim.origin, states, len(states) - 1, {form})) is None:
             return None
-        clause = self.traces.clause(reason, is_of_step=claim.occasion is Occasion.IN_STEPS)
+        if is_of_step and len(states) == 2:  # the first false conjunct can be an invariant
+            reason = self._reference.why_step_is_false(claim.origin, *states) or reason
+        clause = self.traces.clause(reason, is_of_step=is_of_step)
         return replace(open_result(claim), status=Status.VIOLATED, clauses=(clause,))
 
     # --- findings -----------------------------------------------------------------------------------

@@ -50,6 +50,7 @@ class _Form(IntEnum):
 
 
 _NO_MEMORY, _NO_ROOM = 4, 6  # as in machine.h
+_MAX_NESTING = 1000  # reports need several calls of Python for each level
 _MOST_PARTS = 20_000_000  # the heap shares equal parts of a value, but Python visits each of them
 
 
@@ -117,6 +118,7 @@ class Runtime:
     def _open(self) -> None:
         self._values: dict[int, Value] = {}
         self._sizes: dict[int, int] = {}
+        self._depths: dict[int, int] = {}
         self._program: Program | None = None
         self.permutations = array("I")
         self.evaluator.open(self._budget.memory_left)
@@ -319,6 +321,10 @@ class Runtime:
             form, items = _Form(self._c.module_header(word)[0] & 7), self._items(word)
             self._values[word] = self._compound(form, items)
             self._sizes[word] = 1 + sum(self._sizes.get(each, 1) for each in items) if form < _Form.TEXT else 1
+            self._depths[word] = 1 + max((self._depths.get(each, 0) for each in items if form < _Form.TEXT), default=0)
+            if self._depths[word] > _MAX_NESTING:
+                message = f"a value is nested more than {_MAX_NESTING:,} levels deep"
+                raise TooLarge(message, None, "keep a chain in a sequence, or limit it with a `CONSTRAINT`")
             if self._sizes[word] > _MOST_PARTS:
                 raise TooLarge(f"a value has more than {_MOST_PARTS:,} parts", None, "limit it with a `CONSTRAINT`")
         return self._values[word]

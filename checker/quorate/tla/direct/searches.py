@@ -255,7 +255,10 @@ class Searches:
         """The verdict with the view and the symmetry that it assumes."""
         config, notes = self._config, list[str]()
         assumed = [f"VIEW {config.view.text}"] if config.view else []
-        if self._system.has_level and not config.view:
+        has_deadlock = any(each.kind == DEADLOCK_RESULT.kind for each in verdict.properties)
+        if limit := self._system.depth_limit(has_deadlock=has_deadlock):
+            verdict = replace(verdict, depth_limit=limit)
+        elif self._system.has_level and not config.view:
             assumed.append(f"VIEW <<{', '.join(self._system.model.variables)}>>")
             notes.append(
                 'as in TLC, states that differ only in `TLCGet("level")` are merged; '

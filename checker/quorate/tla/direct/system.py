@@ -11,6 +11,7 @@ from quorate.support.frozen import frozen
 from quorate.tla.configuration import Word
 from quorate.tla.direct.actions import Actions
 from quorate.tla.direct.graph import PRIMES, Code, Node, components
+from quorate.tla.direct.levels import LevelBounds
 from quorate.tla.direct.lowering import Lowering
 from quorate.tla.direct.statements import Mode
 from quorate.tla.direct.temporal import constant_set, on_stuttering
@@ -126,6 +127,24 @@ class System:
     @property
     def liveness(self) -> list[Claim]:
         return [each for each in self.claims if each.occasion is Occasion.IN_RUNS]
+
+    def depth_limit(self, *, has_deadlock: bool) -> str | None:
+        """Return the formula that bounds the level, if the module reads the level only in upper bounds.
+
+        A bound within `Next` causes deadlocks at higher levels, which a search does not reach.
+        """
+        if not self.has_level:
+            return None
+        bounds, config = LevelBounds(self.graph, self.variables[-1]), self.model.config
+        observers = [*(each.formula for each in self.claims), *self.view]
+        limits = [(each.name, each.formula) for each in self.constraints]
+        if has_deadlock:
+            observers.append(self.actions.statement)
+        elif word := config.next or config.specification:
+            limits.append((word.text, self.actions.statement))
+        if any(map(bounds.reads_level, observers)) or not all(bounds.is_upper_bound(n) for _, n in limits):
+            return None
+        return next((name for name, formula in limits if bounds.reads_level(formula)), None)
 
     def roots(self) -> Roots:
         """The model without goals, view and fairness."""

@@ -52,8 +52,30 @@ def arguments_in(m: Machine, t: Term, frame: Frame, seen: set[Term]) -> Iterator
     elif t.kind == "definition" and t.detail.scope.depth > 1 and not t.instances and t not in seen:
         seen.add(t)
         yield from arguments_in(m, m.body(t.detail, len(t.parts)), frame[: t.detail.scope.depth], seen)
-    for each in t.parts:
+    for each in used_parts(m, t):
         yield from arguments_in(m, each, frame, seen)
+
+
+def used_parts(m: Machine, t: Term) -> Sequence[Term]:
+    """Return the parts of a term, without the arguments that its definition never uses."""
+    if t.kind != "definition" or not t.parts or len(t.detail.parameters or ()) != len(t.parts):
+        return t.parts
+    if t.detail not in m.unused_slots:
+        m.unused_slots[t.detail] = set()  # a recursive call counts as a use of its arguments
+        slots = range(t.detail.scope.depth, t.detail.scope.depth + len(t.parts))
+        m.unused_slots[t.detail] = _unused_among({*slots}, m, m.body(t.detail, len(t.parts)))
+    return [each for slot, each in enumerate(t.parts, t.detail.scope.depth) if slot not in m.unused_slots[t.detail]]
+
+
+def _unused_among(slots: set[int], m: Machine, t: Term) -> set[int]:
+    """Return those of the `slots` that a term does not read. A `LET`, a `LAMBDA` or an instance may read any."""
+    is_local_call = t.kind == "definition" and t.detail.scope.depth > 1
+    if t.kind in ("let_in", "unsupported") or t.instances or is_local_call:
+        return set()
+    slots = slots - {t.detail.index} if t.kind == "parameter" else slots
+    for each in used_parts(m, t):
+        slots = slots and _unused_among(slots, m, each)
+    return slots
 
 
 def variable(m: Machine, t: Term) -> str | None:

@@ -11,7 +11,15 @@ from itertools import islice
 
 from quorate.source import Span
 from quorate.tla.configuration import Configuration
-from quorate.tla.errors import BadConfiguration, IncompleteAction, Refusal, TooLarge, Undefined, Unsupported
+from quorate.tla.errors import (
+    BadConfiguration,
+    IncompleteAction,
+    Refusal,
+    TooLarge,
+    Undefined,
+    Unsupported,
+    false_assumption,
+)
 from quorate.tla.modules import Module, Modules
 from quorate.tla.reference import calls, expressions, operators, sets, steps, temporal
 from quorate.tla.reference.machine import Machine, placed
@@ -106,16 +114,23 @@ class Evaluator:
         """
         unknown, self._machine.is_in_assumption = [], True
         for scope, node in self._root.context.assumptions:
-            if term(node, scope).span in known:
+            if (whole := term(node, scope)).span in known:
                 continue
-            try:
-                with self.limited(work), self._at(Term("assumption", node, scope), {}) as m:
-                    if not m.test(term(node, scope))(self._frame):
-                        raise Undefined("this assumption is false", None, "change the constants of the configuration")
-            except (Unsupported, TooLarge):
-                unknown.append(term(node, scope).span)
+            are_checked = [self._check_assumption(each, work) for each in _conjuncts_in(whole)]
+            if not all(are_checked):
+                unknown.append(whole.span)
         self._machine.is_in_assumption = False
         return unknown
+
+    def _check_assumption(self, conjunct: Term, work: int) -> bool:
+        """Return whether a conjunct of an assumption can be evaluated. Raises Undefined if it is false."""
+        try:
+            with self.limited(work), self._at(conjunct, {}) as m:
+                if not m.test(conjunct)(self._frame):
+                    raise false_assumption(conjunct.span)
+        except (Unsupported, TooLarge):
+            return False
+        return True
 
     def add_definition(self, module: Module, values: Iterable[ModelValue]) -> None:
         """Adds the only definition of a module to the root. It can name these model values."""
@@ -185,6 +200,14 @@ class Evaluator:
                 form = temporal.form_of(m, t, frame)
             if form in forms and not self._holds(t, frame, run, loop_from):
                 with self._on(t, run, loop_from) as m:
+                    return reason_for(m, t, frame, witnesses)
+        return None
+
+    def why_step_is_false(self, name: str, before: State, after: State) -> Reason | None:
+        """Return the reason for the first conjunct `[][A]_v` of a property that a step violates."""
+        for _, t, frame, witnesses in self._conjuncts_of(name, before):
+            with suppress(Undefined), self._on(t, [before, after], 1) as m:
+                if temporal.is_false_for_step(m, t, frame):
                     return reason_for(m, t, frame, witnesses)
         return None
 
@@ -284,3 +307,7 @@ class Evaluator:
             found.next.append((boxed.parts[0], inner))
         else:
             (found.temporal if temporal.is_temporal(m, t, set()) else found.init).append((t, frame))
+
+
+def _conjuncts_in(t: Term) -> list[Term]:
+    return [conjunct for part in t.parts for conjunct in _conjuncts_in(part)] if t.kind == "\\land" else [t]

@@ -48,6 +48,7 @@ class Machine:
         self.caller: Term | None = None
         self.enabling: Context | None = None
         self.steps: dict[Term, Any] = {}
+        self.unused_slots: dict[Definition, set[int]] = {}
         self._bodies: dict[tuple[Definition | Term, int], Term] = {}
         self._key = lru_cache(_MOST_KEYS)(order.key)
         self._sorted: dict[int, tuple[object, list[Any]]] = {}

@@ -7,7 +7,7 @@ from enum import Enum, auto
 from typing import NamedTuple, TypeAlias
 
 from quorate.tla.errors import Unsupported
-from quorate.tla.reference.calls import arguments_in, unfolded
+from quorate.tla.reference.calls import arguments_in, unfolded, used_parts
 from quorate.tla.reference.machine import AFTER, NOW, Machine, Rule, placed, taking
 from quorate.tla.reference.scopes import Slot
 from quorate.tla.reference.sets import bindings
@@ -47,7 +47,7 @@ def is_temporal(m: Machine, t: Term, seen: set[Term]) -> bool:
     if t.kind in RULES or (t.kind == "unsupported" and any(c.type.startswith("temporal") for c in t.node.children)):
         return True
     bodies = [m.body(t.detail, len(t.parts))] if t.kind == "definition" else []
-    return any(is_temporal(m, each, seen) for each in (*t.parts, *bodies))
+    return any(is_temporal(m, each, seen) for each in (*used_parts(m, t), *bodies))
 
 
 def _is_temporal_in(m: Machine, t: Term, frame: Frame) -> bool:
@@ -65,6 +65,15 @@ def form_of(m: Machine, t: Term, frame: Frame) -> Form:
     if not _is_temporal_in(m, whole, inner):
         return Form.NOW
     return Form.LATE if whole.kind != "\\always" or _is_temporal_in(m, whole.parts[0], inner) else Form.ALWAYS
+
+
+def is_false_for_step(m: Machine, t: Term, frame: Frame) -> bool:
+    """Whether a term is `[]A`, where A reads the next state and is false at the machine's position."""
+    if form_of(m, t, frame) is not Form.ALWAYS:
+        return False
+    always, inner = _bare_formula(m, t, frame)
+    m.reads = 0
+    return not m.test(always.parts[0])(inner) and bool(m.reads & AFTER)
 
 
 def bound_values(body: Term, frame: Frame) -> Witnesses:

@@ -6,6 +6,7 @@ from collections.abc import Container, Iterator, Mapping
 from dataclasses import dataclass
 from typing import Any, TypeAlias
 
+from quorate.source import Span
 from quorate.support.plurals import count
 from quorate.tla.errors import BadModule, TooLarge
 from quorate.tla.resolve.expressions import Binder, Definition, Expr, Level, Op
@@ -127,7 +128,7 @@ class Closure:
             if (found.op is Op.CALL and found.expr.data in kept) or (following := found.behind()) is None:
                 return found
             found = following
-        raise TooLarge("this definition is defined by itself", self.expr.span, "give the recursion an end")
+        raise _endless(self.expr.span)
 
     def variable(self, mapped: Mapping[Definition, str] = _NONE) -> str | None:
         """The variable that it stands for. The `mapped` definitions count as variables with these names."""
@@ -136,10 +137,13 @@ class Closure:
             found.expr.data if found.op is Op.VARIABLE else mapped.get(found.expr.data) if found.op is Op.CALL else None
         )
 
-    def items(self, mapped: Mapping[Definition, str] = _NONE) -> list[Closure]:
+    def items(self, mapped: Mapping[Definition, str] = _NONE, depth: int = 0) -> list[Closure]:
         """The items of nested tuples, as in `UNCHANGED vars`."""
-        found = self.unfolded(mapped)
-        return [item for part in found.parts for item in part.items(mapped)] if found.op is Op.TUPLE else [self]
+        if (found := self.unfolded(mapped)).op is not Op.TUPLE:
+            return [self]
+        if depth > _MOST_UNFOLDINGS:
+            raise _endless(found.expr.span)
+        return [item for part in found.parts for item in part.items(mapped, depth + 1)]
 
     def variables(self, mapped: Mapping[Definition, str], *, primed: bool) -> set[str]:
         """The variables that it mentions, or only the `primed` ones. A recursion may prime all of its arguments."""
@@ -182,6 +186,11 @@ class Closure:
             return any(each.is_unlisted(depth - 1) for each in sets.parts[-1 if sets.op is Op.IMAGE else 0 :])
         count = {Op.FILTER: 1, Op.DIFFERENCE: 1, Op.UNION: 2, Op.INTERSECTION: 2}.get(expr.op, 0)
         return any(each.is_unlisted(depth - 1) for each in self.parts[:count])
+
+
+def _endless(span: Span | None) -> TooLarge:
+    hint = "give the recursion an end; a setting `A <- B` also replaces the `A` within `B`"
+    return TooLarge("this definition is defined by itself", span, hint)
 
 
 def known(value: Value) -> Closure:

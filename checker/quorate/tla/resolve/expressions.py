@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 from enum import Enum, IntEnum, auto
 from functools import cached_property
@@ -140,6 +140,17 @@ class Instantiation:
     def substitutes(self) -> bool:
         """Whether it, or an instance around it, has variables."""
         return bool(self.variables or (self.outer and self.outer.substitutes))
+
+
+def reachable_from(todo: list[Expr | Definition]) -> Iterator[Expr | Definition]:
+    """Yield these, their parts, and the definitions that they call."""
+    seen = set[Expr | Definition]()
+    while todo:
+        if (found := todo.pop()) not in seen:
+            seen.add(found)
+            yield found
+            called = [found.data] if isinstance(found, Expr) and isinstance(found.data, Definition) else []
+            todo += (*found.args, *called) if isinstance(found, Expr) else [found.body]
 
 
 _LEVELS = {

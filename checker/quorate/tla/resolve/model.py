@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 import shlex
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from contextlib import suppress
 from typing import NamedTuple, TypeAlias
 
 from tree_sitter import Node
@@ -12,10 +13,10 @@ from tree_sitter import Node
 from quorate.source import Span, did_you_mean
 from quorate.support.plurals import count
 from quorate.tla.configuration import Configuration, Setting, Word
-from quorate.tla.errors import BadConfiguration, BadModule, Refusal, Unsupported, UntranslatedLevel
+from quorate.tla.errors import BadConfiguration, BadModule, Refusal, UnknownName, Unsupported, UntranslatedLevel
 from quorate.tla.modules import Module, Modules, text_of
 from quorate.tla.resolve.closures import Closure
-from quorate.tla.resolve.expressions import Binder, Definition, Expr, Instantiation, Level, Op
+from quorate.tla.resolve.expressions import Binder, Definition, Expr, Instantiation, Level, Op, reachable_from
 from quorate.tla.resolve.hidden_names import HiddenNames
 from quorate.tla.resolve.omitted import omitted
 from quorate.tla.resolve.reader import BUILT_IN, Reader, key_of, literal, refused
@@ -82,6 +83,17 @@ class Model(Reader):
             if not constant.parameters and constant.span and self._replaced[constant.span].facts.level:
                 hint = "replace it by a definition without variables"
                 raise BadConfiguration(f"the setting of the constant `{name}` reads a variable", constant.span, hint)
+
+    def check_names_in_assumptions(self) -> None:
+        """Raise the error for a misspelt name or a wrong call in an `ASSUME`, which would leave it unchecked."""
+        mistakes = BadModule if self.modules.has_unknown_operators else (BadModule, UnknownName)
+        refusals = list[Refusal]()
+        for assumption in self.assumptions:
+            with suppress(Unsupported):
+                parts = (each for each in reachable_from([assumption]) if isinstance(each, Expr))
+                refusals += (each.data for each in parts if isinstance(each.data, mistakes))
+        if refusals:
+            raise refusals[0]
 
     def sizes(self) -> tuple[tuple[str, str], ...]:
         """The settings for reports. A set of model values is shown by its size. `a = a` is left out."""

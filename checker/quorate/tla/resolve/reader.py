@@ -11,7 +11,7 @@ from tree_sitter import Node
 
 from quorate.source import Span, did_you_mean
 from quorate.support import plurals
-from quorate.tla.errors import HINTS, BadModule, Refusal, Unsupported, UntranslatedLevel
+from quorate.tla.errors import HINTS, BadModule, Refusal, UnknownName, Unsupported, UntranslatedLevel
 from quorate.tla.modules import text_of
 from quorate.tla.resolve.expressions import Binder, Definition, Expr, Op
 from quorate.tla.resolve.scopes import Instance, Meaning, Scope, child, children, name_of, symbol
@@ -320,4 +320,4 @@ def _unknown(name: str, scope: Scope, span: Span | None) -> Expr:
     while outer.parent:
         visible, outer = [*visible, *outer.names], outer.parent
     hint = did_you_mean(name, [*visible, *outer.names]) or "define it in the module"
-    return refused(Unsupported(f"{what} is not defined, or is an unsupported operator of a library", span, hint))
+    return refused(UnknownName(f"{what} is not defined, or is an unsupported operator of a library", span, hint))

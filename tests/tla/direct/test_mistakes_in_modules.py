@@ -1,0 +1,314 @@
+"""A mistake in a module is reported as what it is, and each line about a run is true."""
+
+import re
+from pathlib import Path
+from random import Random
+
+import pytest
+from quorate.check.modules import ModuleInstance
+from quorate.cli import run
+from quorate.export.tla import Exported
+from quorate.hunt.rounds import Hunt
+from quorate.report.text.exploration import answer
+from quorate.search.problem import Options
+from quorate.source import SpecError
+from quorate.tla.errors import Refusal
+from quorate.tla.importer import Import
+from quorate.tla.request import Request
+from quorate.verdict import Status
+
+from tests.catalogue import THOROUGH
+from tests.export.tlc import is_violated, needs_tlc, tlc
+from tests.tla.importing import direct_verdict_of, result_of, written
+
+pytestmark = [pytest.mark.compiler, pytest.mark.slow, pytest.mark.every_commit]
+
+_TWO = r"""VARIABLES x, y
+vars == <<x, y>>
+Init == x = 0 /\ y = 0
+Wait == x = 0 /\ x' = 1 /\ y' = y
+Send(k) == x = k /\ x' = x + 1
+Next == (Wait \/ \E k \in 1..2 : Send(k)) /\ y' = y
+"""
+_COUNTER = "VARIABLE x\nInit == x = 0\nNext == x < 3 /\\ x' = x + 1\n"
+
+
+def checked(directory, text, **request):
+    return ModuleInstance(Request(written(directory, text), **request)).check(Options(threads=1, stop_at_first=False))
+
+
+def error_of(verdict):
+    (error,) = (each for each in verdict.violations if each.is_error)
+    return error
+
+
+_FAIRNESS = [
+    "WF_vars(Send(1))",
+    "SF_vars(Send(2))",
+    r"WF_vars(Wait) /\ WF_vars(Send(1))",
+    r"WF_vars(Next) /\ \A k \in 1..2 : WF_vars(Send(k))",
+    r"WF_vars(Wait \/ \E k \in 1..2 : Send(k))",
+    "WF_<<x + y>>(Send(1))",
+    r"\A k \in 0..2 : k > 1 => WF_vars(Send(k))",
+]
+
+
+@pytest.mark.parametrize(
+    ("fairness", "claim"),
+    [
+        *((each, "P == <>(x >= 0)\n-- PROPERTY P") for each in _FAIRNESS),
+        ("WF_vars(Next)", "P == WF_vars(Send(2))\n-- PROPERTY P"),
+        ("WF_vars(Next)", "P == <>(x = 1) \\/ []<>ENABLED <<Send(2)>>_vars\n-- PROPERTY P"),
+        ("WF_vars(Next)", "P == ENABLED <<Send(2)>>_vars \\/ TRUE\n-- INVARIANT P"),
+        ("WF_vars(Next)", "P == ENABLED (<<Send(2)>>_vars /\\ y' = y) \\/ TRUE\n-- INVARIANT P"),
+    ],
+)
+def test_an_action_must_give_each_variable_of_its_subscript_a_value(fairness, claim, tmp_path):
+    text = f"{_TWO}Spec == Init /\\ [][Next]_vars /\\ {fairness}\n{claim} SPECIFICATION Spec"
+    error = error_of(checked(tmp_path, text))
+    assert error.message.startswith("`Send` gives `y` no value") and error.place.line == 7
+
+
+def test_an_action_of_an_instance_must_give_each_of_its_variables_a_value(tmp_path):
+    text = f"{_TWO}I == INSTANCE M WITH a <- x, b <- y\nSpec == Init /\\ [][Next]_vars /\\ WF_vars(Next)\nP == I!Fair\n"
+    text += "-- SPECIFICATION Spec PROPERTY P\n++ M\nVARIABLES a, b\nGo == a = 0 /\\ a' = 1\nFair == WF_<<a, b>>(Go)\n"
+    assert error_of(checked(tmp_path, text)).message.startswith("`Go` gives `b` no value")
+
+
+@pytest.mark.parametrize("fairness", ["WF_x(Send(1))", "WF_vars(Send(7))", "WF_vars(Send(1) /\\ UNCHANGED y)"])
+def test_a_variable_may_be_left_out_where_tlc_does_not_need_it(fairness, tmp_path):
+    text = f"{_TWO}Spec == Init /\\ [][Next]_vars /\\ {fairness}\nP == <>(x >= 0) /\\ (ENABLED Send(1) ~> x = 2)\n"
+    verdict = checked(tmp_path, text + "-- SPECIFICATION Spec PROPERTY P")
+    assert not any(each.is_error for each in verdict.properties)
+    assert verdict.properties[0].status is (Status.VIOLATED if "7" in fairness else Status.HOLDS)
+
+
+@pytest.mark.parametrize(("last", "warns"), [("", True), (" /\\ UNCHANGED y", False)])
+def test_a_translation_warns_of_an_omission_beyond_its_samples(last, warns, tmp_path):
+    text = f"""VARIABLES x, y
+Step == IF x < 5000 THEN x' = x + 1 /\\ y' = y ELSE x' = 0{last}
+Spec == x = 0 /\\ y = 0 /\\ [][Step /\\ y' = y]_<<x, y>> /\\ WF_<<x, y>>(Step)
+Low == x <= 5000
+P == <>(x = 1)
+-- SPECIFICATION Spec PROPERTY P CONSTRAINT Low"""
+    messages = [each.message for each in Import(Request(written(tmp_path, text))).warnings]
+    assert messages == ["`Step` may give `y` no value, on which TLC stops"] * warns
+
+
+@pytest.mark.parametrize(
+    "relation",
+    [
+        r"Wait \/ Send(1)",
+        r"\E k \in 0..2 : (k = 0 /\ Wait) \/ Pass(k)",
+        r"x < 5 /\ (Wait \/ Send(1))",
+        "\\/ Wait\n         \\/ LET Go == Send(1) IN Go",
+    ],
+)
+def test_a_variable_without_a_value_names_its_action(relation, tmp_path):
+    text = f"{_TWO}Pass(k) == k > 0 /\\ Send(k)\nSteps == {relation}\nSpec == Init /\\ [][Steps]_vars\n"
+    error = error_of(checked(tmp_path, text + "-- SPECIFICATION Spec"))
+    name, line = ("Pass", 9) if "Pass" in relation else ("Send", 7)
+    assert (error.message, error.place.line) == (f"`{name}` gives `y` no value", line)
+
+
+@pytest.mark.parametrize(
+    ("assumption", "message"),
+    [
+        (r"\A s \in SUBSET (1..20) : Cardinality(s) < 3", "assumption is false"),
+        (r'TLCGet("config").worker = 1 /\ N > 1', "assumption is false"),
+        ("M > 1", "`M` is not defined"),
+        (r"N = 1 \/ M > 1", "`M` is not defined"),
+        ("Large", "`Limt` is not defined"),
+        ("Named == Twice(N, N) > 1", "does not take 2 arguments"),
+    ],
+)
+def test_a_wrong_assumption_is_an_error(assumption, message, tmp_path):
+    text = f"CONSTANT N\nLarge == N > Limt\nTwice(a) == 2 * a\nASSUME {assumption}\n{_COUNTER}-- CONSTANT N = 1"
+    with pytest.raises(Refusal, match=message):
+        checked(tmp_path, text)
+
+
+def test_an_assumption_with_a_missing_operator_of_the_library_is_a_warning(tmp_path):
+    module = ModuleInstance(Request(written(tmp_path, f"ASSUME JavaTime > 0\n{_COUNTER}")))
+    assert result_of(module.check(Options(threads=1))) == "4" and [each.code for each in module.warnings] == ["Q1109"]
+
+
+@pytest.mark.parametrize("engine", ["auto", "interpreter"])
+def test_a_false_assertion_is_called_that(engine, tmp_path):
+    path = written(tmp_path, _COUNTER.replace("x < 3", 'Assert(x < 2, "too high")'))
+    verdict = ModuleInstance(Request(path)).check(Options(threads=1), engine=engine)
+    assert answer(verdict)[0] == "violated: failed assertion after 2 steps"
+
+
+@pytest.mark.parametrize(
+    "formula",
+    [r"[](x < 2) /\ [][x' # 2]_x", r"[][x' # 2]_x /\ [](x < 2)", r"\A i \in {2} : [](x < i) /\ [][x' # 2]_x"],
+)
+def test_each_part_of_a_property_shows_its_own_clause(formula, tmp_path):
+    verdict = checked(tmp_path, f"{_COUNTER}P == {formula}\n-- PROPERTY P")
+    clauses = {each.name: each.clauses[0].text for each in verdict.violations}
+    assert clauses["P_step"] == "[][x' # 2]_x" and clauses["P_invariant"].startswith("[](x < ")
+
+
+@pytest.mark.parametrize(
+    ("formula", "section"),
+    [
+        ("[](First(x < 2, <>(x = 5)))", "PROPERTY"),
+        ("[](Second([]TRUE, x < 2))", "PROPERTY"),
+        ("First(x < 2, <>(x = 5))", "INVARIANT"),
+        (r"\A i \in {2} : [](First(x < i, x = 1 ~> x = 2))", "PROPERTY"),
+    ],
+)
+def test_an_argument_that_is_not_used_can_be_temporal(formula, section, tmp_path):
+    text = f"{_COUNTER}First(a, b) == a\nSecond(a, b) == First(b, a)\nP == {formula}\n-- {section} P"
+    assert [len(each.trace.steps) for each in checked(tmp_path, text).violations] == [2]
+
+
+def test_a_refusal_has_the_first_reason(tmp_path):
+    text = f"{_COUNTER}P == ~(x = 1 ~> x = 0)\nAfter == TRUE\n-- PROPERTY P POSTCONDITION After"
+    with pytest.raises(Refusal, match="`POSTCONDITION` is not supported"):
+        checked(tmp_path, text)
+    module = ModuleInstance(Request(written(tmp_path, text), without=("After",)))
+    assert result_of(module.check(Options(threads=1))) == "violated"
+    with pytest.raises(Refusal, match="needs a translation, because it has a liveness property"):
+        module.hunt(Hunt(rounds=1), Options(threads=1))
+
+
+@pytest.mark.parametrize(
+    "setting", ["vars <- MoreVars", "Init <- MoreInit", "Next <- MoreNext", "Spec <- MoreSpec", "Inv <- MoreInv"]
+)
+def test_a_setting_that_contains_itself_is_refused(setting, tmp_path):
+    text = f"""{_COUNTER}vars == <<x>>
+Spec == Init /\\ [][Next]_vars
+Inv == x < 9
+MoreVars == <<vars, x>>
+MoreInit == Init /\\ TRUE
+MoreNext == Next \\/ FALSE
+MoreSpec == Spec /\\ WF_x(Next)
+MoreInv == Inv /\\ TRUE
+-- SPECIFICATION Spec INVARIANT Inv CONSTANT {setting}"""
+    with pytest.raises(SpecError) as refusal:
+        module = ModuleInstance(Request(written(tmp_path, text)))
+        assert not module.warnings and module.check(Options(threads=1))
+    assert refusal.value.diagnostics[0].code == "Q1106"
+
+
+@pytest.mark.parametrize(
+    ("formula", "section", "is_depth"),
+    [
+        ("Level < 4", "CONSTRAINT", True),
+        (r"x < 50 /\ 3 >= Level", "CONSTRAINT", True),
+        (r"Level \in 1..3", "CONSTRAINT", True),
+        ("~(Level - 1 > 2)", "CONSTRAINT", True),
+        ("IF Level < 4 THEN TRUE ELSE FALSE", "CONSTRAINT", True),
+        ("Level' < 4", "ACTION_CONSTRAINT", True),
+        (r"Level \in 1..3 \/ Level = 5", "CONSTRAINT", False),
+        ("Level # 4", "CONSTRAINT", False),
+        ("0 - Level > -4", "CONSTRAINT", False),
+        (r"Level < 4 /\ x < Level + 9", "CONSTRAINT", False),
+        ("Level < 4", "INVARIANT Shallow CONSTRAINT", False),
+    ],
+)
+def test_an_upper_bound_on_the_level_is_a_depth(formula, section, is_depth, tmp_path):
+    text = f"""VARIABLE x
+Level == TLCGet("level")
+Init == x = 0
+Next == x' = x + 1 \\/ x' = x + 2
+Shallow == Level < 9
+Short == {formula}
+-- {section} Short"""
+    verdict = checked(tmp_path, text + "\nInv == x < 99\n-- INVARIANT Inv")
+    assert (verdict.census.states, verdict.assumes_view) == (5, not is_depth)
+    assert ("depth 2, within the depth that `Short` allows" in answer(verdict)[0]) == is_depth
+
+
+@pytest.mark.parametrize(("deadlock", "limit"), [("FALSE", "Next"), ("TRUE", "")])
+def test_a_bound_on_the_level_within_next_can_hide_a_deadlock(deadlock, limit, tmp_path):
+    text = 'VARIABLE x\nInit == x = 0\nNext == TLCGet("level") < 9 /\\ x\' = 1 - x\nInv == x < 2\n'
+    verdict = checked(tmp_path, text + f"-- INVARIANT Inv CHECK_DEADLOCK {deadlock}")
+    assert (verdict.depth_limit, verdict.assumes_view) == (limit, not limit)
+
+
+@pytest.mark.parametrize("link", ["[parent |-> tip, height |-> n]", "<<n, tip>>", "{tip}"])
+def test_a_run_with_a_deeply_nested_value_is_shown(link, tmp_path, capsys):
+    text = f"VARIABLES tip, n\nInit == tip = {{}} /\\ n = 0\nNext == tip' = {link} /\\ n' = n + 1\nInv == n < 260"
+    assert run(["check", written(tmp_path, text + "\n-- INVARIANT Inv"), "--jobs", "1"]) == 1
+    report = capsys.readouterr().out
+    assert "violated: Inv after 260 steps" in report and len(report) < 1_000_000
+
+
+def test_a_run_with_a_deep_recursion_is_repeated(tmp_path):
+    text = f"total[n \\in Nat] == IF n = 0 THEN 0 ELSE 1 + total[n - 1]\n{_COUNTER}Inv == total[1500 + x] < 1503"
+    assert result_of(direct_verdict_of(written(tmp_path, text + "\n-- INVARIANT Inv"))) == "violated"
+
+
+# --- random mistakes --------------------------------------------------------------------------------
+
+
+def module_with_mistakes(seed):
+    """Return a text whose branches may leave out `y`, and whose `ASSUME` may be wrong, and whether TLC stops on it."""
+    chance = Random(seed)
+    actions = {
+        name: [(chance.randrange(4), chance.randrange(4), chance.random() < 0.8) for _ in range(chance.randint(1, 3))]
+        for name in "ABC"
+    }
+    assumption = chance.choice(["N = 1"] * 10 + ["N = 2", "M = 1", r"N = 1 \/ M = 1", r"\A i \in 1..N : i > 1"])
+    observed, subscript = chance.choice(["A", "B", r"A \/ C", r"C \/ B"]), chance.choice(["vars"] * 3 + ["x"])
+    condition, enabled = f"{chance.choice('WS')}F_{subscript}({observed})", f"ENABLED <<{observed}>>_{subscript}"
+    fairness, claim = chance.choice(
+        [
+            (condition, "P == <>(x = 3)\n-- PROPERTY P"),
+            (f"WF_vars(Next) /\\ {condition}", "P == x = 1 ~> x = 0\n-- PROPERTY P"),
+            ("WF_vars(Next)", f"P == {condition}\n-- PROPERTY P"),
+            ("WF_vars(Next)", f"P == {enabled} \\/ TRUE\n-- INVARIANT P"),
+        ]
+    )
+    definitions = "".join(
+        f"{name} == "
+        + " \\/ ".join(f"(x = {a} /\\ x' = {b}" + " /\\ y' = y" * keeps + ")" for a, b, keeps in edges)
+        + "\n"
+        for name, edges in actions.items()
+    )
+    text = f"""CONSTANT N
+ASSUME {assumption}
+VARIABLES x, y
+vars == <<x, y>>
+{definitions}Next == (A \\/ B \\/ C) /\\ y' = y
+Spec == x = 0 /\\ y = 0 /\\ [][Next]_vars /\\ {fairness}
+{claim} SPECIFICATION Spec CONSTANT N = 1"""
+    reachable = [0]
+    for state in reachable:  # the list grows
+        reachable += {b for edges in actions.values() for a, b, _ in edges if a == state} - {*reachable}
+    tried = [edge for name in re.findall("[ABC]", observed) for edge in actions[name]]
+    first_outcomes = [
+        next((keeps for a, b, keeps in tried if a == x and (a != b or not keeps)), True) for x in reachable
+    ]
+    return text, assumption != "N = 1" or (subscript == "vars" and not all(first_outcomes))
+
+
+def outcome_of(path):
+    try:
+        verdict = ModuleInstance(Request(path)).check(Options(threads=1))
+    except Refusal:
+        return "error"
+    return "holds" if (result := result_of(verdict)).isdigit() else result
+
+
+@pytest.mark.parametrize("first", range(0, 600 if THOROUGH else 60, 60))
+def test_a_random_module_is_an_error_exactly_if_it_has_a_mistake(first, tmp_path):
+    outcomes = set()
+    for seed in range(first, first + 60):
+        text, has_mistake = module_with_mistakes(seed)
+        outcomes.add(outcome := outcome_of(written(tmp_path, text)))
+        assert (outcome == "error") == has_mistake, text
+    assert outcomes == {"error", "holds", "violated"}
+
+
+@pytest.mark.tlc
+@needs_tlc
+@pytest.mark.parametrize("seed", range(60))
+def test_tlc_has_the_same_outcome_for_a_random_mistake(seed, tmp_path):
+    path = Path(written(tmp_path, module_with_mistakes(seed)[0]))
+    output = tlc(Exported("Main", path.read_text(), {}), path.with_suffix(".cfg").read_text(), tmp_path)
+    theirs = "holds" if "No error has been found" in output else "violated" if is_violated(output) else "error"
+    assert outcome_of(str(path)) == theirs, output
