@@ -188,6 +188,7 @@ class _Writer:
         claims += self.given(F.QUEUE_ORDER, f"not {twice}", f"{twice} == (2 in positions({pings}))")
         lines = [line for i, c in enumerate(claims) for line in (f"invariant I{i}", f"    forall a, b in Node: {c}")]
         lines += ["step Rises", "    forall a in Node: old(a.level) <= a.level"]
+        lines += self.inductive_steps()
         lines += self.given(F.GHOST, "step Remembers", "    old(began) subset began")
         pinged = "sent Ping from a to b"
         lines += self.given(F.SENT, "step Stays", f"    forall a, b in Node: old({pinged}) => {pinged}")
@@ -196,6 +197,16 @@ class _Writer:
         lines += self.given(F.REFINEMENT, "refinement Agrees of consensus", "    Value = Node", chosen)
         never = "    chosen = {a in Node | a.level > 2}"
         return lines + self.given(F.REFINEMENT, "refinement Stutters of consensus", "    Value = Node", never)
+
+    def inductive_steps(self) -> list[str]:
+        """Step properties that hold from any state, so the prover decides them whatever the other claims are.
+
+        The invariants can be true and not inductive, since none describes the messages that wait for a sync.
+        """
+        pairs, pings = "forall a, b in Node where a != b", "flying Ping from a to b"
+        alone = ["step Alone", f"    {pairs}: a.level == old(a.level) or b.level == old(b.level)"]
+        travels = ["step Travels", f"    {pairs}: {pings} and not old({pings}) => b.peer == old(b.peer)"]
+        return [*self.given(F.AFTER_SYNC, *alone), *self.given(F.FLYING, *travels)]
 
     def taken(self) -> list[str]:
         if F.TAKEN not in self.features:
