@@ -1,4 +1,4 @@
-"""One small run of each command and of each kernel in C. This module is always in the quick tier."""
+"""One small run of each command and each kernel in C, also for TLA+. This module is always in the quick tier."""
 
 from __future__ import annotations
 
@@ -40,6 +40,20 @@ instance one
     allow deadlock
 """
 
+COUNT = r"""---- MODULE Count ----
+EXTENDS Naturals
+CONSTANT Last
+ASSUME Last \in Nat
+VARIABLE n
+Next == n' = IF n < Last THEN n + 1 ELSE 0
+Spec == n = 0 /\ [][Next]_n /\ WF_n(Next)
+InRange == n \in 0..Last
+Small == n < 3
+Returns == []<>(n = 0)
+Stays == <>[](n = 0)
+====
+"""
+
 FILES = {
     "door.spec": DOOR,
     "proved.spec": f"{DOOR}\nlemma OpenIsUnlocked\n    open => unlocked\n",
@@ -48,6 +62,11 @@ FILES = {
     "untidy.spec": replaced(DOOR, (" := ", ":=")),
     "Flip.tla": "---- MODULE Flip ----\nVARIABLE up\nInit == up = TRUE\nNext == up' = ~up\n====\n",
     "Flip.cfg": "INIT Init NEXT Next",
+    "Count.tla": COUNT,
+    "Count.cfg": "SPECIFICATION Spec CONSTANT Last = 2 INVARIANT InRange PROPERTY Returns",
+    "Small.cfg": "SPECIFICATION Spec CONSTANT Last = 3 INVARIANT Small",
+    "Stays.cfg": "SPECIFICATION Spec CONSTANT Last = 2 PROPERTY Stays",
+    "Range.cfg": "SPECIFICATION Spec CONSTANT Last = 2 INVARIANT InRange",
     "trace.ndjson": '{"action": "unlock"}\n{"action": "enter"}\n',
     "history.txt": "0 :invoke :write 1\n0 :ok :write 1\n1 :invoke :read nil\n1 :ok :read 2\n",
 }
@@ -80,6 +99,7 @@ COMPILED_RUNS = {
     "hunt idle.spec": (1, "Enters"),
     "simulate broken.spec": (1, "Safe"),
     "infer door.spec --jobs 1 --write": (0, "lemma"),
+    "prove Count.tla --config Range.cfg --jobs 1": (0, "proved for every"),
 }
 
 
@@ -99,6 +119,19 @@ def test_no_command_is_missing() -> None:
 def test_a_command_gives_its_answer(command: str, capsys: pytest.CaptureFixture[str]) -> None:
     expected, words = (RUNS | COMPILED_RUNS)[command]
     code, output = run(command.split()), "".join(capsys.readouterr())
+    assert code == expected and words in output, output
+
+
+@pytest.mark.compiler
+@pytest.mark.parametrize(
+    ("config", "expected", "words"),
+    [("Count", 0, "all 3 reachable states"), ("Small", 1, "n = 3"), ("Stays", 1, "Stays")],
+)
+def test_a_module_is_checked_without_a_translation(
+    config: str, expected: int, words: str, capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.delattr("quorate.tla.importer.import_instead")
+    code, output = run(["check", "Count.tla", "--config", f"{config}.cfg"]), "".join(capsys.readouterr())
     assert code == expected and words in output, output
 
 
