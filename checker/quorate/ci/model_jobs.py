@@ -47,11 +47,15 @@ def models_at(models: Sequence[ProjectModel], paths: Sequence[str]) -> list[Proj
 
 
 def unchecked_configurations(
-    settings: ProjectSettings, models: Iterable[ProjectModel], paths: Sequence[str]
+    settings: ProjectSettings, models: Sequence[ProjectModel], paths: Sequence[str]
 ) -> list[str]:
-    """Those of no model, unless `skip` has them. One that has the name of a module is given as this module."""
+    """Those of no model, unless `skip` has them. One that has the name of a module is given as this module.
+
+    Without `paths`, they are looked for in those of the settings, and beside the files of the models.
+    """
     used = {each.request.config_path.resolve() for each in models}
-    places = [*map(Path, paths)] or [settings.root / each for each in settings.paths]
+    homes = sorted({Path(file).parent for each in models for file in (each.request.path, each.request.config_path)})
+    places = [*map(Path, paths)] or [*(settings.root / each for each in settings.paths), *homes]
     defaults = [shown_path(x) for each in paths if is_module(each) and (x := Request(each).config_path).is_file()]
     others = (each for each in (*configurations_in(places), *defaults) if Path(each).resolve() not in used)
     pairs = ((each, str(Path(each).with_suffix(".tla"))) for each in others)

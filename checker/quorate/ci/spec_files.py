@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator
 from pathlib import Path
 
 from quorate.ci.digests import start_of
-from quorate.source import Diagnostic, SpecError, has_spec_suffix, is_configuration
+from quorate.source import Diagnostic, Source, SpecError, has_spec_suffix, is_configuration
 from quorate.support.cache_directory import is_tracked
 
 _HEAD = re.compile(r"\s*+(?:#[^\n]*+\s*+)*+spec[^\S\n]+[^\W\d]")
@@ -16,7 +16,6 @@ _DECLARATION = re.compile(
     r"^(?:(?i:spec)|role|action|invariant|instance)[^\S\n]+\w+(?:[^\S\n]+extends .*|[^\S\n]*)$", re.M
 )
 _RPM = re.compile(r"^%(?:description|package)\b", re.M)
-_SECTION_OF_TLC = re.compile(r"^[^\S\n]*(?:SPECIFICATION|NEXT|CONSTANTS?)(?:\s+[\w\\(]|\s*\Z)", re.M)
 _SKIPPED = ("node_modules", "__pycache__", "venv")
 
 
@@ -39,15 +38,19 @@ def specs_at(paths: Iterable[Path]) -> tuple[str, ...]:
 
 def configurations_in(directories: Iterable[Path]) -> list[str]:
     """The files that look like configurations of TLC. Other tools use the suffix too."""
-    found = (file for each in directories for file in files_in(each) if is_configuration(file) and os.path.isfile(file))
-    return [shown_path(each) for each in found if each.with_suffix(".tla").exists() or _has_section_of_tlc(each)]
+    files = {shown_path(file): file for directory in directories for file in files_in(directory)}
+    found = (file for file in files.values() if is_configuration(file) and os.path.isfile(file))
+    return [shown_path(each) for each in found if each.with_suffix(".tla").exists() or _may_be_for_tlc(each)]
 
 
-def _has_section_of_tlc(path: Path) -> bool:
+def _may_be_for_tlc(path: Path) -> bool:
+    """A file that cannot be read counts too, so that it is named."""
+    from quorate.tla.configuration import is_meant_for_tlc
+
     try:
-        return bool(_SECTION_OF_TLC.search(start_of(path)))
+        return is_meant_for_tlc(Source(str(path), start_of(path)))
     except SpecError:
-        return False
+        return True
 
 
 def files_in(directory: Path) -> Iterator[Path]:

@@ -3,12 +3,15 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, field
+from difflib import get_close_matches
+from itertools import accumulate
 
 from quorate.source import Source, Span, did_you_mean
 from quorate.support.frozen import frozen
-from quorate.tla.errors import BadConfiguration, Unsupported
+from quorate.tla.errors import BadConfiguration, BadModule, Unsupported
 from quorate.tla.lexical import Places, separated
 from quorate.tla.values import ModelValue, Order, Value, mixes_kinds
 
@@ -68,7 +71,41 @@ _LISTS = {
 }  # fmt: skip
 _SECTIONS = frozenset({*_SINGLE, *_LISTS, "CONSTANT", "CONSTANTS", "CHECK_DEADLOCK", "_POSSIBLE"})
 _TOKEN = re.compile(r'"(?:[^"\\\n]|\\.)*"|<-|ACTION-CONSTRAINTS?|-?\w+(?:!\w+)*|\S')
+_NAME = r"\w*[A-Za-z][\w!]*"
 _DEEPEST = 20
+_DISTINCTIVE = ("SPECIFICATION", "CONSTANTS", "INVARIANTS", "CHECK_DEADLOCK", "ACTION_CONSTRAINTS", "POSTCONDITIONS")
+"""Unlike `init` or `alias`, these words begin no file of another tool, however they are spelled."""
+_FOREIGN_COMMENTS = ("#", ";", "//")
+
+
+def is_meant_for_tlc(source: Source) -> bool:
+    """Whether a text is meant as a configuration, even if it has errors. Other tools use the suffix `.cfg` too."""
+    code = source.text
+    if code.lstrip().startswith(("\\*", "(*")):
+        return True
+    with suppress(BadModule):  # a comment does not end
+        code = separated(source).code
+    lines = [_TOKEN.findall(line) for line in code.split("\n") if not line.lstrip().startswith(_FOREIGN_COMMENTS)]
+    words = [word for line in lines for word in line]
+    if not words or words[0] == "[":  # a section of an INI file
+        return False
+    is_distinctive = get_close_matches(words[0].upper(), _DISTINCTIVE, cutoff=0.85)
+    if is_distinctive and (words[0].isupper() or _is_before_name(words, 0)):
+        return True
+    # Keywords in another case count only if the text begins with one.
+    spelled = [*map(str.upper, words)] if words[0].upper() in _SECTIONS else words
+    heads = [
+        position for position, word in enumerate(spelled) if word in _SECTIONS and _is_before_name(words, position)
+    ]
+    line_starts = {0, *accumulate(map(len, lines))}
+    has_two_sections = len({spelled[position] for position in heads}) > 1
+    return has_two_sections or any(position in line_starts and words[position].isupper() for position in heads)
+
+
+def _is_before_name(words: Sequence[str], position: int) -> bool:
+    """Whether a name or the end follows a word, perhaps after a colon. The key of another tool has `=` after it."""
+    following = [word for word in words[position + 1 : position + 3] if word != ":"]
+    return not following or bool(re.fullmatch(_NAME, following[0]))
 
 
 def configuration(source: Source, overrides: Mapping[str, str]) -> Configuration:
@@ -167,7 +204,7 @@ class _Reader:
         return bool(self.words and self.words[-1].text == text and self.words.pop())
 
     def _name(self) -> Word:
-        return self._take(r"\w*[A-Za-z][\w!]*", "a name")
+        return self._take(_NAME, "a name")
 
     def _take(self, pattern: str, wanted: str) -> Word:
         if self.words and self.words[-1].text not in _SECTIONS and re.fullmatch(pattern, self.words[-1].text):
