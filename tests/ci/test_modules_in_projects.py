@@ -295,3 +295,46 @@ def test_a_watched_value_has_the_constants_of_its_verdict(quorate):
     tank = api.load("tla/Tank.tla")
     (violation,) = tank.watch(tank.check(sizes={"Most": 4}), "Most").violations
     assert set(violation.trace.watched[0].values) == {4}
+
+
+TICKETS = r"""---- MODULE Tickets ----
+EXTENDS Integers
+CONSTANT Atomic
+VARIABLES sold, saw
+Init == sold = 0 /\ saw = {}
+Buy == Atomic /\ sold < 1 /\ sold' = sold + 1 /\ UNCHANGED saw
+Peek(c) == ~Atomic /\ sold < 1 /\ saw' = saw \cup {c} /\ UNCHANGED sold
+Grab(c) == c \in saw /\ sold' = sold + 1 /\ saw' = saw \ {c}
+Next == Buy \/ \E c \in 1..4 : Peek(c) \/ Grab(c)
+Unseen == sold > 1 => saw = {}
+====
+"""
+RACY = """deny-warnings = true
+[[module]]
+path = "Tickets.tla"
+[[module]]
+path = "Tickets.tla"
+configs = ["Racy.cfg"]
+expect-violated = ["Unseen"]
+"""
+
+
+def test_an_expected_run_takes_its_actions_and_tests_its_implication(quorate):
+    write("Tickets.tla", TICKETS)
+    for name, atomic in (("Tickets", "TRUE"), ("Racy", "FALSE")):
+        write(f"{name}.cfg", f"INIT Init NEXT Next INVARIANT Unseen CONSTANT Atomic = {atomic} CHECK_DEADLOCK FALSE")
+    code, out, _ = quorate("ci", RACY)
+    assert code == 0 and "never" not in out
+    write("Tickets.tla", TICKETS.replace("Next == Buy", "Refund == sold > 9 /\\ Buy\nNext == Refund \\/ Buy"))
+    code, out, _ = quorate("ci")
+    assert code == 1 and "Refund is never taken in any fully explored instance" in out and "Grab is" not in out
+    assert out.endswith("2 instances, no proofs: all as expected, but `deny-warnings` fails for 1 file\n")
+
+
+@pytest.mark.parametrize("option", ["", "--no-liveness"])
+def test_a_translated_module_names_only_the_liveness_that_is_skipped(option, quorate):
+    write("ring/Ring.tla", RING.replace(" /\\ Extra", ""))
+    write("ring/Ring.cfg", "SPECIFICATION Spec INVARIANT Low PROPERTY Live_2")
+    code, out, _ = quorate(f"check ring/Ring.tla --engine interpreter {option}")
+    notes = [line.strip() for line in out.splitlines() if "--no-liveness" in line]
+    assert code == 0 and notes == ["not checked, because of `--no-liveness`: Live_2"] * bool(option)

@@ -251,7 +251,7 @@ def _of_diagnostic(diagnostic: Diagnostic, file: str) -> Finding:
 def remarks(results: Iterable[Result]) -> tuple[Finding, ...]:
     """Open entries, actions that no instance takes, implications that no instance tests, and unused lemmas.
 
-    Only fully explored instances count. An action or implication is reported only if no such instance covers it.
+    An action or implication is reported only if a fully explored instance lacks it, and no instance covers it.
     An unused lemma is only a note: the solver may find another proof elsewhere, and an extension may need the lemma.
     """
     by_file: dict[str, list[Verdict]] = {}
@@ -306,16 +306,20 @@ def _remarks(file: str, verdicts: list[Verdict], needed: set[Place]) -> Iterator
         whole = []
     # Time chooses the engine of a large instance, and so whether it is among these, and which actions it takes.
     level: Level = "note" if any(v.is_large for v in verdicts) else "warning"
+    searches = [v for v in verdicts if v.graph is None]
+    scope = "any instance" if len(whole) == len(searches) else "any fully explored instance"
     idle = _in_all([{a.name for a in v.census.actions if a.taken == 0} for v in whole])
+    idle -= {name for v in searches for name in _taken_actions(v)}
     for action in whole[0].census.actions if whole else ():
         if action.name in idle:
-            title = f"{action.name} is never taken in any instance"
+            title = f"{action.name} is never taken in {scope}"
             title += "; a bound may prevent it" if any(cut for v in whole for _, cut in v.census.bounds) else ""
             yield Finding("idle-action", level, file, title, title, action.name, action.place)
     untested = _in_all([{(c.text, c.place) for c in v.census.vacuous} for v in whole])
+    violated = [clause.text for v in searches for p in v.violations for clause in p.clauses]
     for clause in whole[0].census.vacuous if whole else ():
-        if (clause.text, clause.place) in untested:
-            title = f"vacuous: the left side of `{clause.text}` is never true in any instance"
+        if (clause.text, clause.place) in untested and not any(clause.text in text for text in violated):
+            title = f"vacuous: the left side of `{clause.text}` is never true in {scope}"
             yield Finding("untested-implication", level, file, title, title, clause.text, clause.place)
     qualified = [p for verdict in verdicts for p in verdict.qualified]
     for p in {p.name: p for p in qualified if p.vacuous or not p.only_within_bounds}.values():
@@ -332,6 +336,12 @@ def _remarks(file: str, verdicts: list[Verdict], needed: set[Place]) -> Iterator
             if places.get(name) not in needed:
                 title = f"no proof depends on the lemma {name}"
                 yield Finding("unused-lemma", "note", file, title, title, name, places.get(name))
+
+
+def _taken_actions(verdict: Verdict) -> Iterator[str]:
+    """The actions that a search has counted, also one that ended early, and those of its runs."""
+    yield from (action.name for action in verdict.census.actions if action.taken)
+    yield from (step.action for p in verdict.properties if p.trace is not None for step in p.trace.steps)
 
 
 def _in_all(sets: list[set[_T]]) -> set[_T]:

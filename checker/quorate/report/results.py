@@ -64,6 +64,11 @@ class Result:
         return unchecked(self.verdict, self.known, self.accepted)
 
     @property
+    def denies_warnings(self) -> bool:
+        """Whether this is the failure that `deny-warnings` adds for a file."""
+        return self.kind == "file" and self.outcome is Outcome.VIOLATED
+
+    @property
     def label(self) -> str:
         """The outcome in words."""
         is_gap = self.outcome is Outcome.KNOWN and self.verdict is not None and not self.verdict.failures

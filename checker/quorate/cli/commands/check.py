@@ -116,10 +116,12 @@ def command(
             budget=budget, stop_at_first=not go_on, deadlock=run.deadlock, arguments=run.arguments, **options
         )
         chosen = replace(chosen, symmetry=bool(chosen.symmetry)) if dump is not None else chosen
-        progress.wanted = checked = module.open_results(chosen, liveness=liveness)
+        progress.wanted = module.open_results(chosen, liveness=liveness)
         keep = None if dump is None else kept_of_module.append
         verdict = module.check(chosen, progress, engine=engine, liveness=liveness, storage=storage, keep=keep)
-        verdict = without_liveness_of(verdict, [x.name for x in module.open_results(chosen) if x not in checked])
+        if not liveness:
+            skipped = [result.name for result in module.open_results(chosen) if result.kind == "liveness"]
+            verdict = without_liveness_of(verdict, skipped)
         explored.append(
             _Explored(verdict, partial(module_graph, module), partial(state_dump.of_module, kept_of_module))
         )

@@ -100,7 +100,7 @@ def duration(result: Result) -> str:
 
 def tally(report: Report, style: Style) -> str:
     """One line of totals: what was checked, the outcomes, and how many results came from the cache."""
-    results = report.results
+    results = [r for r in report.results if not r.denies_warnings]
     files = len({r.file for r in results if r.file})
     instances = sum(r.kind == "instance" for r in results)
     proofs = sum(r.kind == "proof" for r in results)
@@ -114,6 +114,8 @@ def tally(report: Report, style: Style) -> str:
     else:
         text = ", ".join(f"{number} {label}" for label, number in labels.items())
         tone = "good" if outcomes <= {Outcome.PASSED, Outcome.KNOWN, Outcome.SKIPPED} else "bad"
+    if denied := len(report.results) - len(results):
+        text, tone = f"{text}, but `deny-warnings` fails for {count_or_no(denied, 'file')}", "bad"
     cached = sum(r.cached for r in results)
     known = f"; {cached} from the cache" if cached else ""
     return f"{looked}: {style.paint(text, tone)}{known}"  # type: ignore[arg-type]
