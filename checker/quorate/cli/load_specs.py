@@ -26,7 +26,7 @@ class LoadedSpecs:
     """The specs of files that could be loaded, and the errors of the others, in the order of the command line.
 
     `modules` has the instances of modules of TLA+ or else `proofs` has them, and `of_settings` has the warnings about
-    their settings.
+    their settings, and about modules without a configuration.
     """
 
     loaded: tuple[tuple[str, Loaded], ...]
@@ -118,7 +118,7 @@ def read_with_modules(
                 elif needs_config or requests[0].config or requests[0].config_path.exists():
                     modules += [ModuleInstance(each, watches) for each in requests]
                 else:
-                    check_syntax(requests[0])
+                    warnings += check_syntax(requests[0])
         except SpecError as error:
             refused.append((path, error.diagnostics))
     refused.sort(key=lambda pair: paths.index(pair[0]))

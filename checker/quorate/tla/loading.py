@@ -18,6 +18,7 @@ from quorate.tla.reference import Evaluator
 from quorate.tla.request import Request
 from quorate.tla.resolve.limits import drop_limiting_settings, drop_search_sections
 from quorate.tla.resolve.model import Model, check_hidden_names
+from quorate.tla.resolve.scope_check import find_scope_mistakes
 from quorate.tla.values import Order
 
 _MOST_CALLS = 8000
@@ -60,6 +61,7 @@ class LoadedModule:
         is_unlimited = request.for_proof and not request.keeps_limits
         self.dropped = drop_limiting_settings(modules, config, order) if is_unlimited else []
         self.model = Model(modules, config, order)
+        self._scope_mistakes = find_scope_mistakes(modules)
         self.reference = Evaluator(modules, config, order, is_exact, last_number if request.for_proof else None)
         self.unchecked = self.reference.check_assumptions(work)
         self._add_invariants("--invariant", "Invariant", request.invariants, request.without)
@@ -104,7 +106,7 @@ class LoadedModule:
                 )
                 hint = f"write a tuple of all variables, with `{name}`"
                 found.append(Diagnostic("Q1112", message, span, hint, severity=Severity.WARNING))
-        return found
+        return self._scope_mistakes + found
 
 
 @contextmanager
@@ -121,10 +123,11 @@ def deep_calls(path: str) -> Iterator[None]:
         sys.setrecursionlimit(limit)
 
 
-def check_syntax(request: Request) -> None:
-    """Raises a Refusal for the errors that need no configuration."""
+def check_syntax(request: Request) -> list[Diagnostic]:
+    """Returns the warnings that need no configuration, and raises a Refusal for such an error."""
     with deep_calls(request.path):
-        check_hidden_names(Modules(request.path, request.libraries))
+        check_hidden_names(modules := Modules(request.path, request.libraries))
+        return find_scope_mistakes(modules)
 
 
 def sources_of(modules: Modules, config: Configuration) -> tuple[Source, ...]:

@@ -1,0 +1,378 @@
+"""Warnings about names for which TLC's parser, SANY, refuses a module.
+
+The model finds a name anywhere in its module, has the standard operators built in, and reads only the definitions that
+it needs. This pass reads each of the user's modules from top to bottom, as SANY does. It ignores proofs.
+"""
+
+from __future__ import annotations
+
+from collections import ChainMap
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import TypeAlias
+
+from tree_sitter import Node
+
+from quorate.source import Diagnostic, Severity, did_you_mean
+from quorate.support.plurals import count
+from quorate.tla.modules import PROOFS, Module, Modules, text_of
+from quorate.tla.resolve.omitted import omitted
+from quorate.tla.resolve.scopes import child, children, name_of, symbol
+
+
+@dataclass(frozen=True)
+class _Declaration:
+    """For each parameter, the number of arguments that it takes, or None if unknown. An instance has `members`."""
+
+    arities: tuple[int, ...] | None = ()
+    members: _Exports | None = None
+
+
+@dataclass
+class _Exports:
+    """`INSTANCE` gets the `definitions` of a module, and `EXTENDS` also gets its `parameters`."""
+
+    definitions: dict[str, _Declaration] = field(default_factory=dict)
+    parameters: dict[str, _Declaration] = field(default_factory=dict)
+
+
+_Visible: TypeAlias = ChainMap[str, _Declaration]
+
+_VALUE, _UNARY, _BINARY = _Declaration(), _Declaration((0,)), _Declaration((0, 0))
+_ANY_ARITY = _Declaration(None)
+_UNLISTED = "…"
+"""A module with this entry may have any further name."""
+
+
+def _symbols(names: str, declaration: _Declaration = _BINARY) -> dict[str, _Declaration]:
+    return {f"\\{name}": declaration for name in names.split()}
+
+
+_LANGUAGE = {
+    **_symbols("lnot powerset union domain prime unchanged enabled always eventually", _UNARY),
+    **_symbols("land lor implies iff equiv eq neq in notin subseteq cup cap setminus times cdot leads_to plus_arrow"),
+}
+_BUILT_IN = {
+    "Naturals": {"Nat": _VALUE, **_symbols("plus minus mul pow div mod lt gt leq geq dots_2")},
+    "Integers": {"Int": _VALUE, "\\negative": _UNARY},
+    "Sequences": {
+        **dict.fromkeys(("Seq", "Len", "Head", "Tail"), _UNARY),
+        **dict.fromkeys(("Append", "\\circ"), _BINARY),
+        "SubSeq": _Declaration((0, 0, 0)),
+        "SelectSeq": _Declaration((0, 1)),
+    },
+    "FiniteSets": {"Cardinality": _UNARY},
+    "TLC": {"Assert": _BINARY, "ToString": _UNARY, **_symbols("map_to compose")},
+    "TLAPS": {_UNLISTED: _ANY_ARITY},
+}
+"""The names of the library that are neither in its files nor `omitted`."""
+_HOMES = {
+    **{name: module for module, names in _BUILT_IN.items() for name in names},
+    **dict.fromkeys(("Print", "PrintT", "Permutations", "SortSeq", *omitted("TLC")), "TLC"),
+    "IsFiniteSet": "FiniteSets",
+}
+_WITHOUT_BASES = frozenset({
+    "Naturals", "Sequences", "TLAPS", "Randomization", "Json", "CSV", "SVG", "GraphViz", "Toolbox", "HTML", "IOUtils",
+})  # fmt: skip
+"""TLC's copies of these modules extend nothing, unlike those of the library."""
+_PARTLY_KNOWN = ("Theorems", "Induction", "Apalache")
+"""The library lacks the names of the modules that end like this, and their bases depend on their version."""
+_ANYTHING = dict.fromkeys(_HOMES, _ANY_ARITY)
+
+_NUMBER_SETS = {"nat_number_set": "Nat", "int_number_set": "Int", "real_number_set": "Real"}
+_NAMES = frozenset({
+    "identifier_ref", "prev_func_val", "infix_op_symbol", "prefix_op_symbol", "postfix_op_symbol", *_NUMBER_SETS,
+})  # fmt: skip
+_CALLS = ("bound_op", "bound_nonfix_op")
+_DEFINITIONS = ("operator_definition", "function_definition", "module_definition")
+_LISTS_OF_NAMES = ("constant_declaration", "variable_declaration", "recursive_declaration")
+_UNITS_WITH_NAMES = (*_LISTS_OF_NAMES, *_DEFINITIONS, "assumption", "theorem")
+
+
+def find_scope_mistakes(modules: Modules) -> list[Diagnostic]:
+    """Returns the warnings about the user's modules, in the order of their places."""
+    check = _ScopeCheck(modules)
+    for name, module in modules.by_name.items():
+        if not module.in_library:
+            check.exports_of(name)
+    return sorted(check.warnings.values(), key=lambda warning: warning.order)
+
+
+class _ScopeCheck:
+    """Reads each module once."""
+
+    def __init__(self, modules: Modules) -> None:
+        self._modules = modules
+        self._exports: dict[str, _Exports] = {}
+        self.warnings: dict[tuple[str, str], Diagnostic] = {}
+
+    def exports_of(self, name: str) -> _Exports:
+        if name not in self._exports:
+            module = self._modules.by_name[name]
+            if module.is_nested:
+                self._exports[name] = _Exports({**_ANYTHING})
+            elif module.in_library:
+                self._exports[name] = self._read_library(module)
+            else:
+                self._exports[name] = _ModuleCheck(module, self).read_units()
+        return self._exports[name]
+
+    def _read_library(self, module: Module) -> _Exports:
+        names = {**_BUILT_IN.get(module.name, {}), **dict.fromkeys(omitted(module.name), _ANY_ARITY)}
+        for unit in children(module.node):
+            if unit.type in _DEFINITIONS:
+                names[name_of(child(unit, "name"))] = _declaration_of(unit)
+            elif unit.type == "extends" and module.name not in _WITHOUT_BASES:
+                for base in children(unit):
+                    names |= self.exports_of(text_of(base)).definitions
+        return _Exports(_ANYTHING | names if module.name.endswith(_PARTLY_KNOWN) else names)
+
+
+class _ModuleCheck:
+    """Reads one module of the user, and adds its warnings to those of the whole check."""
+
+    def __init__(self, module: Module, check: _ScopeCheck) -> None:
+        self._module, self._check = module, check
+
+    def read_units(self) -> _Exports:
+        exports, private = _Exports(), {**_LANGUAGE}
+        visible = ChainMap(exports.definitions, exports.parameters, private)
+        units = children(self._module.node)
+        for unit in units:
+            match unit.type:
+                case "extends":
+                    for base in (self._check.exports_of(text_of(name)) for name in children(unit)):
+                        exports.definitions |= base.definitions
+                        exports.parameters |= base.parameters
+                case "constant_declaration" | "variable_declaration":
+                    exports.parameters |= _declared(children(unit))
+                case "local_definition":
+                    private |= self._read_unit(children(unit)[0], visible)
+                case _:
+                    exports.definitions |= self._read_unit(unit, visible)
+        self._check_recursive_declarations(units)
+        return exports
+
+    def _read_unit(self, unit: Node, visible: _Visible) -> Mapping[str, _Declaration]:
+        """Checks a unit of the module or of a `LET`, and returns the names that it adds."""
+        names = children(unit, "name")
+        match unit.type:
+            case "recursive_declaration":
+                return _declared(children(unit))
+            case "instance":
+                return self._read_instance(unit, visible).definitions
+            case "module_definition":
+                inner = visible.new_child(_declared(children(unit, "parameter")))
+                members = self._read_instance(child(unit, "definition"), inner)
+                return {name_of(names[0]): _Declaration(_declaration_of(unit).arities, members)}
+            case "operator_definition":
+                self._check_expression(
+                    child(unit, "definition"), visible.new_child(_declared(children(unit, "parameter")))
+                )
+                return {name_of(names[0]): _declaration_of(unit)}
+            case "function_definition":
+                self._check_parts(unit, visible.new_child(_declared(names)))
+                return _declared(names)
+            case "assumption" | "theorem":
+                self._check_parts(unit, visible)
+                return _declared(names)
+        return {}
+
+    def _read_instance(self, instance: Node, visible: _Visible) -> _Exports:
+        name, *substitutions = children(instance)
+        exports = self._check.exports_of(text_of(name))
+        given = {name_of(children(each)[0]): children(each)[-1] for each in substitutions}
+        for parameter, declaration in exports.parameters.items():
+            if parameter in given:
+                self._check_argument(given[parameter], len(declaration.arities or ()), visible)
+            elif parameter not in visible and _UNLISTED not in visible:
+                what = "an operator" if parameter.startswith("\\") else f"`{parameter}`"
+                hint = "declare it before this `INSTANCE`, or substitute it with `WITH`"
+                self._warn(name, f"`{text_of(name)}` needs {what}, which is not defined here", hint)
+        return exports
+
+    def _check_recursive_declarations(self, units: Sequence[Node]) -> None:
+        """Each operator after `RECURSIVE` needs a later definition with as many parameters."""
+        announced: dict[str, Node] = {}
+        for unit in map(_without_local, units):
+            if unit.type == "recursive_declaration":
+                announced |= {name_of(operator): operator for operator in children(unit)}
+            elif unit.type in _DEFINITIONS and (operator := announced.pop(name_of(child(unit, "name")), None)):
+                number = len(children(unit, "parameter"))
+                if number != _count_placeholders(operator):
+                    message = f"`{text_of(operator)}` is defined with {count(number, 'parameter')}"
+                    self._warn(operator, message, "write one `_` for each parameter")
+        for operator in announced.values():
+            message = f"no definition of `{text_of(operator)}` follows this `RECURSIVE`"
+            self._warn(operator, message, "move `RECURSIVE` before the definition, or delete it")
+
+    # --- expressions --------------------------------------------------------------------------------
+
+    def _check_expression(self, node: Node, visible: _Visible) -> None:
+        match node.type:
+            case kind if kind in _NAMES or kind in _CALLS:
+                name, arguments = _split_call(node)
+                self._check_call(name, self._look_up(name, visible), arguments, visible)
+            case "bound_infix_op" | "bound_prefix_op" | "bound_postfix_op":
+                for part in node.named_children:
+                    if part == node.child_by_field_name("symbol"):
+                        self._look_up(part, visible)
+                    else:
+                        self._check_expression(part, visible)
+            case "prefixed_op" | "subexpression":
+                self._check_path(node, visible, is_operator=False)
+            case "let_in":
+                inner = visible.new_child()
+                for unit in children(node, "definitions"):
+                    inner |= self._read_unit(unit, inner)
+                self._check_recursive_declarations(children(node, "definitions"))
+                self._check_expression(child(node, "expression"), inner)
+            case "lambda":
+                *parameters, body = children(node)
+                self._check_expression(body, visible.new_child(_declared(parameters)))
+            case "assume_prove" | "inner_assume_prove":
+                inner = visible.new_child()
+                for part in children(node):
+                    self._check_expression(part, inner)
+                    if part.type == "new":
+                        inner |= _declared(
+                            [x for x in children(part) if x.type in ("identifier", "operator_declaration")]
+                        )
+            case "except_update":
+                path, value = children(node)
+                self._check_expression(path, visible)
+                self._check_expression(value, visible.new_child({"@": _VALUE}))
+            case "record_value":
+                self._check_expression(children(node)[0], visible)
+            case "label":
+                self._check_expression(children(node)[-1], visible)
+            case kind if kind not in ("except_update_record_field", "operator_declaration", "string", *PROOFS):
+                self._check_parts(node, visible)
+
+    def _check_parts(self, node: Node, visible: _Visible) -> None:
+        """The names that a node binds are visible in its parts, but not in the sets that they are from."""
+        parts = node.named_children
+        bounds = [part for part in parts if part.type == "quantifier_bound"] or [node]
+        patterns = [pattern for bound in bounds for pattern in children(bound, "intro")]
+        sets = [among for bound in bounds for among in children(bound, "set")] if patterns else []
+        names = [name for pattern in patterns for name in children(pattern) or [pattern]]
+        inner = visible.new_child(_declared(names)) if names else visible
+        for among in sets:
+            self._check_expression(among, visible)
+        for part in parts:
+            if part not in bounds and part not in sets:
+                self._check_expression(part, inner)
+
+    def _check_call(self, name: Node, callee: _Declaration, arguments: Sequence[Node], visible: _Visible) -> None:
+        arities = callee.arities
+        if arities is not None and len(arities) != len(arguments):
+            message = f"`{text_of(name)}` takes {count(len(arities), 'argument')}, but has {len(arguments)} here"
+            self._warn(name, message, "correct the call")
+            arities = None
+        for position, argument in enumerate(arguments):
+            self._check_argument(argument, None if arities is None else arities[position], visible)
+
+    def _check_argument(self, node: Node, arity: int | None, visible: _Visible) -> None:
+        """Checks an argument for a parameter that takes `arity` arguments itself, if that number is known."""
+        if arity != 0 and node.type in _NAMES:
+            arities = self._look_up(node, visible).arities
+            actual = None if arities is None else len(arities)
+        elif arity != 0 and node.type in ("prefixed_op", "subexpression"):
+            self._check_path(node, visible, is_operator=True)
+            actual = None
+        else:
+            self._check_expression(node, visible)
+            actual = len(children(node)) - 1 if node.type == "lambda" else 0
+        if arity is not None and actual not in (None, arity):
+            wanted = f"an operator with {count(arity, 'parameter')}" if arity else "a value"
+            self._warn(node, f"this argument must be {wanted}", "correct the call")
+
+    def _check_path(self, node: Node, visible: _Visible, *, is_operator: bool) -> None:
+        """Checks `I(a)!J!Op(b)`. After the first name that is not an instance, the path selects a subexpression."""
+        prefix, last = children(node)
+        steps = [*((children(step) or [step])[0] for step in children(prefix)), last]
+        names: Mapping[str, _Declaration] | None = visible
+        for step in steps:
+            name, arguments = _split_call(step)
+            callee = _ANY_ARITY
+            if names is visible and name.type in _NAMES:
+                callee = self._look_up(name, visible)
+            elif names is not None and name.type in _NAMES:
+                callee = names.get(_name_of_use(name), _ANY_ARITY)
+                if _name_of_use(name) not in names and _UNLISTED not in names:
+                    hint = did_you_mean(text_of(name), names) or "define it in that module, without `LOCAL`"
+                    self._warn(name, f"the instance has no definition `{text_of(name)}`", hint)
+            is_call = not is_operator and (step is last or callee.members is not None)
+            self._check_call(name, callee if is_call else _ANY_ARITY, arguments, visible)
+            names = callee.members.definitions if callee.members else None
+
+    # --- warnings -----------------------------------------------------------------------------------
+
+    def _look_up(self, use: Node, visible: _Visible) -> _Declaration:
+        """Returns the declaration of a name or a symbol. Warns if it has none."""
+        name = _name_of_use(use)
+        if (declaration := visible.get(name)) is not None:
+            return declaration
+        text, place = text_of(use), next(_declarations_around(use, name), None)
+        if place is not None and place.type == "operator_definition" and place.start_byte <= use.start_byte:
+            placeholders = ", ".join("_" for _ in children(place, "parameter"))
+            announced = f"{text}({placeholders})" if placeholders and use.type == "identifier_ref" else text
+            announced = f"_ {text} _" if name.startswith("\\") and placeholders == "_, _" else announced
+            message = f"`{text}` is used in its own definition"
+            self._warn(use, message, f"write `RECURSIVE {announced}` before the definition")
+        elif place is not None:
+            message = f"`{text}` is used before its declaration in line {self._module.span(place).line}"
+            self._warn(use, message, "move the declaration up; operators that call each other need `RECURSIVE`")
+        elif home := _HOMES.get(name):
+            message = f"`{text}` is defined in `{home}`, which `{self._module.name}` does not extend"
+            self._warn(use, message, f"add `{home}` to `EXTENDS`", subject=home)
+        elif _UNLISTED not in visible:
+            hint = did_you_mean(text, visible) or "define it before this place, or extend the module that has it"
+            self._warn(use, f"`{text}` is not defined here", "use it only in `EXCEPT`" if name == "@" else hint)
+        return _ANY_ARITY
+
+    def _warn(self, node: Node, message: str, hint: str, subject: str = "") -> None:
+        """Keeps the first warning of the module about each subject, which by default is the message."""
+        key = self._module.name, subject or message
+        if key not in self._check.warnings:
+            message, span = f"{message}, so TLC refuses the module", self._module.span(node)
+            self._check.warnings[key] = Diagnostic("Q1120", message, span, hint, severity=Severity.WARNING)
+
+
+def _name_of_use(use: Node) -> str:
+    return _NUMBER_SETS.get(use.type) or (name_of(use) if use.type in _NAMES else symbol(use))
+
+
+def _split_call(node: Node) -> tuple[Node, list[Node]]:
+    """Returns the operator and the arguments. A plain name has none."""
+    name, *arguments = children(node) if node.type in _CALLS else [node]
+    return name, arguments
+
+
+def _count_placeholders(name: Node) -> int:
+    return sum(part.type == "placeholder" for part in name.named_children)
+
+
+def _declared(names: Sequence[Node]) -> dict[str, _Declaration]:
+    """Returns the declarations for names such as `x` and `F(_, _)`."""
+    return {name_of(name): _Declaration((0,) * _count_placeholders(name)) for name in names}
+
+
+def _declaration_of(definition: Node) -> _Declaration:
+    return _Declaration(tuple(map(_count_placeholders, children(definition, "parameter"))))
+
+
+def _without_local(unit: Node) -> Node:
+    return children(unit)[0] if unit.type == "local_definition" else unit
+
+
+def _declarations_around(use: Node, name: str) -> Iterator[Node]:
+    """Yields the units that declare a name in each `LET` around a use, and in its module."""
+    ancestor = use.parent
+    while ancestor is not None:
+        for unit in map(_without_local, children(ancestor) if ancestor.type in ("let_in", "module") else ()):
+            if unit.type not in _UNITS_WITH_NAMES:
+                continue
+            if name in map(name_of, children(unit, None if unit.type in _LISTS_OF_NAMES else "name")):
+                yield unit
+        ancestor = ancestor.parent
