@@ -306,17 +306,17 @@ def _remarks(file: str, verdicts: list[Verdict], needed: set[Place]) -> Iterator
         whole = []
     # Time chooses the engine of a large instance, and so whether it is among these, and which actions it takes.
     level: Level = "note" if any(v.is_large for v in verdicts) else "warning"
-    searches = [v for v in verdicts if v.graph is None]
-    scope = "any instance" if len(whole) == len(searches) else "any fully explored instance"
+    partial = [v for v in verdicts if v.assurance is not Assurance.EXHAUSTIVE and v.graph is None]
+    scope = "any fully explored instance" if partial else "any instance"
     idle = _in_all([{a.name for a in v.census.actions if a.taken == 0} for v in whole])
-    idle -= {name for v in searches for name in _taken_actions(v)}
+    idle -= {name for v in partial for name in _taken_actions(v)}
     for action in whole[0].census.actions if whole else ():
         if action.name in idle:
             title = f"{action.name} is never taken in {scope}"
             title += "; a bound may prevent it" if any(cut for v in whole for _, cut in v.census.bounds) else ""
             yield Finding("idle-action", level, file, title, title, action.name, action.place)
     untested = _in_all([{(c.text, c.place) for c in v.census.vacuous} for v in whole])
-    violated = [clause.text for v in searches for p in v.violations for clause in p.clauses]
+    violated = [clause.text for v in partial for p in v.violations for clause in p.clauses]
     for clause in whole[0].census.vacuous if whole else ():
         if (clause.text, clause.place) in untested and not any(clause.text in text for text in violated):
             title = f"vacuous: the left side of `{clause.text}` is never true in {scope}"
@@ -339,7 +339,7 @@ def _remarks(file: str, verdicts: list[Verdict], needed: set[Place]) -> Iterator
 
 
 def _taken_actions(verdict: Verdict) -> Iterator[str]:
-    """The actions that a search has counted, also one that ended early, and those of its runs."""
+    """The actions that a search has counted, and those of its runs, which another engine may have found."""
     yield from (action.name for action in verdict.census.actions if action.taken)
     yield from (step.action for p in verdict.properties if p.trace is not None for step in p.trace.steps)
 
