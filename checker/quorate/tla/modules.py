@@ -19,6 +19,7 @@ from quorate.support.frozen import frozen_by_identity
 from quorate.tla.errors import BadModule, MissingModule, TooLarge, Unsupported
 from quorate.tla.lexical import Text, module_starts, read, separated
 from quorate.tla.nesting import DEEPEST, check_nesting
+from quorate.tla.one_line import on_one_line
 from quorate.tla.precedence import conflict, misread_prefix
 
 _STANDARD = frozenset({"Naturals", "Integers", "Sequences", "FiniteSets", "TLC", "TLAPS"})
@@ -67,6 +68,11 @@ class Module:
     def contains(self, span: Span) -> bool:
         is_within = self.node.start_point[0] < span.line + self.added_lines <= self.node.end_point[0] + 1
         return is_within and span.source is self.text.source
+
+    def offset(self, line: int, column: int) -> int:
+        """The number of bytes in its code before a place of its source."""
+        *before, own = _encoded_lines(self.text.code)[: line + self.added_lines]
+        return sum(map(len, before)) + len(before) + len(own.decode()[: column - 1].encode())
 
     def span(self, node: Node) -> Span:
         (line, column), (end_line, end_column) = node.start_point, node.end_point
@@ -121,9 +127,8 @@ class Modules:
     def code(self, span: Span) -> str:
         """The text of a span on one line, without comments."""
         module = next(each for each in (*self.by_name.values(), *self._added) if each.contains(span))
-        rows = module.text.code.split("\n")[module.added_lines :][span.line - 1 : span.end_line]
-        rows[-1] = rows[-1][: span.end_column - 1]
-        return " ".join(" ".join(rows)[span.column - 1 :].split())
+        start, end = module.offset(span.line, span.column), module.offset(span.end_line, span.end_column)
+        return on_one_line(module.text.code.encode(), module.node, start, end)
 
     def add_definition(self, name: str, expression: Source) -> Module:
         """A module that only defines a name as an expression. Raises a Refusal."""
