@@ -127,7 +127,7 @@ def test_a_small_nat_is_dropped_also_beside_a_local_instance(tmp_path):
     found = proof(
         tmp_path, text + "-- CONSTANT Nat <- Few INVARIANT Inv\n++ Lib\nLOCAL INSTANCE Naturals\nLeast == 1 - 1"
     )
-    assert answer(found)[0] == "proved for every size"
+    assert answer(found)[0] == "proved for every size; not covered: the setting Nat <- Few"
 
 
 def test_a_model_value_that_the_types_tell_apart_is_in_the_scope(tmp_path):

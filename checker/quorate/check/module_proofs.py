@@ -20,6 +20,7 @@ from quorate.source import Diagnostic, Source, SpecError
 from quorate.tla.errors import BadConfiguration, Unsupported, UnsupportedProperty
 from quorate.tla.importer import Import
 from quorate.tla.loading import deep_calls
+from quorate.tla.proofs.suggestions import drop_false_suggestions
 from quorate.tla.proofs.verdicts import ModuleVerdicts
 from quorate.tla.request import Request
 from quorate.tla.watching import ModuleWatcher
@@ -96,7 +97,7 @@ class ModuleProof:
                 prepared, replace(options, failures=None, explore=explore)
             )  # a stored run lacks its instance
             found = replace(found, notes=(*self._notes, *found.notes))
-            return self.verdicts().verdict(found, has_liveness=has_liveness)
+            return drop_false_suggestions(self.verdicts().verdict(found, has_liveness=has_liveness), self.request)
 
     def repair(self, found: ProofRepair, options: ProofOptions, tick: _Tick = _nothing) -> ProofRepair:
         """The lemmas that were `found` for the translation, as one definition. The module is proved with its text."""

@@ -25,6 +25,7 @@ from quorate.search.engine import Unavailable
 from quorate.source import SpecError
 from quorate.support.budget import STOPS, cause_of
 from quorate.verdict import InductionFailure, ObligationResult, Verdict
+from quorate.verdict.proof import UNPROVED_SUGGESTIONS
 
 _SECONDS = 10.0  # for one obligation, unless the budget has another limit
 _BRIEF = 8.0  # for the first suggestion, with its sample
@@ -75,7 +76,7 @@ def _suggested(
     source = cache(lambda: ClauseSource(goals.plan.spec, options.seed, lambda _: progress(done)))
     failures = {o.name: o.failure for o in verdict.obligations if o.failure}
     found: dict[str, tuple[str, ...]] = {}
-    note = "suggestions are true in all explored states, but not proved; `quorate infer` proves what it finds"
+    note = UNPROVED_SUGGESTIONS
     try:
         source()
         for o in (o for o in goals.plan.obligations if o.name in wanted):

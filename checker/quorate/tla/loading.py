@@ -45,8 +45,8 @@ class LoadedModule:
     """`unchecked` has the assumptions that cannot be evaluated with so much `work` for each.
 
     Raises a Refusal, also for a false assumption. For `is_exact`, see the evaluator. For a proof, it lists `Nat` up
-    to the `last_number`, and has `dropped` some settings. `lemmas` names those of the invariants that only the request
-    has as lemmas.
+    to the `last_number`, and has `dropped` some settings and the `dropped_checks`. `lemmas` names those of the
+    invariants that only the request has as lemmas.
     """
 
     def __init__(
@@ -55,8 +55,7 @@ class LoadedModule:
         modules, config = Modules(request.path, request.libraries), read_configuration(request)
         self.sources = sources_of(modules, config)
         order = Order([config.code, *(each.text.code for each in modules.by_name.values())])
-        if request.for_proof:
-            drop_search_sections(config)
+        self.dropped_checks = drop_search_sections(config) if request.for_proof else []
         is_unlimited = request.for_proof and not request.keeps_limits
         self.dropped = drop_limiting_settings(modules, config, order) if is_unlimited else []
         self.model = Model(modules, config, order)
@@ -90,6 +89,11 @@ class LoadedModule:
                 invariants.append(word)
                 added.add(word.text)
         return frozenset(added)
+
+    @property
+    def claims(self) -> set[str]:
+        """The names of the invariants and properties of the configuration."""
+        return {each.text for each in (*self.model.config.invariants, *self.model.config.properties)}
 
     @property
     def has_behaviour(self) -> bool:

@@ -9,6 +9,10 @@ from quorate.verdict.outcome import Status
 from quorate.verdict.trace import Clause, Place, Trace
 from quorate.verdict.values import RecordValue
 
+UNPROVED_SUGGESTIONS = (
+    "suggestions are true in all explored states, but not proved; `quorate infer` proves what it finds"
+)
+
 
 @frozen
 class ImpossibleStep:
@@ -66,14 +70,14 @@ class Diagnosis:
     """What is known about an obligation that `work` seconds of solver work did not decide.
 
     `plausible`: it holds for a few elements of each sort. `cause`: the solver ran out of `instances` of quantifiers or
-    out of `work`, or the `hints` of the proof hide what it needs. `idle` has the premises that it probably needs and
-    never instantiated, and `runaway` those with the most instances, with their numbers. `advice` is the change that is
-    most likely to help.
+    out of `work`, the `hints` of the proof hide what it needs, or it does not follow from its `premises`. `idle` has
+    the premises that it probably needs and never instantiated, and `runaway` those with the most instances, with their
+    numbers. `advice` is the change that is most likely to help.
     """
 
     work: float
     plausible: bool
-    cause: Literal["instances", "work", "hints"]
+    cause: Literal["instances", "work", "hints", "premises"]
     idle: tuple[str, ...]
     runaway: tuple[tuple[str, int], ...]
     advice: str
@@ -115,12 +119,16 @@ class ProofGraph:
 
 @frozen
 class ProofScope:
-    """The systems that a proof is about, in phrases. The `assumptions` restrict the sizes, constants and quorums."""
+    """The systems that a proof is about, in phrases. The `assumptions` restrict the sizes, constants and quorums.
+
+    `uncovered` has what a check of the same configuration can still find wrong.
+    """
 
     sizes: tuple[str, ...]
     networks: tuple[str, ...]
     faults: tuple[str, ...]
     assumptions: tuple[str, ...]
+    uncovered: tuple[str, ...] = ()
 
 
 @frozen

@@ -10,6 +10,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import closing, suppress
 from dataclasses import replace
+from enum import Enum, auto
 
 from quorate.interpret.display import to_value
 from quorate.interpret.evaluation_errors import EvaluationError
@@ -20,6 +21,7 @@ from quorate.interpret.witness import why_false
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.ghost_start import ghost_start
+from quorate.language.analyses.unbounded import unbounded_types
 from quorate.language.ir import build
 from quorate.prove.failures.deciding_reads import DecidingReads
 from quorate.prove.failures.from_lists import circular_premises
@@ -38,7 +40,7 @@ from quorate.prove.planning.obligations import Obligation, ProofPlan, stated
 from quorate.prove.solver.budget import LITERALS_PER_SECOND, PER_SECOND, Budget
 from quorate.prove.solver.finite_scope import FiniteCheck, FiniteModel
 from quorate.prove.solver.grounding import YES, FiniteScope, Grounder
-from quorate.search.answer import End
+from quorate.search.answer import ERROR, End
 from quorate.search.interpreted.search import Limits, Watch, search
 from quorate.source import SpecError
 from quorate.support.frozen import frozen
@@ -231,11 +233,12 @@ def failure(
         relevant = tuple(sorted(_read(plan, o, model, check, lambda _: True))) if budget.shrink > 0 else ()
     states = [found.before] if found.after is None else [found.before, found.after]
     trace = trace_from_states(found.interpreter, states, _clauses(plan, o), from_anywhere=True)
-    reachable, run = classify(plan, o, found, budget.explore)
+    search_end = _classify(plan, o, found, budget.explore)
+    run = search_end if isinstance(search_end, _Real) else None
     larger: Sizes = ()
-    if reachable is False:
+    if search_end in (_NoRun.NONE_EXISTS, _NoRun.NONE_WITHIN_BOUNDS):
         run, larger = _at_larger_sizes(plan, o, found.interpreter.instance, budget.explore)
-        reachable = run is not None
+    reachable = True if run else False if search_end is _NoRun.NONE_EXISTS else None
     sizes = tuple((sort.name, str(scope.sizes[sort])) for sort in instance_sorts(plan.spec))
     restricted = o.named or o.hypotheses is plan.offered  # the latter lack the explicit lemmas
     excluded = min(_unnamed(plan, o, found), key=o.about.__ne__, default="") if restricted else ""
@@ -247,7 +250,7 @@ def failure(
         reachable=reachable,
         run=None if run is None else run.trace,
         excluded_by=excluded,
-        larger=larger,
+        larger=() if reachable is None else larger,
         run_clauses=() if run is None else run.clauses,
     )
 
@@ -307,16 +310,26 @@ class _Real:
     clauses: tuple[Clause, ...] = ()
 
 
-def classify(plan: ProofPlan, o: Obligation, found: Counterexample, seconds: float) -> tuple[bool | None, _Real | None]:
-    """Whether a run of this size violates the property: True with the run, False after a complete search, else None."""
+class _NoRun(Enum):
+    """What a search shows that has found no run against a clause."""
+
+    NONE_EXISTS = auto()
+    """No run of this size violates any clause of the property."""
+    NONE_WITHIN_BOUNDS = auto()
+    """The search has ended, but a bound on numbers may have cut it, or another clause is violated."""
+    UNKNOWN = auto()
+
+
+def _classify(plan: ProofPlan, o: Obligation, found: Counterexample, seconds: float) -> _Real | _NoRun:
+    """Search for a run of this size that violates the clause of the obligation."""
     if o.kind == "initially":
-        return True, _Real(trace_from_states(found.interpreter, [found.before]))
+        return _Real(trace_from_states(found.interpreter, [found.before]))
     if not _clauses(plan, o) or o.kind == "defined":
-        return None, None
+        return _NoRun.UNKNOWN
     try:
         return _violation(plan, o, found.interpreter, seconds)
     except SpecError:  # there are too many values to search
-        return None, None
+        return _NoRun.UNKNOWN
 
 
 def _at_larger_sizes(plan: ProofPlan, o: Obligation, small: Instance, seconds: float) -> tuple[_Real | None, Sizes]:
@@ -336,43 +349,48 @@ def _at_larger_sizes(plan: ProofPlan, o: Obligation, small: Instance, seconds: f
         sizes = {name: n + more for name, n in small.decl.sizes} | spec.fixed_sizes
         decl = replace(small.decl, sizes=tuple(sizes.items()), constants=numbers)
         try:
-            violated, run = _violation(plan, o, Interpreter(instantiate(spec, decl)), seconds, _MOST_STATES)
+            search_end = _violation(plan, o, Interpreter(instantiate(spec, decl)), seconds, _MOST_STATES)
         except (SpecError, EvaluationError):
             continue  # majorities may not satisfy the assumptions at this size, for example
-        if violated is None:
+        if search_end is _NoRun.UNKNOWN:
             break
-        complete = tuple((name, str(n)) for name, n in decl.sizes if more)
-        if violated:
-            return run, complete
+        searched = tuple((name, str(n)) for name, n in decl.sizes if more)
+        if isinstance(search_end, _Real):
+            return search_end, searched
+        if search_end is _NoRun.NONE_EXISTS:
+            complete = searched
     return None, complete
 
 
 def _violation(
     plan: ProofPlan, o: Obligation, interpreter: Interpreter, seconds: float, states: int | None = None
-) -> tuple[bool | None, _Real | None]:
-    """Like `classify`, for the instance of an interpreter."""
+) -> _Real | _NoRun:
+    """Like `_classify`, for the instance of an interpreter."""
     if not is_start_known(plan.spec):
-        return None, None
+        return _NoRun.UNKNOWN
     clauses = _clauses(plan, o)
+    others = [x for p in plan.spec.properties if p.name == o.about for n, x in enumerate(p.clauses) if n != o.clause]
 
-    def fails(state: State) -> bool:
-        return not interpreter.holds(clauses, state)
+    def watch(watched: Sequence[ir.Expr]) -> Watch:
+        if o.kind == "step":
+            return Watch(on_step=lambda before, after: not interpreter.holds(watched, after, before))
+        return Watch(on_state=lambda state: not interpreter.holds(watched, state))
 
-    def breaks(before: State, after: State) -> bool:
-        return not interpreter.holds(clauses, after, before)
-
-    watch = Watch(on_step=breaks) if o.kind == "step" else Watch(on_state=fails)
+    watches = [watch(each) for each in (clauses, others) if each]
     limits = Limits(work=seconds, states=states, stop_on=frozenset((0,)), deadlock=False)
-    answer = search(interpreter, len(interpreter.spec.actions), [watch], limits)
+    answer = search(interpreter, len(interpreter.spec.actions), watches, limits)
     if answer.end is End.INTERRUPTED:
         raise KeyboardInterrupt
     for hit in answer.found:
         if hit.subject == 0:
             if plan.spec.has_abstract_network:  # the run may not exist in the declared network
-                return None, None
+                return _NoRun.UNKNOWN
             why = why_false(interpreter, clauses, hit.run[-1], hit.run[-2] if o.kind == "step" else None)
-            return True, _Real(trace_from_states(interpreter, hit.run), why)
-    return (False if answer.end is End.COMPLETE and not answer.found else None), None  # an undefined state ends a run
+            return _Real(trace_from_states(interpreter, hit.run), why)
+    if answer.end is not End.COMPLETE or any(hit.subject == ERROR for hit in answer.found):  # an error ends a run
+        return _NoRun.UNKNOWN
+    may_be_cut = unbounded_types(plan.spec)  # in a proof, their bounds are guards, which no search counts
+    return _NoRun.NONE_WITHIN_BOUNDS if may_be_cut or answer.found else _NoRun.NONE_EXISTS
 
 
 def _objects(plan: ProofPlan, model: FiniteModel, check: FiniteCheck) -> dict[tuple[Sort, int], str]:

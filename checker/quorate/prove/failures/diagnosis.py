@@ -32,9 +32,9 @@ def undecided(plan: ProofPlan, work: ObligationWork, session: QuerySession, time
         reason = "the hints of its `proof` hide too much"
         why = Diagnosis(timeout, work.core is not None, "hints", (), (), Adviser(plan.spec, o, ()).for_hints())
     elif work.is_satisfiable:
-        reason = "the solver stopped early, because it does not follow from its premises"
+        reason = "it does not follow from its premises"
         advice = "more work cannot help: look for a violation in a larger instance, or add a lemma"
-        why = Diagnosis(timeout, work.core is not None, "instances", (), (), advice)
+        why = Diagnosis(timeout, work.core is not None, "premises", (), (), advice)
     else:
         when = "within" if work.spent >= steps(timeout) else "and the attempts ended before the limit of"
         reason = f"no strategy decided it {when} {timeout:g} s of work"

@@ -119,7 +119,7 @@ def _scope(verdict: Verdict) -> JsonObject:
         assumptions=list(
             filter(None, (*(covers.assumptions if covers else ()), verdict.size_limit, verdict.assumption))
         ),
-        left_out=[each.name for each in verdict.left_out],
+        left_out=[*(each.name for each in verdict.left_out), *(covers.uncovered if covers else ())],
     )
 
 

@@ -41,6 +41,7 @@ _OF_RANKINGS = ("start", "pending", "ranking", "helpful", "stays", "stable")  # 
 _CAUSES = {
     "instances": "the solver found no more values to try in the premises",
     "work": "the solver ran out of work",
+    "premises": "a lemma is missing, or a run violates it",
     "hints": "with the hints, it is false for a few elements of each sort",
 }
 _PREMISES = {"axioms": "the axioms of orders", "goal": "the goal"}  # those that the spec does not name
@@ -87,9 +88,11 @@ def answer(verdict: Verdict) -> Cell:
 
 def how_proved(verdict: Verdict) -> Cell:
     """The word and the scope of a complete proof, such as `proved for every size`, and its tone."""
-    if verdict.size_limit:
-        return qualified(printable(f"{Word.PROVED}, but {verdict.size_limit}"), verdict)[0], "warn"
-    return qualified(Word.PROVED + OF_PROOFS[Assurance.PROVED], verdict)
+    scope = f", but {verdict.size_limit}" if verdict.size_limit else OF_PROOFS[Assurance.PROVED]
+    text, tone = qualified(printable(Word.PROVED + scope), verdict)
+    if verdict.scope and verdict.scope.uncovered:
+        text += printable(f"; not covered: {', '.join(verdict.scope.uncovered)}")
+    return text, "warn" if verdict.size_limit else tone
 
 
 # --- obligations that fail or are undecided ---------------------------------------------------------
@@ -124,10 +127,10 @@ def _error_in_step(o: ObligationResult) -> Clause | None:
     return o.failure.clause if is_about_statement(o) and o.failure else None
 
 
-def clearest_first(o: ObligationResult) -> tuple[bool, int, bool]:
+def clearest_first(o: ObligationResult) -> tuple[bool, int, bool, bool]:
     """The shortest run from an initial state explains most, and an undefined operation least."""
     run = o.failure and (o.failure.spurious.trace if o.failure.spurious else o.failure.run)
-    return run is None, len(run.steps) if run else 0, o.kind in ("defined", "range")
+    return run is None, len(run.steps) if run else 0, o.kind in ("defined", "range"), _with_step_of_run(o) is not o
 
 
 def _others(label: str, texts: list[str], style: Style, option: str = "--full") -> Iterator[str]:
@@ -152,7 +155,8 @@ def render_failure(o: ObligationResult, style: Style, view: View = DEFAULT_VIEW)
     run = failure.run if failure.run is not None and failure.run.steps else None
     only_run = run is not None and not view.full
     sizes = sizes_text(failure.larger if only_run and failure.larger else failure.sizes)
-    opening = headline(o) + (f" ({sizes})" if sizes else "")
+    o = _with_step_of_run(o) if only_run else o
+    opening = _denial(o) + (f" ({sizes})" if sizes else "")
     parts = [style.paragraph(printable(opening), "bad")]
     if run is not None and only_run:  # the witnesses of the clause belong to the state that is left out
         failure = replace(failure, clause=failure.clause and replace(failure.clause, witnesses=()))
@@ -175,7 +179,19 @@ def _run(run: Trace, failure: InductionFailure, style: Style, view: View) -> str
 
 
 def headline(o: ObligationResult) -> str:
-    """The failure of an obligation, as a sentence without a full stop."""
+    """The failure of an obligation, as a sentence without a full stop. If it has a run, this is about that."""
+    return _denial(_with_step_of_run(o))
+
+
+def _with_step_of_run(o: ObligationResult) -> ObligationResult:
+    """The obligation with the last step of its run, which can be another than that of its counterexample."""
+    if o.kind not in ("kept", "step") or not (o.failure and o.failure.run and o.failure.run.steps):
+        return o
+    last = o.failure.run.steps[-1]
+    return o if last.action == o.action else replace(o, action=last.action, action_place=last.place)
+
+
+def _denial(o: ObligationResult) -> str:
     match o.kind:
         case _ if o.failure and o.failure.spurious:
             subject = f"`{o.name}`" if o.kind in ("range", "defined") else o.property

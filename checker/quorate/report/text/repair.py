@@ -59,7 +59,7 @@ def answer(found: ProofRepair, written: str = "") -> Cell:
     if (word := word_of_verdict(verdict)) is Word.PROVED and found.proved:
         proved, tone = proof.how_proved(verdict)
         done = f"{written} now has {changes(found)}" if written else "nothing to add"
-        return printable(f"{proved}{';' if verdict.size_limit or verdict.qualified else ':'} {done}"), tone
+        return printable(f"{proved}{';' if ',' in proved or ';' in proved else ':'} {done}"), tone
     if found.repaired is None and (wrong := [p.name for p in verdict.violations if p.kind != "lemma"]):
         return printable(f"{word}: not repaired: a run violates {', '.join(wrong)}, so no lemma can help"), "bad"
     if found.repaired is None:

@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 
 from quorate.interpret.replay import text
 from quorate.language import ir
-from quorate.tla.configuration import Setting
+from quorate.tla.loading import LoadedModule
 from quorate.tla.proofs.printer import ModulePrinter
 from quorate.tla.runs import Runs
 from quorate.tla.translate.types import Map, SetOf
@@ -17,7 +17,7 @@ from quorate.verdict import ProofScope
 _NOTATION = {" == ": " = ", "size(": "Cardinality(", "= true": "= TRUE", "= false": "= FALSE"}
 
 
-def module_scope(spec: ir.Spec, runs: Runs, printer: ModulePrinter, dropped: Sequence[Setting]) -> ProofScope:
+def module_scope(spec: ir.Spec, runs: Runs, printer: ModulePrinter, module: LoadedModule) -> ProofScope:
     written, assumed = runs.written, [*_assumptions(spec, runs, printer)]
     allowed = " that the assumptions allow" * bool(assumed or spec.initially)
     constants = [
@@ -28,11 +28,23 @@ def module_scope(spec: ir.Spec, runs: Runs, printer: ModulePrinter, dropped: Seq
     groups = {"any number of {}": [each.word for each in written.sorts.values()], "any value of {}": constants}
     sizes = [words.format(", ".join(names)) + allowed for words, names in groups.items() if names]
     sizes += ["no bound on numbers and lengths"] * bool(written.types.limits)
-    if names := ", ".join(dict.fromkeys(each.name.text for each in dropped)):
+    if names := ", ".join(dict.fromkeys(each.name.text for each in module.dropped)):
         sizes.append(f"all of {names}, which the configuration limits")
     own = (each for each in runs.translation.model.modules.by_name.values() if not each.in_library)
     cases = ["a CASE takes its first true arm, as in TLC"] * any(re.search(r"\bCASE\b", x.text.code) for x in own)
-    return ProofScope(tuple(sizes), (), (), (*_of_model_values(runs), *_of_initial_values(runs), *cases, *assumed))
+    assumptions = (*_of_model_values(runs), *_of_initial_values(runs), *cases, *assumed)
+    return ProofScope(tuple(sizes), (), (), assumptions, tuple(_uncovered(runs, module)))
+
+
+def _uncovered(runs: Runs, module: LoadedModule) -> Iterator[str]:
+    """A proof for an infinite set says nothing about a part of it, because a step can test for the end of that."""
+    for setting in module.dropped:
+        if setting.replacement:
+            yield f"the setting {setting.name.text} <- {setting.replacement.text}"
+        else:
+            yield f"the value that the configuration gives to {setting.name.text}"
+    yield from module.dropped_checks
+    yield from sorted(runs.translation.left_out & module.claims)
 
 
 def _of_initial_values(runs: Runs) -> Iterator[str]:

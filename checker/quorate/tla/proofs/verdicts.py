@@ -23,15 +23,29 @@ from quorate.tla.proofs.scope import module_scope, size_limit
 from quorate.tla.request import Request
 from quorate.tla.shown import value_of
 from quorate.tla.watching import ModuleWatcher
-from quorate.verdict import Assurance, InductionFailure, ObligationResult, PropertyResult, Status, Trace, Verdict
+from quorate.verdict import (
+    Assurance,
+    Diagnosis,
+    InductionFailure,
+    ObligationResult,
+    PropertyResult,
+    Status,
+    Trace,
+    Verdict,
+)
 from quorate.verdict.agenda import Item, Topic
 from quorate.verdict.check import UNSUPPORTED
 from quorate.verdict.notes import Note, note_text, notes_in
 
 _UNDECIDED = "name a lemma with `--lemma`, or give the solver more work with `--solver-limit`"
+_LACKS_LEMMA = "name a lemma with `--lemma`, or let `quorate infer` find one"
 _NO_LIVENESS = "proofs of modules do not cover liveness"
 _MAY_BE_UNDEFINED = "a step may be undefined"
 _UNDEFINED_ALIKE = ir.Call, ir.Unwrap, ir.At, ir.Suffix, ir.Append, ir.SeqLiteral
+
+
+def _advice(diagnosis: Diagnosis) -> str:
+    return _LACKS_LEMMA if diagnosis.cause == "premises" else _UNDECIDED
 
 
 class ModuleVerdicts:
@@ -39,7 +53,7 @@ class ModuleVerdicts:
 
     def __init__(self, request: Request, found: Import, watches: Sequence[str] = ()) -> None:
         self._request, self._spec, self._runs, self._watches = request, found.loaded.spec, found.runs, watches
-        self._dropped = found.module.dropped
+        self._module = found.module
         self.printer = ModulePrinter(self._spec, found.runs.written, found.runs.translation)
         self._instances: dict[str, FoundInstance] = {}
 
@@ -69,7 +83,7 @@ class ModuleVerdicts:
             obligations=tuple(self.obligation(each, is_real=each.property in real) for each in found.obligations),
             notes=(*self._runs.left_out_notes, *filter(None, map(self._note, found.notes))),
             size_limit=size_limit(found.size_limit, self._spec, self._runs, self.printer),
-            scope=found.scope and module_scope(self._spec, self._runs, self.printer, self._dropped),
+            scope=found.scope and module_scope(self._spec, self._runs, self.printer, self._module),
             agenda=self._runs.renamed_part(tuple(map(self._runs.with_own_name, found.agenda))),
         )
         if found.assurance is Assurance.VIOLATED and not real:
@@ -178,7 +192,7 @@ class ModuleVerdicts:
             action_place=runs.renamed_part(o.action_place),
             message=runs.renamed_part(o.message),
             failure=o.failure and self._failure(o.failure, is_real=is_real),
-            diagnosis=o.diagnosis and replace(o.diagnosis, advice=_UNDECIDED),
+            diagnosis=o.diagnosis and replace(o.diagnosis, advice=_advice(o.diagnosis)),
         )
 
     def _line(self, found: re.Match[str]) -> str:

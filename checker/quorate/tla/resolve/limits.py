@@ -20,10 +20,14 @@ _GROWING = frozenset({Op.UNION, Op.PRODUCT, Op.RECORDS, Op.SUBSETS, Op.FUNCTIONS
 _OUTSIDER = re.compile(r"CHOOSE\s+(\w+)\s*:\s*\1\s*\\notin\b(?:[\w\s(){},.]|\\cup\b|\\union\b)+")
 
 
-def drop_search_sections(config: Configuration) -> None:
+def drop_search_sections(config: Configuration) -> list[str]:
+    """Removes all that only a search needs. Returns the words for the checks among it."""
+    checks = ["deadlocks"] if config.check_deadlock else []
+    checks += (f"the postcondition {each.text}" for each in config.postcondition)
     config.constraints, config.action_constraints, config.postcondition = [], [], []
     config.view = config.symmetry = config.alias = None
     config.check_deadlock = False
+    return checks
 
 
 def drop_limiting_settings(modules: Modules, config: Configuration, order: Order) -> list[Setting]:

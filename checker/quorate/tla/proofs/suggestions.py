@@ -1,0 +1,42 @@
+"""Suggested lemmas are true in samples with small numbers. A brief check of the configuration often reaches further."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from quorate.search.engine import Unavailable
+from quorate.search.problem import Options
+from quorate.source import SpecError
+from quorate.tla.direct.check import DirectCheck
+from quorate.tla.request import Request
+from quorate.verdict import ObligationResult, Verdict
+from quorate.verdict.proof import UNPROVED_SUGGESTIONS
+
+_MAX_STATES = 20_000
+
+
+def drop_false_suggestions(verdict: Verdict, request: Request) -> Verdict:
+    """Return the verdict without the suggestions that the module cannot read, or that its configuration violates."""
+
+    def screen(o: ObligationResult) -> ObligationResult:
+        if not (o.failure and o.failure.suggestions):
+            return o
+        kept = tuple(each for each in o.failure.suggestions if not _is_refuted(each, request))
+        return replace(o, failure=replace(o.failure, suggestions=kept))
+
+    verdict = replace(verdict, obligations=tuple(map(screen, verdict.obligations)))
+    if any(o.failure and o.failure.suggestions for o in verdict.obligations):
+        return verdict
+    return replace(verdict, notes=tuple(each for each in verdict.notes if each != UNPROVED_SUGGESTIONS))
+
+
+def _is_refuted(formula: str, request: Request) -> bool:
+    try:
+        check = DirectCheck(replace(request, for_proof=False, invariants=[formula], deadlock=False))
+        verdict = check.verdict(Options(states=_MAX_STATES, threads=1, stop_at_first=False), liveness=False)
+    except Unavailable:
+        return False
+    except SpecError as error:
+        return any(each.span and each.span.source.name == "--invariant" for each in error.diagnostics)
+    name = check.module.model.config.invariants[-1].text
+    return any(each.name == name for each in verdict.violations)
