@@ -10,6 +10,7 @@ from enum import Enum
 from itertools import count
 
 from quorate.source import Diagnostic, Severity, Source, Span
+from quorate.support.nesting import large_stack, stack_limit
 from quorate.tla.configuration import Configuration, Word, configuration
 from quorate.tla.errors import BadConfiguration, TooLarge
 from quorate.tla.lexical import read
@@ -18,9 +19,9 @@ from quorate.tla.reference import Evaluator
 from quorate.tla.request import Request
 from quorate.tla.resolve.limits import drop_limiting_settings, drop_search_sections
 from quorate.tla.resolve.model import Model, check_hidden_names
+from quorate.tla.resolve.scope_check import find_scope_mistakes
 from quorate.tla.word_order import text_order, tlc_order
 
-_MOST_CALLS = 8000
 LAST_NUMBER = 3
 """Where `Nat` ends in the runs in which the translation for a proof is compared with its module."""
 
@@ -45,8 +46,8 @@ class LoadedModule:
     """`unchecked` has the assumptions that cannot be evaluated with so much `work` for each.
 
     Raises a Refusal, also for a false assumption. For `is_exact`, see the evaluator. For a proof, it lists `Nat` up
-    to the `last_number`, and has `dropped` some settings. `lemmas` names those of the invariants that only the request
-    has as lemmas.
+    to the `last_number`, and has `dropped` some settings and the `dropped_checks`. `lemmas` names those of the
+    invariants that only the request has as lemmas.
     """
 
     def __init__(
@@ -55,12 +56,13 @@ class LoadedModule:
         modules, config = Modules(request.path, request.libraries), read_configuration(request)
         self.sources = sources_of(modules, config)
         order = (text_order if request.has_text_order else tlc_order)(modules, config)
-        if request.for_proof:
-            drop_search_sections(config)
+        self.dropped_checks = drop_search_sections(config) if request.for_proof else []
         is_unlimited = request.for_proof and not request.keeps_limits
         self.dropped = drop_limiting_settings(modules, config, order) if is_unlimited else []
         self.model = Model(modules, config, order)
+        self._scope_mistakes = find_scope_mistakes(modules)
         self.reference = Evaluator(modules, config, order, is_exact, last_number if request.for_proof else None)
+        self.model.check_names_in_assumptions()
         self.unchecked = self.reference.check_assumptions(work)
         self._add_invariants("--invariant", "Invariant", request.invariants, request.without)
         self.lemmas = self._add_invariants(
@@ -92,6 +94,11 @@ class LoadedModule:
         return frozenset(added)
 
     @property
+    def claims(self) -> set[str]:
+        """The names of the invariants and properties of the configuration."""
+        return {each.text for each in (*self.model.config.invariants, *self.model.config.properties)}
+
+    @property
     def has_behaviour(self) -> bool:
         return bool(self.model.config.specification or self.model.config.init)
 
@@ -104,27 +111,25 @@ class LoadedModule:
                 )
                 hint = f"write a tuple of all variables, with `{name}`"
                 found.append(Diagnostic("Q1112", message, span, hint, severity=Severity.WARNING))
-        return found
+        return self._scope_mistakes + found
 
 
 @contextmanager
 def deep_calls(path: str) -> Iterator[None]:
     """A block in which the definitions of a module can be nested deeply. Raises TooLarge if that is not enough."""
-    limit = sys.getrecursionlimit()
-    sys.setrecursionlimit(max(limit, _MOST_CALLS))
-    try:
-        yield
-    except RecursionError:
-        message = f"the definitions of `{path}` are nested too deeply, or are defined by themselves"
-        raise TooLarge(message, None, f"simplify them; the limit is {_MOST_CALLS:,} nested calls of Python") from None
-    finally:
-        sys.setrecursionlimit(limit)
+    with large_stack():
+        try:
+            yield
+        except RecursionError:
+            message = f"the definitions of `{path}` are nested too deeply, or are defined by themselves"
+            raise TooLarge(message, None, f"simplify them; {stack_limit()}") from None
 
 
-def check_syntax(request: Request) -> None:
-    """Raises a Refusal for the errors that need no configuration."""
+def check_syntax(request: Request) -> list[Diagnostic]:
+    """Returns the warnings that need no configuration, and raises a Refusal for such an error."""
     with deep_calls(request.path):
-        check_hidden_names(Modules(request.path, request.libraries))
+        check_hidden_names(modules := Modules(request.path, request.libraries))
+        return find_scope_mistakes(modules)
 
 
 def sources_of(modules: Modules, config: Configuration) -> tuple[Source, ...]:

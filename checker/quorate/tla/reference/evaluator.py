@@ -11,7 +11,15 @@ from itertools import islice
 
 from quorate.source import Span
 from quorate.tla.configuration import Configuration
-from quorate.tla.errors import BadConfiguration, Refusal, TooLarge, Undefined, Unsupported
+from quorate.tla.errors import (
+    BadConfiguration,
+    IncompleteAction,
+    Refusal,
+    TooLarge,
+    Undefined,
+    Unsupported,
+    false_assumption,
+)
 from quorate.tla.modules import Module, Modules
 from quorate.tla.reference import calls, expressions, operators, sets, steps, temporal
 from quorate.tla.reference.machine import Machine, placed
@@ -111,16 +119,23 @@ class Evaluator:
         """
         unknown, self._machine.is_in_assumption = [], True
         for scope, node in self._root.context.assumptions:
-            if term(node, scope).span in known:
+            if (whole := term(node, scope)).span in known:
                 continue
-            try:
-                with self.limited(work), self._at(Term("assumption", node, scope), {}) as m:
-                    if not m.test(term(node, scope))(self._frame):
-                        raise Undefined("this assumption is false", None, "change the constants of the configuration")
-            except (Unsupported, TooLarge):
-                unknown.append(term(node, scope).span)
+            are_checked = [self._check_assumption(each, work) for each in _conjuncts_in(whole)]
+            if not all(are_checked):
+                unknown.append(whole.span)
         self._machine.is_in_assumption = False
         return unknown
+
+    def _check_assumption(self, conjunct: Term, work: int) -> bool:
+        """Return whether a conjunct of an assumption can be evaluated. Raises Undefined if it is false."""
+        try:
+            with self.limited(work), self._at(conjunct, {}) as m:
+                if not m.test(conjunct)(self._frame):
+                    raise false_assumption(conjunct.span)
+        except (Unsupported, TooLarge):
+            return False
+        return True
 
     def add_definition(self, module: Module, values: Iterable[ModelValue]) -> None:
         """Adds the only definition of a module to the root. It can name these model values."""
@@ -193,6 +208,14 @@ class Evaluator:
                     return reason_for(m, t, frame, witnesses)
         return None
 
+    def why_step_is_false(self, name: str, before: State, after: State) -> Reason | None:
+        """Return the reason for the first conjunct `[][A]_v` of a property that a step violates."""
+        for _, t, frame, witnesses in self._conjuncts_of(name, before):
+            with suppress(Undefined), self._on(t, [before, after], 1) as m:
+                if temporal.is_false_for_step(m, t, frame):
+                    return reason_for(m, t, frame, witnesses)
+        return None
+
     def _conjuncts_of(self, name: str, first: State) -> list[temporal.Conjunct]:
         if (key := (name, *first.values())) not in self._conjuncts:
             with self._at(whole := self._named(name), dict(first)) as m:
@@ -203,6 +226,16 @@ class Evaluator:
         """A conjunct of the specification, other than `Init` and `[][Next]_v`, that such a behaviour violates."""
         conjuncts = self._specification.temporal
         return next((t.span for t, frame in conjuncts if not self._holds(t, frame, run, loop_from)), None)
+
+    def evaluate_liveness(self, names: Iterable[str], run: Sequence[State]) -> None:
+        """Evaluate each part of these properties and of the specification's fairness, on a run that repeats itself.
+
+        Raises the first error, which the value of the whole formula may not need.
+        """
+        properties = [(self._named(name), self._frame) for name in names]
+        for t, frame in (*properties, *self._specification.temporal):
+            with self._on(t, run, 0) as m:
+                temporal.evaluate_parts(m, t, frame)
 
     def _holds(self, t: Term, frame: Frame, run: Sequence[State], loop_from: int | None) -> bool:
         with self._on(t, run, loop_from) as m:
@@ -230,7 +263,9 @@ class Evaluator:
                     name = next(each for each in self.variables if each not in state)
                     if before is None:
                         raise Undefined(f"an initial state has no value for `{name}`", None, f"add `{name} = ...`")
-                    raise Undefined(f"a step gives `{name}` no value", None, f"add `UNCHANGED {name}` to its action")
+                    subject, span = steps.action_without(m, *conjuncts[0], {}, name)
+                    hint = f"add `UNCHANGED {name}` to {subject}"
+                    raise IncompleteAction(f"{subject} gives `{name}` no value", span, hint)
             yield {name: state[name] for name in self.variables}
 
     @contextmanager
@@ -277,3 +312,7 @@ class Evaluator:
             found.next.append((boxed.parts[0], inner))
         else:
             (found.temporal if temporal.is_temporal(m, t, set()) else found.init).append((t, frame))
+
+
+def _conjuncts_in(t: Term) -> list[Term]:
+    return [conjunct for part in t.parts for conjunct in _conjuncts_in(part)] if t.kind == "\\land" else [t]

@@ -8,7 +8,7 @@ from itertools import tee
 from typing import Any
 
 from quorate.source import Span
-from quorate.tla.errors import PerhapsUndefined, Undefined, Unsupported
+from quorate.tla.errors import FalseAssertion, PerhapsUndefined, Undefined, Unsupported
 from quorate.tla.reference.calls import operator
 from quorate.tla.reference.machine import Cell, Machine, Rule, in_order, lazy, placed, rivals, taking
 from quorate.tla.reference.sets import ascending, bindings, contains, tuples
@@ -180,7 +180,7 @@ def _assert(m: Machine, t: Term, loose: bool) -> Code:
         message = "this assertion is false"
         with suppress(Undefined, Unsupported):
             message = value if isinstance(value := shown(frame), str) else m.order.text(value)
-        raise placed(Undefined(message, None, "correct the model or this `Assert`"), t)
+        raise placed(FalseAssertion(message, None, "correct the model or this `Assert`"), t)
 
     return run
 
