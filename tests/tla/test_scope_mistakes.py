@@ -124,7 +124,7 @@ def test_sany_refuses_the_modules_with_a_warning(text: str, tmp_path: Path) -> N
 
 
 def test_each_built_in_operator_is_in_the_language_or_in_a_standard_module() -> None:
-    assert BUILT_IN.keys() - {"Fold", "STRING"} <= {*scope_check._LANGUAGE, *scope_check._HOMES}
+    assert BUILT_IN.keys() - {"Fold", "SortedFold", "STRING"} <= {*scope_check._LANGUAGE, *scope_check._HOMES}
 
 
 def test_a_module_for_proofs_may_have_any_name(tmp_path: Path) -> None:
