@@ -15,6 +15,7 @@ from quorate.language.syntax.added_invariants import with_invariants
 from quorate.search.engine import Unavailable
 from quorate.source import Diagnostic, Severity, Source, Span, SpecError, is_option
 from quorate.tla.comparison import Comparison, Misfit
+from quorate.tla.direct.assumptions import refuse_false_assumptions
 from quorate.tla.errors import (
     BadConfiguration,
     BadModule,
@@ -54,6 +55,7 @@ class Import:
         self._signed: set[str] = set()
         with self._working():
             self.module = LoadedModule(request)
+            refuse_false_assumptions(self.module)
             self._model = self.module.model
             self._samples = Samples(self.module.reference, self._model.config, self._model.order)
             self._model.behaviour()

@@ -126,6 +126,8 @@ def test_a_wrong_assumption_is_an_error(assumption, message, tmp_path):
     text = f"CONSTANT N\nLarge == N > Limt\nTwice(a) == 2 * a\nASSUME {assumption}\n{_COUNTER}-- CONSTANT N = 1"
     with pytest.raises(Refusal, match=message):
         checked(tmp_path, text)
+    with pytest.raises(Refusal, match=message):
+        Import(Request(written(tmp_path, text), for_proof=True))
 
 
 def test_an_assumption_with_a_missing_operator_of_the_library_is_a_warning(tmp_path):
