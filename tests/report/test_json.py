@@ -144,6 +144,7 @@ def everything() -> Verdict:
         left_out=(NO_ERRORS,),
         error_free_but_liveness=True,
         is_safe_without_ranges=True,
+        depth_limit="Short",
         agenda=(NO_ERRORS,),
         error_free=Assurance.BOUNDED,
         scope=ProofScope(("any number of Node",), ("fifo",), ("Node can stop forever",), ("f > 0",)),
