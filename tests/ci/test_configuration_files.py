@@ -115,3 +115,13 @@ def test_ci_names_the_configurations_beside_a_listed_module(paths: str, project:
     Path("quorate.toml").write_text(f'paths = {paths}\n[[module]]\npath = "tla/Cup.tla"\n')
     assert run(["ci"]) == 0
     assert "lists them: tla/Cup_big.cfg, tla/Cup_wrong.cfg;" in capfd.readouterr().err
+
+
+@pytest.mark.slow
+@pytest.mark.compiler
+def test_a_configuration_within_a_module_is_named(project: None, capfd) -> None:
+    Path("tla/Mug.tla").write_text(f"{CUP.replace('Cup', 'Mug')}\n---- CONFIG Mug ----\n{ONE_LINE}\n====\n")
+    assert run(["init"]) == 0
+    assert "tla/Mug.tla" in capfd.readouterr().err
+    run(["ci"])
+    assert "lists them: tla/Cup_wrong.cfg, tla/Mug.tla;" in capfd.readouterr().err

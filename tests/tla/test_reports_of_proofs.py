@@ -34,6 +34,12 @@ Next == IF Append(log, 1) \in Seq({1}) THEN log' = <<1>> /\ full' = full ELSE fu
 Roomy == ~full /\ log \in Seq({1})
 -- INVARIANT Roomy CONSTANT Seq <- Short"""
 ONCE = "VARIABLE x\nInit == x = 0\nNext == x = 0 /\\ x' = 1\nInv == x < 2\nZero == x = 0\n-- INVARIANT Inv "
+OMITS = r"""VARIABLES x, y
+Init == x = 0 /\ y = 0
+Next == x < 3000 /\ x' = x + 1 /\ y' = y
+Step == IF x = 2900 THEN x' = x + 1 ELSE Next
+Inv == x < 3000 => ENABLED <<Step>>_<<x, y>>
+-- INVARIANT Inv"""
 PAIR = "CONSTANTS A, B\nVARIABLE x\nInit == x = 0\nNext == x' = x\n-- INVARIANT Inv\n"
 
 
@@ -47,8 +53,10 @@ PAIR = "CONSTANTS A, B\nVARIABLE x\nInit == x = 0\nNext == x' = x\n-- INVARIANT 
         (LOG, [], "the setting Seq <- Short"),
         (ONCE + "CHECK_DEADLOCK TRUE", [], "deadlocks"),
         (ONCE + "Zero", ["--without=Zero"], "Zero"),
+        (ONCE + "CONSTRAINT Bound\nBound == 1 \\div (1 - x) > 0", [], "errors in Bound"),
+        (OMITS, [], "whether `Step` gives `y` a value"),
     ],
-    ids=["definition", "Nat", "value", "Seq", "deadlock", "without"],
+    ids=["definition", "Nat", "value", "Seq", "deadlock", "without", "constraint", "omission"],
 )
 def test_the_last_line_names_what_the_configuration_violates(text, options, uncovered, quorate):
     assert quorate("check", text)[0] == 1

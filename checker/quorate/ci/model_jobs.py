@@ -12,7 +12,7 @@ from quorate.ci.jobs import Job, Outline
 from quorate.ci.models import ProjectModel, listed_models, models_of
 from quorate.ci.plan import JobPlan, find_specs, from_root
 from quorate.ci.settings import ProjectSettings, matches
-from quorate.ci.spec_files import configurations_in, shown_path
+from quorate.ci.spec_files import configurations_in, modules_with_configuration, shown_path
 from quorate.report.formats.cache import VerdictCache
 from quorate.report.results import Result, invalid
 from quorate.source import SpecError, digests, is_configuration, is_module
@@ -58,7 +58,7 @@ def unchecked_configurations(
     places = [*map(Path, paths)] or [*(settings.root / each for each in settings.paths), *homes]
     defaults = [shown_path(x) for each in paths if is_module(each) and (x := Request(each).config_path).is_file()]
     others = (each for each in (*configurations_in(places), *defaults) if Path(each).resolve() not in used)
-    pairs = ((each, str(Path(each).with_suffix(".tla"))) for each in others)
+    pairs = ((each, str(Path(each).with_suffix(".tla"))) for each in (*others, *modules_with_configuration(places)))
     return [
         module if os.path.isfile(module) else config
         for config, module in pairs

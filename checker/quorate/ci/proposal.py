@@ -15,7 +15,7 @@ from operator import eq
 from pathlib import Path
 
 from quorate.ci.digests import start_of
-from quorate.ci.spec_files import configurations_in, files_in
+from quorate.ci.spec_files import configurations_in, files_in, modules_with_configuration
 from quorate.source import SpecError, is_module
 from quorate.tla.configuration import Configuration
 from quorate.tla.errors import MissingModule
@@ -51,6 +51,7 @@ class Proposal:
                 self.strays.append(self._relative(config))
             else:
                 self.tables.append("\n".join(self._lines(request)) + "\n")
+        self.strays += map(self._relative, modules_with_configuration([directory]))
 
     def _request_for(self, config: Path) -> Request | None:
         """The module of the same name; or else a near one that fits, and whose name begins most like that name."""

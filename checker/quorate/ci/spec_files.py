@@ -5,10 +5,11 @@ from __future__ import annotations
 import os
 import re
 from collections.abc import Iterable, Iterator
+from contextlib import suppress
 from pathlib import Path
 
 from quorate.ci.digests import start_of
-from quorate.source import Diagnostic, Source, SpecError, has_spec_suffix, is_configuration
+from quorate.source import Diagnostic, Source, SpecError, has_spec_suffix, is_configuration, is_module
 from quorate.support.cache_directory import is_tracked
 
 _HEAD = re.compile(r"\s*+(?:#[^\n]*+\s*+)*+spec[^\S\n]+[^\W\d]")
@@ -16,6 +17,7 @@ _DECLARATION = re.compile(
     r"^(?:(?i:spec)|role|action|invariant|instance)[^\S\n]+\w+(?:[^\S\n]+extends .*|[^\S\n]*)$", re.M
 )
 _RPM = re.compile(r"^%(?:description|package)\b", re.M)
+_CONFIGURATION_HEADER = re.compile(r"^-{4,}[^\S\n]*CONFIG\b", re.M)
 _SKIPPED = ("node_modules", "__pycache__", "venv")
 
 
@@ -41,6 +43,17 @@ def configurations_in(directories: Iterable[Path]) -> list[str]:
     files = {shown_path(file): file for directory in directories for file in files_in(directory)}
     found = (file for file in files.values() if is_configuration(file) and os.path.isfile(file))
     return [shown_path(each) for each in found if each.with_suffix(".tla").exists() or _may_be_for_tlc(each)]
+
+
+def modules_with_configuration(directories: Iterable[Path]) -> list[str]:
+    """Return the modules whose file also has a configuration, which TLC reads with `-config M.tla`."""
+    files = {shown_path(file) for directory in directories for file in files_in(directory) if is_module(file)}
+    found = []
+    for file in sorted(files):
+        with suppress(SpecError):
+            if os.path.isfile(file) and _CONFIGURATION_HEADER.search(start_of(file)):
+                found.append(file)
+    return found
 
 
 def _may_be_for_tlc(path: Path) -> bool:

@@ -29,7 +29,6 @@ from quorate.tla.errors import (
 from quorate.tla.loading import LAST_NUMBER, Doubt, LoadedModule, deep_calls
 from quorate.tla.request import Request
 from quorate.tla.resolve.expressions import Definition
-from quorate.tla.resolve.fair_actions import find_omissions
 from quorate.tla.runs import Runs
 from quorate.tla.samples import Row, Samples
 from quorate.tla.translate.translation import Choices, settled, translate
@@ -85,15 +84,12 @@ class Import:
         weaker = (each.span for each in self._translation.fairness if not each.is_exact and self._request.is_kept)
         clashes = (each for each in self._translation.ty.clashes if each and not self._choices.is_strict(each))
         doubts = *Doubt.TIE.at(ties), *Doubt.WEAKER.at(weaker), *Doubt.CLASH.at(clashes)
-        return *self.module.warnings(), *doubts, *self._incomplete_fair_actions()
+        return *self.module.warnings(), *doubts, *self._warnings_of_omissions()
 
-    def _incomplete_fair_actions(self) -> list[Diagnostic]:
-        """Return a warning for each fair action that may leave out a variable, if the spec has its fairness."""
-        formulas = self._model.behaviour().others if self._translation.fairness else []
+    def _warnings_of_omissions(self) -> list[Diagnostic]:
         warnings = []
         with self._working():
-            for action, variable, span in (each for formula in formulas for each in find_omissions(formula)):
-                subject = f"`{action}`" if action else "this action"
+            for subject, variable, span in self._translation.find_omissions():
                 message = f"{subject} may give `{variable}` no value, on which TLC stops"
                 hint = f"give `{variable}'` a value in each branch, or take `{variable}` out of the subscript"
                 warnings.append(Diagnostic("Q1111", message, span, hint, severity=Severity.WARNING))

@@ -104,13 +104,20 @@ class Order:
     `other_ranks` has the positive rank that TLC gives a word with other options, if both of its ranks are known.
     If it is None, only numbers are known to have TLC's order.
     `has_lazy_unions`: TLC may fold a set of words without sorting it.
+    `has_k_subsets`: a set of sets may come from `kSubset`, which TLC lists in an order of its own.
     """
 
     def __init__(
-        self, words: Iterable[str], other_ranks: Mapping[str, int] | None = None, *, has_lazy_unions: bool = True
+        self,
+        words: Iterable[str],
+        other_ranks: Mapping[str, int] | None = None,
+        *,
+        has_lazy_unions: bool = True,
+        has_k_subsets: bool = False,
     ) -> None:
         self._positions = {each: position for position, each in enumerate(dict.fromkeys(words))}
         self.other_ranks, self.has_lazy_unions = other_ranks, has_lazy_unions
+        self.has_k_subsets = has_k_subsets
 
     @property
     def words(self) -> list[str]:
@@ -148,6 +155,8 @@ class Order:
             case frozenset(), frozenset():
                 if len(lesser) != len(greater):
                     return True
+                if self.has_k_subsets:
+                    return False
                 least = min(lesser - greater, key=self.key, default=None)
                 return least is not None and all(self.is_known_less(least, item) for item in greater - lesser)
             case tuple() | Function(), tuple() | Function():

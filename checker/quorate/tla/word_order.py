@@ -41,8 +41,9 @@ def tlc_order(modules: Modules, config: Configuration) -> Order:
     other_ranks = {
         word: rank for rank, (word, is_known) in enumerate(default_ranks.items(), 1) if is_known and ranks.get(word)
     }
-    codes = (module.text.code for module in modules.by_name.values() if not module.in_library)
-    return Order(ranks, other_ranks, has_lazy_unions=any(map(_LAZY_UNION.search, codes)))
+    code = "\n".join(module.text.code for module in modules.by_name.values() if not module.in_library)
+    has_lazy_unions, has_k_subsets = bool(_LAZY_UNION.search(code)), bool(re.search(r"\bkSubset\b", code))
+    return Order(ranks, other_ranks, has_lazy_unions=has_lazy_unions, has_k_subsets=has_k_subsets)
 
 
 def text_order(modules: Modules, config: Configuration) -> Order:

@@ -83,13 +83,24 @@ def test_a_variable_may_be_left_out_where_tlc_does_not_need_it(fairness, tmp_pat
     assert verdict.properties[0].status is (Status.VIOLATED if "7" in fairness else Status.HOLDS)
 
 
+@pytest.mark.parametrize(
+    ("fair", "claim"),
+    [
+        ("Step", "<>(x = 1)"),
+        ("Next", "WF_<<x, y>>(Step)"),
+        ("Next", "WF_<<x, y>>(Step) => <>(x = 1)"),
+        ("Next", r"[](\A i \in 1..2 : Can(i))"),
+    ],
+)
 @pytest.mark.parametrize(("last", "warns"), [("", True), (" /\\ UNCHANGED y", False)])
-def test_a_translation_warns_of_an_omission_beyond_its_samples(last, warns, tmp_path):
+def test_a_translation_warns_of_an_omission_beyond_its_samples(fair, claim, last, warns, tmp_path):
     text = f"""VARIABLES x, y
 Step == IF x < 5000 THEN x' = x + 1 /\\ y' = y ELSE x' = 0{last}
-Spec == x = 0 /\\ y = 0 /\\ [][Step /\\ y' = y]_<<x, y>> /\\ WF_<<x, y>>(Step)
+Next == x' = (x + 1) % 5001 /\\ y' = y
+Spec == x = 0 /\\ y = 0 /\\ [][Next]_<<x, y>> /\\ WF_<<x, y>>({fair})
+Can(i) == i > 0 /\\ ENABLED <<Step>>_<<x, y>>
 Low == x <= 5000
-P == <>(x = 1)
+P == {claim}
 -- SPECIFICATION Spec PROPERTY P CONSTRAINT Low"""
     messages = [each.message for each in Import(Request(written(tmp_path, text))).warnings]
     assert messages == ["`Step` may give `y` no value, on which TLC stops"] * warns
@@ -164,6 +175,17 @@ def test_each_part_of_a_property_shows_its_own_clause(formula, tmp_path):
 def test_an_argument_that_is_not_used_can_be_temporal(formula, section, tmp_path):
     text = f"{_COUNTER}First(a, b) == a\nSecond(a, b) == First(b, a)\nP == {formula}\n-- {section} P"
     assert [len(each.trace.steps) for each in checked(tmp_path, text).violations] == [2]
+
+
+def test_the_premise_of_a_violated_invariant_is_not_called_vacuous(tmp_path):
+    text = f"{_COUNTER}Inv == x = 0 => x = 1\nIdle == x = 7 => x = 1\n-- INVARIANT Inv Idle"
+    assert [each.text for each in checked(tmp_path, text).census.vacuous] == ["x = 7 => x = 1"]
+
+
+@pytest.mark.parametrize("section", ["CONSTRAINT Bound", "ACTION_CONSTRAINT After"])
+def test_the_run_to_an_undefined_constraint_ends_where_it_is_undefined(section, tmp_path):
+    verdict = checked(tmp_path, f"{_COUNTER}Bound == 6 \\div (2 - x) > 0\nAfter == Bound'\n-- {section}")
+    assert len(error_of(verdict).trace.steps) == 2
 
 
 def test_a_refusal_has_the_first_reason(tmp_path):

@@ -27,6 +27,7 @@ class KnownOrder(NamedTuple):
 
     ranks: bytes | None
     has_lazy_unions: bool
+    has_k_subsets: bool
 
 
 class Image(NamedTuple):
@@ -51,7 +52,8 @@ class Evaluator:
         types, strings = self.atoms
         self.c.module_close()
         self._nodes = 0
-        self.c.module_set_ranks(self.known_order.ranks, c_bool(self.known_order.has_lazy_unions))
+        ranks, *flags = self.known_order
+        self.c.module_set_ranks(ranks, *map(c_bool, flags))
         if not self.c.module_open(
             c_uint64(memory), len(types) - 1, types if any(types) else None, strings, len(strings) // 4
         ):

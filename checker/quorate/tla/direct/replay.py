@@ -123,7 +123,8 @@ class Replay:
         """The result for the first undefined operation on a run. Raises NoValue if the module has none there."""
         for end in (len(run),) if self._is_run(run) else range(1, len(run) + 1):
             try:
-                self._evaluate_end(run[:end])
+                if result := self._error_at_end(run[:end]):
+                    return result
             except Undefined as error:
                 return self._of_error(error, run[:end])
         raise NoValue
@@ -145,22 +146,29 @@ class Replay:
             return False
         return True
 
-    def _evaluate_end(self, run: Sequence[Row]) -> None:
-        """Evaluates all that a search does in the last state. In one that a constraint cuts, that is only safety."""
+    def _error_at_end(self, run: Sequence[Row]) -> PropertyResult | None:
+        """Evaluate all that a search does in the last state. In one that a constraint cuts, that is only safety.
+
+        Raises an error in that state, and returns the result for a constraint that is undefined after one more step.
+        """
         system, last, before = self._system, run[-1], run[-2] if len(run) > 1 else None
         for claim in system.safety:
             if claim.occasion is not Occasion.INITIALLY or before is None:
                 self.violated_part(claim, run)
         if not self.is_within_constraints(last, before):
-            return
+            return None
         for word in filter(None, [self._config.view]):
             self._reference.value(word.text, self.state(last))
         for after in self.successors(last):
             self._check_kinds(self.state(after), system.model.behaviour().next.expr.span)
-            self.is_within_constraints(after, last)
+            try:
+                self.is_within_constraints(after, last)
+            except Undefined as error:
+                return self._of_error(error, [*run, after])
         for length in (1, 2) if system.liveness else ():
             states = [*map(self.state, run[-length:])]
             self._reference.evaluate_liveness([claim.origin for claim in system.liveness], states)
+        return None
 
     def _check_kinds(self, state: State, span: Span | None) -> None:
         for name, value in state.items():

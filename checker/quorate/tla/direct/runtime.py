@@ -349,9 +349,9 @@ class Runtime:
 
 def _known_order(order: Order) -> KnownOrder:
     if order.other_ranks is None:
-        return KnownOrder(None, order.has_lazy_unions)
+        return KnownOrder(None, order.has_lazy_unions, order.has_k_subsets)
     ranks = array("I", [order.other_ranks.get(word, 0) for word in order.words])
-    return KnownOrder(ranks.tobytes(), order.has_lazy_unions)
+    return KnownOrder(ranks.tobytes(), order.has_lazy_unions, order.has_k_subsets)
 
 
 def _type_of(value: ModelValue) -> int:

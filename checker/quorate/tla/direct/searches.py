@@ -62,7 +62,7 @@ class Searches:
         self._storage, self._keep = storage, keep
         self._system, self._reference, self._remarks, self._hunt = system, module.reference, remarks, hunt
         self._config = system.model.config
-        self._premises = [*dict.fromkeys(system.premises())]
+        self._premises = [*dict.fromkeys(system.premises(system.safety))]
 
     def decide(self, verdict: Verdict, options: Options, progress: OnProgress) -> Verdict:
         wanted = [each for each in self._system.liveness if open_result(each) in verdict.properties]
@@ -214,7 +214,8 @@ class Searches:
                 raise no_initial_state(system.model)
             origins = {claim.origin for number, claim in enumerate(system.safety, FIRST_GOAL) if number in runs}
             self._sampler(runtime).check_search(runtime, search, [x for x in system.safety if x.origin not in origins])
-        vacuous = self._vacuous(search) if reach.assurance is Assurance.EXHAUSTIVE else ()
+        violated = [claim for number, claim in enumerate(system.safety, FIRST_GOAL) if number in runs]
+        vacuous = self._vacuous(search, violated) if reach.assurance is Assurance.EXHAUSTIVE else ()
         return with_reach(verdict, results, reach, self._census(answer, vacuous))
 
     def _results_of(self, runs: Mapping[int, Sequence[Row]], verdict: Verdict, replay: Replay) -> list[PropertyResult]:
@@ -245,10 +246,11 @@ class Searches:
         sizes = answer.states, answer.transitions, answer.depth, answer.frontier
         return Census(*sizes, (*actions.values(),), (*bounds,), (*clauses,))
 
-    def _vacuous(self, search: Searched) -> Iterator[Span]:
-        """The implications whose premise is true for none of their uses."""
+    def _vacuous(self, search: Searched, violated: Iterable[Claim]) -> Iterator[Span]:
+        """The implications whose premise is true for none of their uses. That is not known for a violated claim."""
         first = FIRST_GOAL + len(self._system.safety)
         occurring = {each.span for number, each in enumerate(self._premises, first) if search.results.finding(number)}
+        occurring |= {each.span for each in self._system.premises(violated)}
         return iter(dict.fromkeys(each.span for each in self._premises if each.span not in occurring))
 
     def _with_reductions(self, verdict: Verdict, runtime: Runtime, symmetry: Symmetry | None) -> Verdict:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from enum import Enum
 from typing import NamedTuple
 
@@ -170,9 +170,9 @@ class System:
         g = self.graph
         return g.node(Code.LIST, *(each if isinstance(each, Node) else g.node(Code.LIST, *each) for each in roots))
 
-    def premises(self) -> Iterator[Premise]:
+    def premises(self, claims: Iterable[Claim]) -> Iterator[Premise]:
         """Each is tested only where its invariant holds, because it may be undefined elsewhere."""
-        for formula in (each.formula for each in self.safety if each.occasion is Occasion.IN_STATES):
+        for formula in (each.formula for each in claims if each.occasion is Occasion.IN_STATES):
             for span, occurs in self._premises_in(formula):
                 yield Premise(span, self.graph.node(Code.AND, formula, occurs))
 

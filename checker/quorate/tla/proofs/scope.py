@@ -44,6 +44,7 @@ def _uncovered(runs: Runs, module: LoadedModule) -> Iterator[str]:
         else:
             yield f"the value that the configuration gives to {setting.name.text}"
     yield from module.dropped_checks
+    yield from (f"whether {x.subject} gives `{x.variable}` a value" for x in runs.translation.find_omissions())
     yield from sorted(runs.translation.left_out & module.claims)
 
 

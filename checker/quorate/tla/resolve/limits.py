@@ -24,6 +24,8 @@ def drop_search_sections(config: Configuration) -> list[str]:
     """Removes all that only a search needs. Returns the words for the checks among it."""
     checks = ["deadlocks"] if config.check_deadlock else []
     checks += (f"the postcondition {each.text}" for each in config.postcondition)
+    if evaluated := [*config.constraints, *config.action_constraints, *filter(None, [config.view])]:
+        checks.append(f"errors in {' and '.join(each.text for each in evaluated)}")
     config.constraints, config.action_constraints, config.postcondition = [], [], []
     config.view = config.symmetry = config.alias = None
     config.check_deadlock = False

@@ -14,6 +14,7 @@ from quorate.tla.errors import BadConfiguration, Refusal, TooLarge, Unsupported,
 from quorate.tla.resolve.closures import Closure, is_liveness
 from quorate.tla.resolve.expressions import Level, Op
 from quorate.tla.resolve.model import Model, conjuncts
+from quorate.tla.resolve.omissions import Omission, find_omissions
 from quorate.tla.translate import logic, properties
 from quorate.tla.translate.cases import Case, cases
 from quorate.tla.translate.context import placed
@@ -76,6 +77,14 @@ class Translation:
     numbers: NumberUses = field(default_factory=NumberUses)
     unproved: dict[str, Span | None] = field(default_factory=dict)
     """The properties whose liveness a translation for a proof lacks."""
+
+    def find_omissions(self) -> list[Omission]:
+        """Return the actions that may leave out a variable of a subscript, in the formulas that are translated."""
+        model, config, behaviour = self.model, self.model.config, self.model.behaviour()
+        words = (*config.invariants, *config.properties, *config.constraints, *config.action_constraints)
+        named = [model.named(word) for word in words if word.text not in self.left_out]
+        assumed = behaviour.others if self.fairness or self.has_temporal_assumptions else []
+        return [*dict.fromkeys(find_omissions([*behaviour.inits, behaviour.next, *assumed, *named]))]
 
 
 def translate(model: Model, choices: Choices) -> Translation:

@@ -343,7 +343,8 @@ class Types:
     def has_known_order(self) -> bool:
         """Whether all strings and names of fields are known to have the order that they have in TLC."""
         fields = (key[1] for key in self._table if isinstance(key, tuple))
-        return self.order.is_known_ascending(self.order.sorted({*self._enums, *fields}))
+        words = self.order.sorted({*self._enums, *fields})
+        return not self.order.has_k_subsets and self.order.is_known_ascending(words)
 
     def is_ordered(self, type_: Type) -> bool:
         """Whether `choose` of a spec follows the `order`. It tries `none` first, and compares maps entry by entry."""

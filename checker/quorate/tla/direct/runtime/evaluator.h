@@ -89,10 +89,11 @@ bool module_open(uint64_t bytes, uint32_t model_values, const uint8_t *types, co
 }
 
 /* `ranks` must stay until the evaluator is closed. See `known_order`. */
-void module_set_ranks(const uint32_t *ranks, bool has_lazy_unions)
+void module_set_ranks(const uint32_t *ranks, bool has_lazy_unions, bool has_k_subsets)
 {
     known_order.ranks = ranks;
     known_order.has_lazy_unions = has_lazy_unions;
+    known_order.has_k_subsets = has_k_subsets;
 }
 
 /* `code` must stay until the next program. `sizes` has the members of `program` from `node_count` to `changing`. */

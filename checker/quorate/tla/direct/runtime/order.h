@@ -127,7 +127,7 @@ HOT uint32_t position_in(Machine *m, Value set, Value v)
 /* As in `Order`. `ranks` has the other rank of each string of the module, or 0. If it is NULL, only numbers are known. */
 static struct {
     const uint32_t *ranks;
-    bool has_lazy_unions;
+    bool has_lazy_unions, has_k_subsets;
 } known_order;
 
 HOT uint32_t other_rank(Value string) { return string < FIRST_STORED ? known_order.ranks[string - heap.first_string] : 0; }
@@ -137,6 +137,7 @@ static bool is_known_less(Machine *m, Value a, Value b);
 /* For sets of one size. The least element that only one of them has decides. */
 static bool is_known_less_set(Machine *m, Value a, Value b)
 {
+    if (known_order.has_k_subsets) return false;
     uint32_t count = length_of(a), first = first_difference(items_of(a), items_of(b), count);
     for (const Value *item = items_of(b) + first; item < items_of(b) + count; item++)
         if (find_word(items_of(a), count, *item) >= count && !is_known_less(m, items_of(a)[first], *item)) return false;

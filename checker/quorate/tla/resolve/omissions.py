@@ -1,0 +1,90 @@
+"""Finds, without evaluation, the actions in `<<A>>_v` that may give no value to a variable of `v` where that needs one.
+
+A direct search notices such an action in the state where it happens. A translation reads it as disabled, so it needs
+this test.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping
+from typing import NamedTuple, TypeAlias
+
+from quorate.source import Span
+from quorate.tla.resolve.closures import Closure
+from quorate.tla.resolve.expressions import Definition, Level, Op
+
+_Mapped: TypeAlias = Mapping[Definition, str]
+"""The variables of the instance whose `ENABLED` chooses their values, with their names."""
+
+_ENABLING = (Op.ENABLED, Op.WEAK_FAIRNESS, Op.STRONG_FAIRNESS)
+
+
+class Omission(NamedTuple):
+    """A `variable` that the action at `span` may leave out. `subject` names the action in a message."""
+
+    subject: str
+    variable: str
+    span: Span | None
+
+
+def find_omissions(formulas: Iterable[Closure]) -> Iterator[Omission]:
+    """Yield an omission for each `<<A>>_v` under `ENABLED`, `WF` or `SF` in these formulas that may have one."""
+    todo: list[tuple[Closure, _Mapped | None]] = [(formula, None) for formula in formulas]
+    seen = set[object]()
+    for formula, mapped in todo:  # the list grows; `mapped` is None outside of `ENABLED`
+        key = formula.expr, mapped is None, *(argument.expr for argument in formula.arguments())
+        if key in seen or not formula.primes:
+            continue
+        seen.add(key)
+        if formula.op in _ENABLING:
+            mapped = {each: each.name for each in formula.expr.data.variables} if formula.expr.data else {}
+        if formula.op is Op.ANGLE and mapped is not None:
+            action, unchanged = formula.parts
+            if missing := _unassigned(action, unchanged.parts[0].variables(mapped, primed=False), mapped):
+                called = action.expr.data
+                subject = f"`{called.name}`" if isinstance(called, Definition) else "this action"
+                yield Omission(subject, min(missing), formula.expr.span)
+        inner = _behind(formula)
+        todo += ((part, mapped) for part in ([inner] if inner else formula.parts))
+        if formula.op is Op.LAMBDA and isinstance(formula.expr.data, Definition):
+            todo.append((Closure(formula.expr.data.body, formula.env), mapped))
+
+
+def _behind(closure: Closure) -> Closure | None:
+    """Return what a call or an argument stands for, also the entry of a function. An operator may not be known."""
+    if closure.op is not Op.CALL:
+        return closure.behind()
+    return closure.entered() if isinstance(closure.expr.data, Definition) or closure.expr.data in closure.env else None
+
+
+def _unassigned(action: Closure, variables: set[str], mapped: _Mapped) -> set[str]:
+    """Return those of the `variables` to which some branch of an action may give no value."""
+    if not variables or action.op is Op.UNDEFINED or action.expr.data is False or _is_failing_assertion(action):
+        return set()
+    inner = _behind(action)
+    if action.level < Level.ACTION or (inner and action.op is Op.CALL and action.operator()[0].is_recursive):
+        return variables
+    if inner:
+        return _unassigned(inner, variables, mapped)
+    parts = action.parts
+    match action.op:
+        case Op.AND:
+            for part in parts:
+                variables = _unassigned(part, variables, mapped)
+            return variables
+        case Op.OR | Op.BOX | Op.IF:
+            branches = parts[1:] if action.op is Op.IF else parts
+            return {name for branch in branches for name in _unassigned(branch, variables, mapped)}
+        case Op.EXISTS | Op.COMPOSITION:
+            return _unassigned(parts[-1], variables, mapped)
+        case Op.ANGLE:
+            return _unassigned(parts[0], variables, mapped)
+        case Op.UNCHANGED:
+            return variables - {item.variable(mapped) for item in parts[0].items(mapped)}
+        case Op.EQUAL | Op.IN | Op.SUBSET_EQ if (target := parts[0].unfolded(mapped)).op is Op.PRIME:
+            return variables - {target.parts[0].variable(mapped)}
+    return variables
+
+
+def _is_failing_assertion(action: Closure) -> bool:
+    return action.op is Op.ASSERT and action.expr.args[0].data is False
