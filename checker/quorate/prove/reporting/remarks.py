@@ -17,13 +17,15 @@ from quorate.prove.logic import terms as t
 from quorate.prove.planning.assumptions import Assumption
 from quorate.prove.planning.obligations import ProofPlan
 from quorate.prove.reporting.size_limits import follows, has_sum, size_limit
-from quorate.prove.solver.finite_scope import Core, FiniteCheck, contradiction, other_scopes, without_slots
+from quorate.prove.solver.finite_scope import Core, FiniteCheck, FiniteModel, FiniteResult, other_scopes, without_slots
 from quorate.prove.solver.strategies import ENCODINGS
 from quorate.prove.witness.start import Starts
 from quorate.support.frozen import frozen
+from quorate.support.work import TooCostly
 from quorate.verdict import PropertyResult, Status
 
-_SECONDS = 10.0
+_SECONDS, _LAST_SECONDS = 4.0, 0.01
+"""The work of the finite scopes for all remarks on one proof, and a rest that is too small for a query."""
 
 
 @frozen
@@ -31,13 +33,14 @@ class Remarks:
     """`is_contradictory`: no state satisfies all properties. `idle`: the actions that no such state enables.
 
     `size_limit`: how the assumptions limit the sizes, or empty. `unchanged`: the refinements whose image no step
-    changes in such a state.
+    changes in such a state. `is_partial`: the work has not been enough to look for all of them.
     """
 
     is_contradictory: bool = False
     idle: tuple[str, ...] = ()
     size_limit: str = ""
     unchanged: tuple[str, ...] = ()
+    is_partial: bool = False
 
     def qualified(self, result: PropertyResult) -> PropertyResult:
         """The result of a property with a message, if it is a proved refinement whose image never changes."""
@@ -51,17 +54,22 @@ def remarks_on(plan: ProofPlan, checks: Sequence[FiniteCheck], starts: Starts) -
     derived = {proof.name for proof in plan.spec.proofs}
     premises = (*plan.axioms, *plan.ranges, *(fact for fact in plan.invariants if fact.source not in derived))
     found = Remarks(size_limit=size_limit(plan, starts))
-    if not _seems_possible(plan, checks, premises):
-        return replace(found, is_contradictory=_has_contradiction(plan, checks, premises))
     guards: dict[str, list[tuple[Assumption, ...]]] = {}
     for transition in plan.transitions:
         guards.setdefault(transition.path.action, []).append((*premises, *transition.guards))
-    changes = {name: [(*premises, *facts) for facts in ways] for name, ways in _image_changes(plan)}
-    return replace(
-        found,
-        idle=tuple(name for name, ways in guards.items() if _are_impossible_ways(plan, checks, ways)),
-        unchanged=tuple(name for name, ways in changes.items() if _are_impossible_ways(plan, checks, ways)),
-    )
+    queries = _Queries(plan, checks)
+    try:
+        if not queries.seems_possible(premises):
+            return replace(found, is_contradictory=queries.has_contradiction(premises))
+        for name, ways in guards.items():
+            if queries.are_impossible(ways):
+                found = replace(found, idle=(*found.idle, name))
+        for name, changes in _image_changes(plan):
+            if queries.are_impossible([(*premises, *facts) for facts in changes]):
+                found = replace(found, unchanged=(*found.unchanged, name))
+    except TooCostly:
+        return replace(found, is_partial=True)
+    return found
 
 
 def _image_changes(plan: ProofPlan) -> Iterator[tuple[str, list[tuple[Assumption, ...]]]]:
@@ -74,43 +82,58 @@ def _image_changes(plan: ProofPlan) -> Iterator[tuple[str, list[tuple[Assumption
             yield refinement.name, [(*step.guards, Assumption("change", x)) for step, x in changes if x != t.FALSE]
 
 
-def _are_impossible_ways(plan: ProofPlan, checks: Sequence[FiniteCheck], ways: Sequence[Sequence[Assumption]]) -> bool:
-    return not _seems_possible(plan, checks, *ways) and all(_has_contradiction(plan, checks, way) for way in ways)
+class _Queries:
+    """Decides whether facts are possible. Its methods raise TooCostly once the finite scopes have used their work."""
 
+    def __init__(self, plan: ProofPlan, checks: Sequence[FiniteCheck]) -> None:
+        self._plan, self._checks = plan, checks
+        self._seconds_left = _SECONDS
 
-def _has_contradiction(plan: ProofPlan, checks: Sequence[FiniteCheck], facts: Sequence[Assumption]) -> bool:
-    """Whether the solver refutes the facts for every size. In a large spec, it needs the core of a finite scope."""
-    if follows(plan, facts, t.FALSE):
-        return True
-    if any(has_sum(plan, fact) for fact in facts):
+    def are_impossible(self, ways: Sequence[Sequence[Assumption]]) -> bool:
+        return not self.seems_possible(*ways) and all(map(self.has_contradiction, ways))
+
+    def has_contradiction(self, facts: Sequence[Assumption]) -> bool:
+        """Whether the solver refutes the facts for every size. In a large spec, it needs the core of a finite scope."""
+        plan = self._plan
+        if follows(plan, facts, t.FALSE):
+            return True
+        if any(has_sum(plan, fact) for fact in facts):
+            return False
+        cores = (x for check in self._checks if isinstance(x := self._decide(check, facts, smallest=True), Core))
+        encodings = (ENCODINGS["sizes"], ENCODINGS["marks"])
+        return any(follows(plan, [facts[i] for i in core.few], t.FALSE, each) for core in cores for each in encodings)
+
+    def seems_possible(self, *alternatives: Sequence[Assumption]) -> bool:
+        """Like `_is_possible`, but for the facts with sums it is enough that the solver does not refute them."""
+        plan = self._plan
+        if not any(has_sum(plan, fact) for fact in chain(*alternatives)):
+            return self._is_possible(*alternatives)
+        sums = totals(fact.formula for fact in chain(*alternatives))
+        if all(v.sort != t.INT for x in sums for v in x.bound) and self._has_model(self._checks[:1], *alternatives):
+            return True
+        open_ = (facts for facts in alternatives if not follows(plan, facts, t.FALSE))
+        return any(self._is_possible([f for f in facts if not has_sum(plan, f)]) for facts in open_)
+
+    def _is_possible(self, *alternatives: Sequence[Assumption]) -> bool:
+        """Whether one of the alternatives is satisfiable in the usual scopes, or with fewer or more elements."""
+        if self._has_model(self._checks, *alternatives):
+            return True
+        for each in chain(without_slots(self._checks), other_scopes(self._plan, [*chain(*alternatives)])):
+            with closing(FiniteCheck(each, _SECONDS, grounding=self._checks[0].grounding)) as check:
+                if self._has_model([check], *alternatives):
+                    return True
         return False
-    cores = (x for check in checks if isinstance(x := check.decide(facts, t.FALSE, model=False), Core))
-    encodings = (ENCODINGS["sizes"], ENCODINGS["marks"])
-    return any(follows(plan, [facts[i] for i in core.few], t.FALSE, each) for core in cores for each in encodings)
 
+    def _has_model(self, checks: Sequence[FiniteCheck], *alternatives: Sequence[Assumption]) -> bool:
+        """Whether one of the alternatives is satisfiable. All are tried in small structures before larger ones."""
+        results = (self._decide(check, facts, smallest=False) for check in checks for facts in alternatives)
+        return any(isinstance(each, FiniteModel) for each in results)
 
-def _seems_possible(plan: ProofPlan, checks: Sequence[FiniteCheck], *alternatives: Sequence[Assumption]) -> bool:
-    """Like `_possible_anywhere`, but for the facts with sums it is enough that the solver does not refute them."""
-    if not any(has_sum(plan, fact) for fact in chain(*alternatives)):
-        return _possible_anywhere(plan, checks, *alternatives)
-    sums = totals(fact.formula for fact in chain(*alternatives))
-    if all(v.sort != t.INT for x in sums for v in x.bound) and _possible(checks[:1], *alternatives):
-        return True
-    open_ = (facts for facts in alternatives if not follows(plan, facts, t.FALSE))
-    return any(_possible_anywhere(plan, checks, [f for f in facts if not has_sum(plan, f)]) for facts in open_)
-
-
-def _possible_anywhere(plan: ProofPlan, checks: Sequence[FiniteCheck], *alternatives: Sequence[Assumption]) -> bool:
-    """Whether one of the alternatives is satisfiable in the usual scopes, or with fewer or more elements."""
-    if _possible(checks, *alternatives):
-        return True
-    for each in chain(without_slots(checks), other_scopes(plan, [*chain(*alternatives)])):
-        with closing(FiniteCheck(each, _SECONDS, grounding=checks[0].grounding)) as check:
-            if _possible([check], *alternatives):
-                return True
-    return False
-
-
-def _possible(checks: Sequence[FiniteCheck], *alternatives: Sequence[Assumption]) -> bool:
-    """Whether one of the alternatives is satisfiable. All are tried in small structures before any in larger ones."""
-    return any(contradiction(check, facts) is False for check in checks for facts in alternatives)
+    def _decide(self, check: FiniteCheck, facts: Sequence[Assumption], *, smallest: bool) -> FiniteResult:
+        before = check.seconds_spent
+        with check.limited_grounding(self._seconds_left):
+            result = check.decide(tuple(facts), t.FALSE, smallest=smallest, model=False, work=self._seconds_left)
+        self._seconds_left -= check.seconds_spent - before
+        if self._seconds_left <= _LAST_SECONDS:
+            raise TooCostly
+        return result

@@ -142,5 +142,7 @@ def _notes(plan: ProofPlan, remarks: Remarks) -> Iterable[str]:
         yield "a proof does not cover deadlocks or `terminal`: `quorate check` does, for an instance"
     for name in remarks.idle:
         yield f"{name} is not enabled in any state that satisfies the properties"
+    if remarks.is_partial:
+        yield "the test for steps that are never enabled has ended at its limit of work"
     if plan.spec.provable and not stated(plan.spec) and not plan.spec.liveness:
         yield "there are no invariants, only step properties"

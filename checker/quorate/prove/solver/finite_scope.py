@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import threading
 from collections.abc import Iterable, Iterator, Sequence
+from contextlib import contextmanager
 from dataclasses import replace
 from itertools import islice, product
 
@@ -22,13 +23,14 @@ from quorate.prove.logic.symbols import BuiltIn, Sort
 from quorate.prove.logic.terms import Term
 from quorate.prove.planning.assumptions import Assumption
 from quorate.prove.planning.obligations import ProofPlan
-from quorate.prove.solver.budget import patience, steps
+from quorate.prove.solver.budget import PER_SECOND, patience, steps
 from quorate.prove.solver.grounding import YES, FiniteScope, instances
 from quorate.prove.solver.process.requests import Shrink, Solve, SolverAnswer
 from quorate.prove.solver.process.worker_pool import SolverProcess
 from quorate.prove.solver.profile import Profile
 from quorate.prove.solver.slots import SlotGrounder, grounder_of
 from quorate.support.frozen import frozen
+from quorate.support.work import PER_SECOND as UNITS_PER_SECOND
 from quorate.support.work import TooCostly
 
 _MOST_LITERALS = 8
@@ -96,6 +98,23 @@ class FiniteCheck:
     def is_exact(self) -> bool:
         """Whether the queries so far were about all structures with these sizes."""
         return not isinstance(self.grounder, SlotGrounder) or not any(self.grounder.slots.values())
+
+    @property
+    def seconds_spent(self) -> float:
+        """The work of all queries so far, with their grounding."""
+        return self.spent / PER_SECOND + self.grounder.meter.spent / UNITS_PER_SECOND
+
+    @contextmanager
+    def limited_grounding(self, seconds: float) -> Iterator[None]:
+        """A block with a lower limit for grounding. Later queries can try the formulas that exceed only this one."""
+        grounding, too_large = self.grounding, self.too_large.copy()
+        self.grounding = min(grounding, seconds)
+        try:
+            yield
+        finally:
+            self.grounding = grounding
+            if seconds < grounding:
+                self.too_large = too_large
 
     def decide(
         self,
