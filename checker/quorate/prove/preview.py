@@ -30,7 +30,8 @@ class Preview:
 
     def open_ranges(self) -> list[str]:
         """The variables that are not evidently within their ranges."""
-        results = self._results(each for each in self._plan.obligations if each.kind == "range")
+        ranges = (each for each in self._plan.obligations if each.kind == "range")
+        results = self._results(ranges, replace(self._options, uses_scopes=False))
         open_ = {each.obligation.about for each in results if each.status != "proved"}
         return [each.name for each in self._plan.spec.variables if range_of(each.name) in open_]
 
@@ -53,11 +54,11 @@ class Preview:
 
     def _used(self, goals: Iterable[Obligation]) -> set[str] | None:
         """The facts that prove all goals, or None."""
-        results = self._results(goals)
+        results = self._results(goals, self._options)
         return {name for each in results for name in each.used} if all(x.status == "proved" for x in results) else None
 
-    def _results(self, obligations: Iterable[Obligation]) -> tuple[Discharged, ...]:
-        discharger = Discharger(self._plan, self._options, HintCache(None))
+    def _results(self, obligations: Iterable[Obligation], options: ProofOptions) -> tuple[Discharged, ...]:
+        discharger = Discharger(self._plan, options, HintCache(None))
         results = discharger.run(obligations, waiting=self._tick)
         if discharger.cut:
             raise stop_for(cast(Cause, discharger.cut))

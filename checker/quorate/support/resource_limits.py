@@ -50,7 +50,7 @@ class ResourceGuard:
         memory: int | None = None,
         *,
         strict: bool = False,
-        tick: Callable[[], None] = lambda: None,
+        tick: Callable[[], None] | None = None,
     ) -> None:
         if seconds is not None:
             seconds = seconds + _EVERY if strict else 1.5 * seconds + GRACE
@@ -62,8 +62,8 @@ class ResourceGuard:
         self.timer = (0.0, 0.0)
 
     def __enter__(self) -> Self:
-        limited = self.budget != UNLIMITED
-        if limited and hasattr(signal, "setitimer") and threading.current_thread() is threading.main_thread():
+        has_work = self.budget != UNLIMITED or self.tick is not None
+        if has_work and hasattr(signal, "setitimer") and threading.current_thread() is threading.main_thread():
             self.before = signal.signal(signal.SIGALRM, self._look)
             self.timer = signal.setitimer(signal.ITIMER_REAL, _EVERY, _EVERY)
         return self
@@ -81,11 +81,14 @@ class ResourceGuard:
         if self.limit is None:
             self.budget = Budget(self.budget.seconds, self.budget.memory)
 
-    def _look(self, _: int, frame: FrameType | None) -> None:
+    def _look(self, number: int, frame: FrameType | None) -> None:
         """Stop the work if it exceeds a limit, and again after each `GRACE` seconds in which it has not ended."""
         if any(each.f_code in _SETTING_TIMERS for each, _ in traceback.walk_stack(frame)):
             return
-        self.tick()
+        if self.tick is not None:
+            self.tick()
+        if self.budget == UNLIMITED and callable(self.before):  # an outer guard keeps its limits
+            self.before(number, frame)
         try:
             self.budget.check()
         except Stopped as stop:

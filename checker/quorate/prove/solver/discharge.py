@@ -62,6 +62,7 @@ class ProofOptions:
     `hasty`: leave hard obligations undecided once one of a safety property fails, because another proof will follow.
     `is_abstract`: the proof is only for a refinement, which inherits nothing if a step can fail. So it ends there.
     `in_vain`: recalls and keeps the queries that fail, for a series of proofs.
+    Without `uses_scopes`, only a few short queries are tried, and no obligation gets a counterexample.
     """
 
     timeout: float = 20.0
@@ -84,6 +85,7 @@ class ProofOptions:
     hasty: bool = field(default=False, repr=False)
     is_abstract: bool = field(default=False, repr=False)
     in_vain: FailedQueries | None = field(default=None, repr=False, compare=False)
+    uses_scopes: bool = field(default=True, repr=False)
 
 
 class Discharger:
@@ -251,6 +253,9 @@ class _Schedule:
         before_scopes()
         self.options.total.check_time()
         works = self.run_phase(phases.CORE_REUSE, works)
+        if not self.options.uses_scopes:
+            self.run_phase(phases.ALL_PREMISES, works)
+            return
         hard, screens = list[ObligationWork](), self.options.hasty or self.options.is_abstract
         if screens and works and 2 in self.discharger.cheap_scopes:
             works = self.run_phase(phases.SCREENING, works)  # true ones with sums can be slow, as in ewd998_messages
