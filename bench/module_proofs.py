@@ -1,14 +1,22 @@
-"""`python -m bench.module_proofs endive|examples DIRECTORY [NAME…]`: what is proved of modules of TLA+.
+"""`python -m bench.module_proofs endive|examples|LIST DIRECTORY [NAME…]`: what is proved of modules of TLA+.
 
-`endive` is for a checkout of will62794/endive. `infer` gets each protocol with its property alone, and again with the
-`ASSUME`s that it proposes. `examples` is for tlaplus/Examples. `prove` gets the inductive invariants of the authors,
-and the constants of their configurations. Each command may take twice as long as the proof of the gallery's Raft.
+`endive` is for a checkout of will62794/endive. `infer` gets each protocol with its property alone. `examples` is for
+tlaplus/Examples. `prove` gets the inductive invariants of the authors, and the constants of their configurations. Each
+command may take twice the CPU time of the proof of the gallery's Raft.
+
+LIST is a file with tabs and the columns `repository` and `module`, and optionally `configuration`. DIRECTORY has each
+repository as OWNER+NAME. `infer` gets each module as it is, and four times the CPU time of Raft's proof.
 """
 
 from __future__ import annotations
 
+import csv
 import json
+import os
 import re
+import signal
+import subprocess
+import time
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from pathlib import Path
@@ -18,7 +26,7 @@ from typing import NamedTuple
 import click
 
 from bench.cases import ROOT
-from bench.measure import Failed, python, run
+from bench.measure import python
 from bench.proofs import from_empty_cache
 
 _OURS = ROOT / "bench" / "modules"
@@ -26,6 +34,8 @@ _PROPERTIES = re.compile(
     r"\b(?:INVARIANTS?|PROPERTY|PROPERTIES)\b.*?(?=\b(?:CONSTANT|SPECIFICATION|INIT|NEXT)|\Z)", re.S
 )
 _ANSWER = re.compile(r"^(?:\S+: )?((?:proved|unknown|violated|error)\b.*)", re.MULTILINE)
+_FIXED = re.compile(r"_is_|_are_|at most|more than|= (?!TRUE|FALSE)(?<![<>]= )|<= ")
+"""Words for a limit on the sizes. A switch, a lower bound or intersecting quorums leave all sizes."""
 
 
 class Case(NamedTuple):
@@ -53,38 +63,89 @@ def example_cases(checkout: Path) -> Iterator[Case]:
             yield Case(path.parent, bases.split(","), _PROPERTIES.sub("", text), invariants.split(","))
 
 
-def answer(verb: str, case: Case, assumptions: Sequence[str], limit: int) -> tuple[str, float, list[str]]:
-    """The last line of a command, its CPU seconds, and the assumptions that it proposes."""
-    with TemporaryDirectory() as scratch:
-        module = Path(scratch) / "Main.tla"
-        module.write_text(
-            "\n".join(["---- MODULE Main ----", f"EXTENDS {', '.join(case.bases)}", *assumptions, "===="])
-        )
-        module.with_suffix(".cfg").write_text(f"{case.config}\nINVARIANTS {' '.join(case.invariants)}\n")
-        start = ["timeout", "-k9", str(limit), "env", "COLUMNS=400", *python(ROOT, scratch), "-m", "quorate"]
+def arguments_for(case: Case, scratch: Path) -> list[str]:
+    """Write the module of a case, and return the arguments that name it."""
+    module = scratch / "Main.tla"
+    module.write_text(f"---- MODULE Main ----\nEXTENDS {', '.join(case.bases)}\n====\n")
+    module.with_suffix(".cfg").write_text(f"{case.config}\nINVARIANTS {' '.join(case.invariants)}\n")
+    return [str(module), "--library", str(case.home), "--no-hunt"]
+
+
+def listed_modules(table: Path, directory: Path, lemmas: Path | None) -> Iterator[tuple[str, list[str]]]:
+    """Yield the name of each module, and its arguments."""
+    for row in csv.DictReader(table.read_text(encoding="utf-8").splitlines(), delimiter="\t", quoting=csv.QUOTE_NONE):
+        home = directory / row["repository"].replace("/", "+")
+        module = home / row["module"]
+        arguments = [str(module), *(["--config", str(home / own)] if (own := row.get("configuration")) else [])]
+        if lemmas and (given := lemmas / f"{module.stem}.txt").is_file():
+            arguments += "--lemma", given.read_text(encoding="utf-8")
+        yield module.stem, arguments
+
+
+def answer(command: Sequence[str], cap: float) -> tuple[str, float]:
+    """Return the last line of a command with an empty cache, and its CPU seconds. It is killed at the `cap`."""
+    with TemporaryDirectory() as scratch, open(Path(scratch) / "output", "w+", encoding="utf-8") as output:
+        words = ["env", "COLUMNS=1000", *python(ROOT, Path(scratch) / "cache"), "-m", "quorate", *command, "--jobs=1"]
+        child = subprocess.Popen(words, stdout=output, stderr=output, start_new_session=True)
+        seconds = 0.0
         try:
-            done = run([*start, verb, str(module), "--library", str(case.home), "--no-hunt"], codes=range(5))
-        except Failed:
-            return "no answer", limit, []
-    return _ANSWER.findall(done.output)[-1], done.cpu, re.findall(r"add to the module: (.*)", done.output)
+            while not os.waitid(os.P_PID, child.pid, os.WEXITED | os.WNOHANG | os.WNOWAIT) and seconds <= cap:
+                time.sleep(0.2)
+                seconds = max(seconds, _cpu_seconds(child.pid))
+        finally:
+            os.killpg(child.pid, signal.SIGKILL)
+            child.wait()
+        output.seek(0)
+        answers = _ANSWER.findall(output.read())
+    return answers[-1] if answers and seconds <= cap else "no answer", seconds
+
+
+def _cpu_seconds(pid: int) -> float:
+    """Return those of a process and all its descendants, on Linux."""
+    try:
+        ticks = sum(map(int, Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()[11:15]))
+        children = [x for each in Path(f"/proc/{pid}/task").glob("*/children") for x in each.read_text().split()]
+    except OSError:  # it has ended
+        return 0.0
+    return ticks / os.sysconf("SC_CLK_TCK") + sum(_cpu_seconds(int(each)) for each in children)
+
+
+def classify(text: str) -> str:
+    if "no lemma or ranking can prove" in text:
+        return "proved, apart from liveness"
+    if not (found := re.search(r"(?:^|is )proved(?: for every size|, but ([^;]*))", text)):
+        return "not proved"
+    return "proved with a setting fixed" if _FIXED.search(found[1] or "") else "proved"
+
+
+_DIRECTORY = click.Path(exists=True, file_okay=False, resolve_path=True, path_type=Path)
 
 
 @click.command(help=__doc__)
-@click.argument("collection", type=click.Choice(["endive", "examples"]))
-@click.argument("checkout", type=click.Path(exists=True, file_okay=False, resolve_path=True, path_type=Path))
+@click.argument("collection")
+@click.argument("directory", type=_DIRECTORY)
 @click.argument("names", nargs=-1)
 @click.option("--raft", type=float, metavar="SECONDS", help="The CPU time of Raft's proof; by default it is measured.")
-def main(collection: str, checkout: Path, names: Sequence[str], raft: float | None) -> None:
-    raft, results = raft or from_empty_cache(ROOT, "raft")[0].seconds, Counter[str]()
-    verb, cases = ("infer", endive_cases) if collection == "endive" else ("prove", example_cases)
-    click.echo(f"Raft's proof takes {raft:.1f} CPU s\n\n| module | time | result |\n|---|--:|---|")
-    for case in (each for each in cases(checkout) if not names or each.bases[-1] in names):
-        text, seconds, proposed = answer(verb, case, (), round(2 * raft))
-        if proposed:
-            text, seconds, _ = answer(verb, case, proposed, round(2 * raft))
-        is_proved = re.search(r"(?:^|is )proved(?: for every size|, but)", text) and seconds <= 2 * raft
-        results["not proved" if not is_proved else "proved with a setting fixed" if "but" in text else "proved"] += 1
-        click.echo(f"| {case.bases[-1]} | {seconds / raft:.2f} | {text}{' (with its ASSUME)' * bool(proposed)} |")
+@click.option("--cap", type=float, metavar="SECONDS", help="The CPU time for each module.")
+@click.option("--lemmas", type=_DIRECTORY, help="For a LIST, a directory with a formula NAME.txt for some modules.")
+def main(
+    collection: str, directory: Path, names: Sequence[str], raft: float | None, cap: float | None, lemmas: Path | None
+) -> None:
+    cases = {"endive": endive_cases, "examples": example_cases}.get(collection)
+    if cases is None and not Path(collection).is_file():
+        raise click.UsageError(f"`{collection}` is neither `endive`, `examples` nor a file")
+    cap = cap or (2 if cases else 4) * (raft or from_empty_cache(ROOT, "raft")[0].seconds)
+    verb, results = "prove" if collection == "examples" else "infer", Counter[str]()
+    click.echo(f"Each module gets {cap:.0f} CPU s\n\n| module | CPU s | result |\n|---|--:|---|")
+    with TemporaryDirectory() as scratch:
+        if cases:
+            modules = ((each.bases[-1], arguments_for(each, Path(scratch))) for each in cases(directory))
+        else:
+            modules = (each for each in listed_modules(Path(collection), directory, lemmas))
+        for name, arguments in (each for each in modules if not names or each[0] in names):
+            text, seconds = answer([verb, *arguments], cap)
+            results[classify(text)] += 1
+            click.echo(f"| {name} | {seconds:.1f} | {text} |")
     click.echo("\n" + "\n".join(f"{number} {result}" for result, number in sorted(results.items())))
 
 
