@@ -79,8 +79,9 @@ class Module(Spec):
         return proof.verdict(proof.prepared(options), options, prover)
 
     def _repair(self, options: ProofOptions, search: Callable[[ir.Spec], ProofRepair]) -> ProofRepair:
-        (proof := self._proof()).drop_guesses(options)
-        return proof.repair(search(proof.spec), options)
+        from quorate.check.module_repairs import repair_module
+
+        return repair_module(self._proof(), options, search)
 
     def _proof(self) -> ModuleProof:
         from quorate.check.module_proofs import ModuleProof

@@ -8,13 +8,13 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import replace
-from itertools import count
 
 from quorate.language import ir
 from quorate.language.load import Loaded, reload
 from quorate.prove.missing_intersections import with_intersections
 from quorate.prove.preview import Preview
 from quorate.prove.prove import prove
+from quorate.prove.solver.cache import HintCache
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.source import Diagnostic, Source, SpecError
 from quorate.tla.errors import BadConfiguration, Unsupported, UnsupportedProperty
@@ -23,15 +23,15 @@ from quorate.tla.loading import deep_calls
 from quorate.tla.proofs.suggestions import drop_false_suggestions
 from quorate.tla.proofs.verdicts import ModuleVerdicts
 from quorate.tla.request import Request
+from quorate.tla.runs import Runs
 from quorate.tla.watching import ModuleWatcher
-from quorate.verdict import Verdict
-from quorate.verdict.repair import NewLemma, ProofRepair
+from quorate.verdict import Status, Verdict
 
 _Prover = Callable[[ir.Spec, ProofOptions], Verdict]
-_Tick = Callable[[], None]
+Tick = Callable[[], None]
 
 
-def _nothing() -> None:
+def no_tick() -> None:
     pass
 
 
@@ -41,6 +41,7 @@ class ModuleProof:
     def __init__(self, request: Request, watches: Sequence[str] = ()) -> None:
         self.request, self._watches = replace(request, for_proof=True, is_kept=True, unbounded=True), watches
         self._notes: tuple[str, ...] = ()
+        self._signed: set[str] = set()
         try:
             self._import = Import(self.request)
         except (Unsupported, UnsupportedProperty) as error:
@@ -65,6 +66,15 @@ class ModuleProof:
         return self._import.loaded
 
     @property
+    def is_compared(self) -> bool:
+        """Whether the translation was compared with the module. Each `verdict` that proves something does that."""
+        return self._import.is_compared
+
+    @property
+    def runs(self) -> Runs:
+        return self._import.runs
+
+    @property
     def sources(self) -> tuple[Source, ...]:
         return self._import.module.sources
 
@@ -72,88 +82,73 @@ class ModuleProof:
     def warnings(self) -> tuple[Diagnostic, ...]:
         return self._import.warnings
 
-    def prove(self, options: ProofOptions, tick: _Tick = _nothing, *, has_liveness: bool = True) -> Verdict:
+    def extended(self, *, assumptions: Sequence[str] = (), lemmas: Sequence[str] = ()) -> ModuleProof:
+        """Return the proof of the module with these formulas of TLA+."""
+        if not (assumptions or lemmas):
+            return self
+        request = replace(self.request, lemmas=(*self.request.lemmas, *lemmas), keeps_limits=False)
+        return ModuleProof(replace(request, assumptions=(*request.assumptions, *assumptions)))
+
+    def prove(
+        self,
+        options: ProofOptions,
+        tick: Tick = no_tick,
+        *,
+        has_liveness: bool | None = None,
+        hints: HintCache | None = None,
+    ) -> Verdict:
         """The verdict of the prover alone."""
 
         def prover(spec: ir.Spec, own: ProofOptions) -> Verdict:
-            return with_intersections(spec, prove(spec, own, lambda _: tick()))
+            verdict = prove(spec, own, lambda _: tick(), hints)
+            return verdict if own.hasty else with_intersections(spec, verdict)
 
         return self.verdict(self.prepared(options, tick), options, prover, has_liveness=has_liveness)
 
-    def prepared(self, options: ProofOptions, tick: _Tick = _nothing) -> ir.Spec:
+    def prepared(self, options: ProofOptions, tick: Tick = no_tick) -> ir.Spec:
         """The translation, in which a property that follows from others has a `proof` that says so."""
-        with self._in_module():
+        with self.in_module():
             derivations = self.drop_guesses(options, tick).derivations()
             lines = (f"proof {name} from {', '.join(premises)}\n" for name, premises in derivations.items())
             return reload(self.spec, "declared", "\n".join([self.spec.source.text, *lines]))
 
     def verdict(
-        self, prepared: ir.Spec, options: ProofOptions, prover: _Prover, *, has_liveness: bool = True
+        self, prepared: ir.Spec, options: ProofOptions, prover: _Prover, *, has_liveness: bool | None = None
     ) -> Verdict:
-        """That of a `prover`, about the module. Unless the proof `has_liveness`, it leaves out such properties."""
+        """That of a `prover`, about the module. Unless the proof `has_liveness`, it leaves out such properties.
+
+        By default, only a saved proof leaves them out.
+        """
+        has_liveness = not self.request.is_saved if has_liveness is None else has_liveness
         explore = 0.0 if self._import.runs.translation.numbers.has_cut_quantifier else options.explore
-        with self._in_module():
+        with self.in_module():
             found = prover(
                 prepared, replace(options, failures=None, explore=explore)
             )  # a stored run lacks its instance
+        if not self.is_compared and any(each.status is Status.HOLDS for each in found.properties):
+            unconfirmed = self.spec.source.text
+            self._import.finish_comparison()
+            if self.spec.source.text != unconfirmed:
+                return self.verdict(self.prepared(options), options, prover, has_liveness=has_liveness)
+        with self.in_module():
             found = replace(found, notes=(*self._notes, *found.notes))
             return drop_false_suggestions(self.verdicts().verdict(found, has_liveness=has_liveness), self.request)
 
-    def repair(self, found: ProofRepair, options: ProofOptions, tick: _Tick = _nothing) -> ProofRepair:
-        """The lemmas that were `found` for the translation, as one definition. The module is proved with its text."""
-        with self._in_module():
-            verdicts = self.verdicts()
-            plain = ProofRepair(
-                verdicts.verdict(replace(found.verdict, notes=()) if found.repaired else found.verdict),
-                self.sources[0].text,
-                candidates=tuple(map(verdicts.formula, found.candidates)),
-                stuck=verdicts.obligation_name(found.stuck),
-                counterexamples=found.counterexamples,
-                seconds=found.seconds,
-                last_obligation=verdicts.obligation_name(found.last_obligation),
-                undecided=tuple(map(verdicts.obligation_name, found.undecided)),
-            )
-            if found.repaired is None or found.false_lemmas:
-                return plain
-            names = {each.name for each in found.lemmas}
-            clauses = [
-                x
-                for each in reload(self.spec, "declared", found.text).properties
-                if each.name in names
-                for x in each.clauses
-            ]
-            lines = verdicts.printer.conjunction(clauses)
-        return self._with_lemmas(plain, lines, options, tick)
-
-    def _with_lemmas(self, plain: ProofRepair, lines: Sequence[str], options: ProofOptions, tick: _Tick) -> ProofRepair:
-        if not lines:  # the search has only found which properties follow from others
-            return replace(plain, verdict=self.prove(options, tick))
-        body, model = "\n".join(f"    {each}" for each in lines), self._import.module.model
-        name = next(word for n in count(1) if (word := f"Lemmas{n if n > 1 else ''}") not in model.order.words)
-        try:
-            repaired = ModuleProof(replace(self.request, lemmas=(*self.request.lemmas, body))).prove(options, tick)
-        except SpecError as error:
-            note = f"these lemmas prove the translation, but not yet the module: {error.diagnostics[0].message}"
-            verdict = replace(plain.verdict, reason="lemmas were found that the module cannot read", notes=(note,))
-            return replace(plain, verdict=verdict, candidates=(" ".join(body.split()),))
-        return replace(plain, repaired=repaired, lemmas=(NewLemma(name, f"{name} ==\n{body}"),))
-
-    def drop_guesses(self, options: ProofOptions, tick: _Tick = _nothing) -> Preview:
+    def drop_guesses(self, options: ProofOptions, tick: Tick = no_tick) -> Preview:
         """Drops the guess that a variable has only natural numbers, unless that is easy to prove."""
-        signed = set[str]()
         while True:
-            with self._in_module():
+            with self.in_module():
                 preview, variables = Preview(self.spec, options, tick), self._import.runs.written.variables
-            if not (new := {variables[each] for each in preview.open_ranges()} - signed):
+            if not (new := {variables[each] for each in preview.open_ranges()} - self._signed):
                 return preview
-            signed |= new
+            self._signed |= new
             self._import.allow_negative_numbers(new)
 
     def verdicts(self) -> ModuleVerdicts:
         return ModuleVerdicts(self.request, self._import, self._watches)
 
     @contextmanager
-    def _in_module(self) -> Iterator[None]:
+    def in_module(self) -> Iterator[None]:
         """Gives the errors of the prover their places in the module."""
         try:
             with deep_calls(self.request.path):

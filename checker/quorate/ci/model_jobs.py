@@ -16,6 +16,7 @@ from quorate.ci.spec_files import configurations_in, shown_path
 from quorate.report.formats.cache import VerdictCache
 from quorate.report.results import Result, invalid
 from quorate.source import SpecError, digests, is_configuration, is_module
+from quorate.tla.proofs.saved import find_saved_proof
 from quorate.tla.request import Request
 from quorate.verdict import Place
 
@@ -78,23 +79,26 @@ def plan_models(
         place = Place(str(request.config_path), 1, 1)
         try:
             outline = Outline(() if skipped else _sources(request), ((name, place),), False)
+            saved = None if skipped or request.expected else find_saved_proof(request)
+            of_saved = saved and replace(outline, sources=_sources(saved))
         except SpecError as error:
             if changed is None or any(is_of_tla(each) or not each.suffix for each in changed):
                 refused.append(invalid(error.diagnostics, request.path, name))
             continue
-        if changed is not None and not any(_may_differ(Path(file), changed) for file, _ in outline.sources):
+        sources = (*outline.sources, *(of_saved.sources if of_saved else ()))
+        if changed is not None and not any(_may_differ(Path(file), changed) for file, _ in sources):
             continue
         key = cache.key("model", request, limits.depth, limits.hunt, known, outline.digest)
         jobs.append(Job(request.path, name, "instance", limits, outline, key, known, place, skipped, request=request))
         proof, proving = request.proof_name, settings.limits_of(path, request.proof_name, model.limits)
-        if (request.lemmas or "proved" in (limits.assurance, proving.assurance)) and not (skipped or request.expected):
+        is_wanted = saved or request.lemmas or "proved" in (limits.assurance, proving.assurance)
+        if is_wanted and not (skipped or request.expected):
             names.add(proof)
             proving = replace(proving, assurance="proved") if limits.assurance == "proved" else proving
-            key = cache.key(key, proof, proving.assurance == "proved")
+            key = cache.key(key, proof, proving.assurance == "proved", saved, sources)
             is_skipped = any(matches(pattern, path, proof) for pattern in settings.skip)
-            jobs.append(
-                replace(jobs[-1], name=proof, kind="proof", limits=proving, key=key, known=(), skipped=is_skipped)
-            )
+            job = replace(jobs[-1], name=proof, kind="proof", limits=proving, key=key, known=(), skipped=is_skipped)
+            jobs.append(replace(job, request=saved, outline=of_saved) if of_saved else job)
     return JobPlan(tuple(jobs), tuple(refused), (), None if refused else frozenset(names), ())
 
 

@@ -14,6 +14,7 @@ from quorate.ci.settings import ModuleTable, ProjectSettings, find_settings
 from quorate.ci.spec_files import shown_path
 from quorate.source import INSTANCE_OF_MODULES, Diagnostic, Severity, SpecError, did_you_mean
 from quorate.support.frozen import frozen
+from quorate.tla.proofs.saved import is_saved_proof, saved_path, with_saved_options
 from quorate.tla.request import ModuleChoice, Request
 
 
@@ -77,7 +78,14 @@ def _instance_name(request: Request) -> str:
 
 
 def models_of(path: str, listed: Iterable[ProjectModel]) -> list[ProjectModel]:
-    """The listed models of a module, or else the one with the configuration of its name."""
+    """The listed models of a module, or else the one with the configuration of its name.
+
+    A saved proof has the settings of the model that it proves.
+    """
+    if is_saved_proof(path):
+        own = [x for x in listed if _is_same_file(x.request.path, path) or _is_same_file(saved_path(x.request), path)]
+        own = own or [ProjectModel(Request(path))]
+        return [replace(x, request=with_saved_options(replace(x.request, path=path))) for x in own]
     own = [replace(x, request=replace(x.request, path=path)) for x in listed if _is_same_file(x.request.path, path)]
     return own or [ProjectModel(Request(path))]
 
@@ -113,7 +121,7 @@ def chosen_requests(path: str, choice: ModuleChoice) -> tuple[list[Request], lis
 
 def _with_configs(known: Sequence[Request], configs: Sequence[str]) -> list[Request]:
     """A single configuration that the settings lack is the instance `model`."""
-    plain = Request(known[0].path, libraries=known[0].libraries)
+    plain = with_saved_options(Request(known[0].path, libraries=known[0].libraries))
     found = [
         next((x for x in known if x.config and _is_same_file(x.config, config)), replace(plain, config=config))
         for config in {os.path.realpath(each): each for each in configs}.values()

@@ -8,17 +8,19 @@ from typing import TYPE_CHECKING
 
 from quorate.cli.errors import usage
 from quorate.cli.output.console import Console
-from quorate.cli.output.progress import SearchProgress
+from quorate.cli.output.progress import ProgressLine, SearchProgress
 from quorate.report.results import Result, invalid
+from quorate.report.text.style import seconds
 from quorate.source import Diagnostic, SpecError, is_module
 from quorate.support.frozen import frozen
+from quorate.support.resource_limits import ResourceGuard
 
 if TYPE_CHECKING:
     from quorate.check.module_proofs import ModuleProof
     from quorate.check.modules import ModuleInstance
     from quorate.interpret.watching import Watcher
     from quorate.language.load import Loaded
-    from quorate.tla.request import ModuleChoice
+    from quorate.tla.request import ModuleChoice, Request
 
 
 @frozen
@@ -110,12 +112,11 @@ def read_with_modules(
         try:
             requests, own = chosen_requests(path, choice)
             warnings += own
+            if for_proof:
+                proofs += _load_proofs(requests, watches, ProgressLine(console, path))
+                continue
             with SearchProgress(console, path):
-                if for_proof:
-                    from quorate.check.module_proofs import ModuleProof
-
-                    proofs += [ModuleProof(each, watches) for each in requests]
-                elif needs_config or requests[0].config or requests[0].config_path.exists():
+                if needs_config or requests[0].config or requests[0].config_path.exists():
                     modules += [ModuleInstance(each, watches) for each in requests]
                 else:
                     check_syntax(requests[0])
@@ -123,6 +124,17 @@ def read_with_modules(
             refused.append((path, error.diagnostics))
     refused.sort(key=lambda pair: paths.index(pair[0]))
     return LoadedSpecs(found.loaded, tuple(refused), tuple(modules), tuple(warnings), tuple(proofs))
+
+
+def _load_proofs(requests: Sequence[Request], watches: Sequence[str], line: ProgressLine) -> list[ModuleProof]:
+    from quorate.check.module_proofs import ModuleProof
+
+    def tick() -> None:
+        if line.due(elapsed := line.clock.seconds):
+            line.show(f"translating the module, {seconds(elapsed)}", elapsed)
+
+    with line.promptly(), ResourceGuard(tick=tick):
+        return [ModuleProof(each, watches) for each in requests]
 
 
 def require_module(choice: ModuleChoice, paths: Iterable[str]) -> None:

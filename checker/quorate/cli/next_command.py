@@ -248,18 +248,20 @@ def _of_module(file: str, verdict: Verdict, context: click.Context) -> list[str]
 
 
 def _after_proof(verdict: Verdict, file: str, context: click.Context) -> Next | None:
-    if any(p.kind != "lemma" for p in verdict.violations):
-        return _as_page(verdict, context)
-    if any(o.kind == "refused" for o in verdict.obligations):
-        return Next("replace the unsupported construct", ["explain", "Q0902"])
-    if context.params.get("recheck") and not any(o.failure or o.diagnosis for o in verdict.obligations):
-        return None  # no lemma or ranking helps the second solver
     has_searched = context.info_name == "infer" or context.params.get("repair")
     infer = ["infer", file, *expression_options(context.params.get("invariants", ()), ())]
     options = {"configs": "--config", "libraries": "--library", "without": "--without", "lemmas": "--lemma"}
     infer += (
         word for name, option in options.items() for each in context.params.get(name, ()) for word in (option, each)
     )
+    if verdict.unconfigured and not has_searched:
+        return Next("look for a proof with constants like the configured ones", infer)
+    if any(p.kind != "lemma" for p in verdict.violations):
+        return _as_page(verdict, context)
+    if any(o.kind == "refused" for o in verdict.obligations):
+        return Next("replace the unsupported construct", ["explain", "Q0902"])
+    if context.params.get("recheck") and not any(o.failure or o.diagnosis for o in verdict.obligations):
+        return None  # no lemma or ranking helps the second solver
     unproved = [p for p in verdict.properties if p.status is not Status.HOLDS]
     if unproved and all(p.vacuous for p in unproved):
         return Next("find out why a proof may be vacuous", ["explain", "trust"])

@@ -122,7 +122,7 @@ def _prove_module(proof: ModuleProof, request: ProofRequest, console: Console) -
             limits.tick()
             line.prepare()
 
-        with line, ResourceGuard(None, tick=tick):
+        with line.promptly(), ResourceGuard(None, tick=tick):
             spec = proof.prepared(options, limits.check)
         shown = proof.verdicts().obligation
         return proof.verdict(spec, options, partial(_new_verdict, request=request, console=console, shown=shown))

@@ -7,6 +7,7 @@ import os
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import replace
+from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from quorate.cli import command_line
@@ -15,6 +16,7 @@ from quorate.cli.exit_codes import Exit, of_outcome, worst
 from quorate.cli.load_specs import LoadedSpecs
 from quorate.cli.next_command import Next, for_ranking, recommend
 from quorate.cli.output.console import Console
+from quorate.cli.output.output_files import save_bytes
 from quorate.cli.output.progress import ProgressLine
 from quorate.cli.output.report_files import Formats, report_of
 from quorate.cli.output.spec_files import edit_in_place, is_current, require_editable
@@ -37,6 +39,9 @@ from quorate.support.frozen import frozen
 from quorate.support.plurals import count
 from quorate.support.resource_limits import ResourceGuard
 from quorate.support.store import Store
+from quorate.tla.proofs.saved import is_saved_proof, saved_path, with_saved_options
+from quorate.tla.request import Request
+from quorate.verdict import Assurance, Verdict
 from quorate.verdict.repair import ProofRepair
 
 if TYPE_CHECKING:
@@ -53,6 +58,7 @@ _STAGES = {
     "searching": "searching for lemmas",
     "reducing": "removing needless lemmas",
     "proving": "proving the result",
+    "weakening": "dropping needless assumptions",
 }
 
 
@@ -73,6 +79,8 @@ def repair_files(found: LoadedSpecs, request: RepairRequest, formats: Formats, c
     """Searches in each file until an interrupt, and writes the reports."""
     for path, _ in found.loaded if request.write else ():
         require_editable(path)
+    for proof in found.proofs if request.write else ():
+        _require_savable(proof.request)
     results, repairs, advice = list[Result](), list[object](), dict[str, Next | None]()
     settled = set[str]()
     subjects: list[tuple[str, Loaded | ModuleProof]] = [*(_bases_first(found) if request.write else found.loaded)]
@@ -95,12 +103,12 @@ def repair_files(found: LoadedSpecs, request: RepairRequest, formats: Formats, c
             results.append(interrupted(path, "proof", "proof"))
             console.note(f"{results[-1].title}: {results[-1].message}")
             break
-        results.append(replace(search.finish(repair, settled, printed=not formats.fill_stdout), repair=repair))
+        results.append(search.finish(repair, settled, printed=not formats.fill_stdout))
+        repair = results[-1].repair or repair
         settled.update(os.path.realpath(source.name) for source in search.loaded.sources)
         advice[path] = None if results[-1].verdict is None else search.advice(repair)
-        repairs.append(
-            repair_to_json(repair, path, repair.repaired is not None and results[-1].verdict is repair.repaired)
-        )
+        is_written = repair.repaired is not None and results[-1].verdict is repair.repaired
+        repairs.append(repair_to_json(repair, results[-1].file if is_written else path, is_written))
         if repair.verdict.cut == "interrupted":
             break
     code = worst(of_outcome(result.outcome) for result in results)
@@ -145,10 +153,13 @@ class _FileSearch:
         if cached and (stored := self.store.get(self.repair_key)) is not None:
             self.console.note("this repair was already found and proved for the same inputs", "soft")
             return decode(ProofRepair, json.loads(stored))
-        found = self._search(proof_options(**{"smt2": None, "suggest": True, "profile": False, **self.request.solver}))
+        found = self._search(self._options())
         if cached and found.repaired is not None and not found.repaired.cut:
             self.store.put(self.repair_key, json.dumps(encode(found)).encode())
         return found
+
+    def _options(self) -> ProofOptions:
+        return proof_options(**{"smt2": None, "suggest": True, "profile": False, **self.request.solver})
 
     def _search(self, options: ProofOptions) -> ProofRepair:
         return self._search_in(self.loaded.spec, options)
@@ -176,11 +187,7 @@ class _FileSearch:
         written, refusal = "", None
         if self.request.write and found.repaired is not None:
             try:
-                if os.path.realpath(self.path) in settled:
-                    message = f"`{self.path}` is not written: an earlier result is about the same file"
-                    raise usage("Q0715", message, "name the file only once, or replace the link by a copy")
-                edit_in_place(self.path, self.loaded.sources, found.edits)
-                written = self.path
+                written, found = self._write(found, settled)
             except SpecError as error:
                 refusal = error
         console = self.console
@@ -190,8 +197,17 @@ class _FileSearch:
             console.out(report(found, console.style, View(self.request.full), written))
         if refusal is not None:
             console.diagnose(refusal.diagnostics)
-            return invalid(refusal.diagnostics, self.path)
-        return of_verdict(found.repaired if written and found.repaired else found.verdict, self.path)
+            return replace(invalid(refusal.diagnostics, self.path), repair=found)
+        verdict = found.repaired if written and found.repaired else found.verdict
+        return replace(of_verdict(verdict, written or self.path), repair=found)
+
+    def _write(self, found: ProofRepair, settled: set[str]) -> tuple[str, ProofRepair]:
+        """Returns the file that it has written, if any, and the repair as it is there. Raises SpecError (Q0715)."""
+        if os.path.realpath(self.path) in settled:
+            message = f"`{self.path}` is not written: an earlier result is about the same file"
+            raise usage("Q0715", message, "name the file only once, or replace the link by a copy")
+        edit_in_place(self.path, self.loaded.sources, found.edits)
+        return self.path, found
 
     def advice(self, found: ProofRepair) -> Next | None:
         """The next command, if the file is not proved afterwards."""
@@ -222,26 +238,71 @@ class _ModuleSearch(_FileSearch):
         self.repair_key = digest(self.repair_key, repr((digests(proof.sources), proof.request)))
 
     def _search(self, options: ProofOptions) -> ProofRepair:
-        with self._stage("checking") as tick:
-            self.proof.drop_guesses(options, tick)
-        found = self._search_in(self.proof.spec, replace(options, failures=None))
-        with self._stage("proving") as tick:
-            return self.proof.repair(found, options, tick)
+        from quorate.check.module_repairs import repair_module
+
+        search = partial(self._search_in, options=replace(options, failures=None))
+        return repair_module(self.proof, options, search, self._stage)
 
     @contextmanager
     def _stage(self, name: str) -> Iterator[Callable[[], None]]:
         line = _SearchLine(self.console, self.proof.spec.name, self.request.memory)
         line.text = _STAGES[name]
-        with line, ResourceGuard(self.request.total or _TOTAL, tick=line.refresh):
+        with line.promptly(), ResourceGuard(self.request.total or _TOTAL, tick=line.refresh):
             yield line.limits.check
 
+    def _write(self, found: ProofRepair, settled: set[str]) -> tuple[str, ProofRepair]:
+        """Saves a complete proof. The verdict is that of the new module, which stays only if it is proved."""
+        from quorate.check.module_repairs import text_to_save
+
+        if not found.proved:
+            return "", found
+        _require_savable(self.proof.request)
+        path = saved_path(self.proof.request)
+        before = path.read_bytes() if path.exists() else None
+        save_bytes(text_to_save(self.proof, found).encode(), str(path))
+        try:
+            return str(path), replace(found, repaired=self._prove_saved(str(path)))
+        except BaseException:
+            path.unlink() if before is None else save_bytes(before, str(path))
+            raise
+
+    def _prove_saved(self, path: str) -> Verdict:
+        """Raises SpecError (Q0715) unless the proof succeeds."""
+        from quorate.check.module_proofs import ModuleProof
+
+        request = replace(self.proof.request, path=path, lemmas=(), keeps_limits=False, is_saved=False)
+        try:
+            with self._stage("proving") as tick:
+                verdict = ModuleProof(with_saved_options(request)).prove(self._options(), tick)
+            if verdict.assurance is Assurance.PROVED:
+                return verdict
+            reason = verdict.reason
+        except SpecError as error:
+            reason = error.diagnostics[0].message
+        except Stopped as stop:
+            reason = str(stop)
+        hint = "paste the assumptions and the lemmas into your module, and name these with `--lemma`"
+        raise usage("Q0715", f"`{path}` is not written, because its proof fails: {reason}", hint)
+
     def advice(self, found: ProofRepair) -> Next | None:
-        if not found.lemmas:
-            return None if found.repaired else super().advice(found)
-        own, added = self.proof.request, [("--lemma", each.name) for each in found.lemmas]
+        own = self.proof.request
+        if found.repaired is None:
+            return super().advice(found)
+        if found.proved and not own.invariants:
+            return Next(f"save this in {saved_path(own)}", command_line.adding("--write"))
+        added = [("--lemma", each.name) for each in found.lemmas]
         pairs = (*(("--invariant", x) for x in own.invariants), *(("--lemma", x) for x in own.lemmas), *added)
         words = ["prove", *own.words, *(word for pair in pairs for word in pair)]
-        return Next("prove the module after you have added this definition", words)
+        return Next("prove the module after you have added this text", words)
+
+
+def _require_savable(request: Request) -> None:
+    """Raises SpecError (Q0715) unless the file for the proof of a module is new, or is such a proof already."""
+    path = saved_path(request)
+    if os.path.lexists(path) and (path.is_symlink() or not is_saved_proof(path)):
+        raise usage("Q0715", f"`{path}` is not written: it is not a saved proof", "rename it, or leave out `--write`")
+    if not os.access(path.parent, os.W_OK):
+        raise usage("Q0715", f"`{path}` cannot be written", "check that its directory is writable")
 
 
 class _SearchLine(ProgressLine):

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from itertools import combinations_with_replacement, count, product
@@ -28,15 +28,26 @@ def with_intersections(spec: ir.Spec, found: Verdict) -> Verdict:
         return found
     runs = [_shown_families(dict(each.trace.constants)) for each in found.violations if each.trace]
     pairs = [pair for pair in _meeting(spec) if not runs or not all(_meet(each, *pair) for each in runs)]
-    notes = list[str]()
+    formulas = _not_assumed(spec, pairs)
+    notes = (advice_to_assume(each, f"`assume {each}`, which each instance satisfies") for each in formulas)
+    return replace(found, notes=(*found.notes, *notes))
+
+
+def missing_intersections(spec: ir.Spec) -> list[str]:
+    """Return the formulas for all such assumptions that the spec lacks."""
+    return _not_assumed(spec, [*_meeting(spec)])
+
+
+def _not_assumed(spec: ir.Spec, pairs: Sequence[tuple[str, str]]) -> list[str]:
+    formulas = list[str]()
     with suppress(SpecError):
         plan = planned(spec, wanted=lambda _: False) if pairs else None
         for formula in (_formula(spec, *pair) for pair in pairs):
             assert plan is not None
             claim = expressions_about(spec, {})(formula, ty.Bool())
             if not follows(plan, plan.axioms, plan.evaluator.truth(claim, Environment({}, plan.state.__getitem__))):
-                notes.append(advice_to_assume(formula, f"`assume {formula}`, which each instance satisfies"))
-    return replace(found, notes=(*found.notes, *notes))
+                formulas.append(formula)
+    return formulas
 
 
 def _meeting(spec: ir.Spec) -> Iterator[tuple[str, str]]:

@@ -14,11 +14,13 @@ from quorate.bounds import Limit
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import CutStep, FailedStep, Interpreter, State
+from quorate.interpret.metered import MeteredInterpreter
 from quorate.language import ir
 from quorate.language.passes.pipelines import for_fair_graphs, for_stepping
 from quorate.search.liveness.fair_steps import FairSteps
 from quorate.source import Span, SpecError
 from quorate.support.waiting import on_wait
+from quorate.support.work import Meter
 from quorate.tla.decoding import Decoder
 from quorate.tla.errors import Difference, Undefined
 from quorate.tla.lassos import Lasso
@@ -44,13 +46,20 @@ class Misfit(Exception):
 
 
 class Comparison:
-    """Raises Difference or Misfit, or Undefined if only the module is undefined."""
+    """Raises Difference or Misfit, or Undefined if only the module is undefined.
 
-    def __init__(self, spec: ir.Spec, written: Written, translation: Translation, samples: Samples) -> None:
+    With a `meter`, it raises TooCostly at the limit of that.
+    """
+
+    def __init__(
+        self, spec: ir.Spec, written: Written, translation: Translation, samples: Samples, meter: Meter | None = None
+    ) -> None:
         self._spec, self._written, self._translation, self._samples = spec, written, translation, samples
         self._config, self._reference = translation.model.config, samples.reference
         self._decl = replace(spec.instances[0], constraints=(), view=None)
         self._interpreter = Interpreter(instantiate(for_stepping(spec, self._decl), self._decl))
+        if meter is not None:
+            self._interpreter = MeteredInterpreter(self._interpreter, meter)
         self._decoder = Decoder(written, translation)
         self._states: dict[Row, State] = {}
         variables, domains = self._interpreter.spec.variables, self._interpreter.instance.worlds[0].domains

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterable, Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from dataclasses import replace
 from itertools import combinations
 
@@ -13,6 +13,7 @@ from quorate.language.ir import InstanceDecl, Spec
 from quorate.language.load import Loaded, load_source
 from quorate.language.syntax.added_invariants import with_invariants
 from quorate.source import Diagnostic, Source, Span, SpecError, is_option
+from quorate.support.work import PER_SECOND, Meter, TooCostly
 from quorate.tla.comparison import Comparison, Misfit
 from quorate.tla.errors import (
     BadConfiguration,
@@ -37,12 +38,16 @@ from quorate.tla.write.spec import write
 from quorate.verdict import Verdict
 
 _MOST_SLACK, _MOST_OUTLIERS = 4, 16
+_WORK_BEFORE_PROOF = 5 * PER_SECOND
 _LIMITS = frozenset({"Q0105", "Q0108", "Q0417", "Q0508", "Q0612"})
 """The codes of the limits of the language that a translation can exceed."""
 
 
 class Import:
-    """A spec that agrees with its module in all sampled states. Raises SpecError, and Difference for its own faults."""
+    """A spec that agrees with its module in all sampled states. Raises SpecError, and Difference for its own faults.
+
+    For a proof, a long comparison is postponed. Nothing may be called proved until the spec `is_compared`.
+    """
 
     loaded: Loaded
 
@@ -50,17 +55,22 @@ class Import:
         self._request, self._slack, self._outliers = request, 0, list[Row]()
         self._possible_ties: list[Span] = []
         self._signed: set[str] = set()
+        self._may_postpone = request.for_proof
+        self.is_compared = False
         with self._working():
             self.module = LoadedModule(request)
             self._model = self.module.model
-            self._samples = Samples(self.module.reference, self._model.config, self._model.order)
+            self._samples = Samples(
+                self.module.reference, self._model.config, self._model.order, brief=request.for_proof
+            )
             self._model.behaviour()
-            self._samples.explore(request.without)
             choices = Choices(request.without, request.is_kept, request.unbounded, symmetric=self._symmetric())
             self._choices = replace(choices, for_proof=request.for_proof, lemmas=self.module.lemmas)
+            self._translation = translate(self._model, self._choices)  # its refusals need no samples
+            self._samples.explore(request.without)
             finds_ties = not request.is_kept and not self._samples.reference.ambiguous  # one warning is enough
             self._style = Style(request.unbounded, self._choices.symmetric is not None, finds_ties, request.for_proof)
-            self._translate()
+            self._ranges = self._guessed()
             self._settle()
 
     @property
@@ -84,6 +94,12 @@ class Import:
     def allow_negative_numbers(self, variables: Iterable[str]) -> None:
         """Writes the spec again, without the guess that these variables have only natural numbers."""
         self._signed.update(variables)
+        with self._working():
+            self._settle()
+
+    def finish_comparison(self) -> None:
+        """Compares the spec with the module, however long that takes. This can change the spec."""
+        self._may_postpone = False
         with self._working():
             self._settle()
 
@@ -159,7 +175,12 @@ class Import:
                 with self._in_module():
                     source = replace(source, text=arranged(source)) if self._is_for_user else source
                     self.loaded = load_source(with_invariants(source, self._request.spec_invariants))
-                    return Comparison(self.loaded.spec, written, self._translation, self._samples).run()
+                    meter = Meter(_WORK_BEFORE_PROOF) if self._may_postpone else None
+                    self.is_compared = False
+                    with suppress(TooCostly):
+                        Comparison(self.loaded.spec, written, self._translation, self._samples, meter).run()
+                        self.is_compared = True
+                    return
             except Misfit as misfit:
                 self._correct(misfit)
 

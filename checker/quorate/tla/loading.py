@@ -16,6 +16,7 @@ from quorate.tla.lexical import read
 from quorate.tla.modules import Modules
 from quorate.tla.reference import Evaluator
 from quorate.tla.request import Request
+from quorate.tla.resolve.expressions import Definition
 from quorate.tla.resolve.limits import drop_limiting_settings, drop_search_sections
 from quorate.tla.resolve.model import Model, check_hidden_names
 from quorate.tla.values import Order
@@ -23,6 +24,8 @@ from quorate.tla.values import Order
 _MOST_CALLS = 8000
 LAST_NUMBER = 3
 """Where `Nat` ends in the runs in which the translation for a proof is compared with its module."""
+ADDED_ASSUMPTION = "<assumption>"
+"""The name of the source of an assumption that only a request has."""
 
 
 class Doubt(Enum):
@@ -61,6 +64,10 @@ class LoadedModule:
         self.model = Model(modules, config, order)
         self.reference = Evaluator(modules, config, order, is_exact, last_number if request.for_proof else None)
         self.unchecked = self.reference.check_assumptions(work)
+        for text in request.assumptions:
+            definition = self.model.root.find(self.define(ADDED_ASSUMPTION, text, "Assumption").text)
+            assert isinstance(definition, Definition)
+            self.model.assumptions.append(definition)
         self._add_invariants("--invariant", "Invariant", request.invariants, request.without)
         self.lemmas = self._add_invariants(
             "--lemma", "Lemma", request.lemmas if request.for_proof else (), request.without

@@ -18,6 +18,7 @@ class Request:
     configuration in reports, and `expected` has the properties that it must violate.
     A spec that `is_kept` is for the user to edit and prove. Otherwise it has TLC's states, also under symmetry.
     One `for_proof` is only proved, with the `lemmas` in TLA+. Unless it `keeps_limits`, `Nat <- Small` is ignored.
+    A search for a proof adds `assumptions` in TLA+. If the module `is_saved` by such a search, this has its options.
     """
 
     path: str
@@ -35,6 +36,8 @@ class Request:
     for_proof: bool = False
     lemmas: Sequence[str] = ()
     keeps_limits: bool = False
+    assumptions: Sequence[str] = ()
+    is_saved: bool = False
 
     @property
     def config_path(self) -> Path:

@@ -25,12 +25,15 @@ _FIRST, _WALKS, _LONGEST = 12, 40, 60
 _WORK_FOR_LAST = 100_000
 _MOST_STATES, _EFFORT = 200, 2_000_000
 """The samples end at so many states, or at this product of their number and the evaluator's work."""
+_BRIEF_WORK = 100_000
+"""Brief samples also end at this work, which is about a second."""
 
 
 class Samples:
     """Keeps all that it has evaluated. Its methods raise what the evaluator does."""
 
-    def __init__(self, reference: Evaluator, config: Configuration, order: Order) -> None:
+    def __init__(self, reference: Evaluator, config: Configuration, order: Order, *, brief: bool = False) -> None:
+        self._max_work = _BRIEF_WORK if brief else _EFFORT
         self.reference, self._config, self._order = reference, config, order
         self.seen: dict[Row, None] = {}
         self._successors: dict[Row, list[Row]] = {}
@@ -132,7 +135,7 @@ class Samples:
                 following = self.successors(last) if shown and last not in run[:-1] else []
                 work += self._costs.get(last, 0) * (last not in visited)
                 visited.add(last)
-                if len(visited) >= _MOST_STATES or len(visited) * work > _EFFORT:
+                if len(visited) >= _MOST_STATES or len(visited) * work > _EFFORT or work > self._max_work:
                     return
                 if not is_walk:
                     ends += ([*run, each] for each in following if each not in visited)

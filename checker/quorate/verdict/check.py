@@ -128,6 +128,8 @@ class Verdict:
     error_free_but_liveness: bool = False
     is_safe_without_ranges: bool = False
     """Whether a proof without the `open_ranges` shows all of safety, including assertions and defined operations."""
+    unconfigured: tuple[str, ...] = ()
+    """If no violation that the proof of a module has found is with the configured constants: those of the first."""
 
     @property
     def assumption(self) -> str:

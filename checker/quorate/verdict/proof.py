@@ -63,6 +63,8 @@ class InductionFailure:
     missing: tuple[str, ...] = ()
     spurious: SpuriousRun | None = None
     run_clauses: tuple[Clause, ...] = ()
+    unconfigured: tuple[str, ...] = ()
+    """The settings of the `run` that the configuration of a module does not have."""
 
 
 @frozen

@@ -78,6 +78,10 @@ class ProofRepair:
     guesses: Guesses = field(default=Guesses(), repr=False)
     undecided: tuple[str, ...] = field(default=(), repr=False)
     """If the `candidates` complete the proof for a few elements of each sort: the obligations that are still open."""
+    assumptions: tuple[str, ...] = field(default=(), repr=False)
+    """The formulas about the constants of a module that `repaired` also rests on."""
+    unreadable: str = field(default="", repr=False)
+    """If the `candidates` prove the translation of a module: the error that they cause in the module."""
 
     @property
     def proved(self) -> bool:

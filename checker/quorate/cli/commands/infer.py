@@ -56,7 +56,7 @@ def time_to_load(files: Sequence[str], solver_limit: float | None) -> float | No
 
 @click.command("infer", cls=JsonCommand)
 @specs_argument
-@click.option("--write", is_flag=True, help="Add the lemmas that are found to the file.")
+@click.option("--write", is_flag=True, help="Add the lemmas to the file. For M.tla, write MProved.tla.")
 @time_limit_option("Time limit for each search; default: 10m.", "total", former=["--total"])
 @click.option(
     "--resume",
@@ -94,7 +94,10 @@ def command(
 
     Lemmas that are in the file stay, and are used. Each lemma that is printed is proved. The exit code is 0 only if the
     file itself is proved, so it is 4 without `--write`. For a liveness property, it also suggests a ranking, which is
-    not proved or written. For a TLA+ module, it prints the lemmas as a definition.
+    not proved or written.
+
+    For a TLA+ module, it also finds the assumptions about constants that the proof needs, such as `N >= 1`. `--write`
+    saves both in a module that extends it, which `quorate prove` and `quorate ci` then prove.
     """
     from quorate.cli.repairing import RepairRequest, repair_files
     from quorate.language.syntax.parser import read_source
@@ -102,7 +105,6 @@ def command(
     if write and invariants:
         hint = "declare the invariant in the file, since the proofs of the lemmas can need it"
         raise usage("Q0713", "`--write` cannot be used with `--invariant`", hint)
-    refuse_for_modules(files, {"--write": write}, "paste the lemmas into the module, and name them with `--lemma`")
     refuse_for_modules(files, {"--guesses": guesses}, "name those that are true with `--lemma`")
     choice = ModuleChoice(configs, libraries, without, invariants=invariants, lemmas=lemmas)
     with ResourceGuard(total or time_to_load(files, solver["timeout"]), memory):

@@ -114,7 +114,7 @@ def command(
     from quorate.cli.proving import ProofRequest, draw_graphs, list_obligations, proof_results
 
     _check_repair_options(repair)
-    refuse_for_modules(files, {"--finite": instance, "--write": write}, "write one with `quorate import`")
+    refuse_for_modules(files, {"--finite": instance}, "write one with `quorate import`")
     choice = ModuleChoice(configs, libraries, without, invariants=invariants, lemmas=lemmas)
     with ResourceGuard(time_limit or time_to_load(files, solver["timeout"]), memory):
         found = read_with_modules(files, choice, console, watches, for_proof=True)

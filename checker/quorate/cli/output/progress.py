@@ -96,6 +96,11 @@ class ProgressLine:
         if self.status is not None:
             self.status.stop()
 
+    def promptly(self) -> Self:
+        """Let the first plain line appear as early as a live one. This is for work in several stages."""
+        self.next = FIRST_LIVE
+        return self
+
     def due(self, elapsed: float) -> bool:
         """Whether the line must be updated, `elapsed` seconds after the start."""
         return not self.console.quiet and elapsed >= self.next

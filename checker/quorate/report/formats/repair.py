@@ -8,6 +8,7 @@ from quorate.verdict.check import scope_of_holding
 from quorate.verdict.repair import ProofRepair
 
 _AS_THEY_ARE = (
+    "assumptions",
     "lemmas",
     "proofs",
     "dropped",

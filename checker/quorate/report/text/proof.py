@@ -4,7 +4,7 @@ induction."""
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 
 from quorate.report.stored_names import denial_of, is_about_statement, variable_of
@@ -72,24 +72,30 @@ def answer(verdict: Verdict) -> Cell:
     """The word of the verdict with its scope or reason on one line, and its tone."""
     match word := word_of_verdict(verdict):
         case Word.PROVED:
-            text, tone = how_proved(verdict)
-            left_out = ", ".join(item.name for item in verdict.left_out)
-            return printable(text + (f"; not proved: {left_out}" if left_out else "")), tone
+            return how_proved(verdict)
         case Word.HOLDS:
             return word + OF_PROOFS[Assurance.INDUCTIVE], "good"
         case Word.VIOLATED:
             names = ", ".join("an assertion" if p.code == FAILED_ASSERTION else p.name for p in verdict.violations)
-            return printable(f"{word}: {names}, in a run from an initial state"), "bad"
+            run = f"a run from an initial state{with_settings(verdict.unconfigured)}"
+            return printable(f"{word}: {names}, in {run}"), "bad"
         case _ if verdict.assurance is Assurance.SELECTED:
             return f"{word}: {PART_OF_A_PROOF}", "warn"
         case _:
             return printable(f"{word}: not proved: {verdict.reason or verdict.outcome.value}"), "warn"
 
 
+def with_settings(unconfigured: Sequence[str]) -> str:
+    """The words after `a run` for settings that the configuration lacks, if there are any."""
+    return f" with {' and '.join(unconfigured)}, which the configuration does not have" if unconfigured else ""
+
+
 def how_proved(verdict: Verdict) -> Cell:
     """The word and the scope of a complete proof, such as `proved for every size`, and its tone."""
     scope = f", but {verdict.size_limit}" if verdict.size_limit else OF_PROOFS[Assurance.PROVED]
     text, tone = qualified(printable(Word.PROVED + scope), verdict)
+    if verdict.left_out:
+        text += printable(f"; not proved: {', '.join(item.name for item in verdict.left_out)}")
     if verdict.scope and verdict.scope.uncovered:
         text += printable(f"; not covered: {', '.join(verdict.scope.uncovered)}")
     return text, "warn" if verdict.size_limit else tone
@@ -262,6 +268,9 @@ def _why(o: ObligationResult, failure: InductionFailure, style: Style) -> Iterat
 
 
 def meaning(o: ObligationResult, failure: InductionFailure) -> str:
+    if failure.reachable and failure.unconfigured:
+        settings = " and ".join(failure.unconfigured)
+        return f"a run with {settings} violates the property: an `ASSUME` is missing, or the module is wrong"
     if failure.reachable:
         larger = f" with {sizes_text(failure.larger)}" if failure.larger else ""
         return f"a run{larger} violates the property: the protocol or the property is wrong"

@@ -20,7 +20,7 @@ _MOST_CANDIDATES = 12  # in a short report
 def report(found: ProofRepair, style: Style, view: View = DEFAULT_VIEW, written: str = "") -> str:
     """The report. `written` is the file that has received the edits, if any."""
     blocks = [*_guesses(found, style, view)]
-    if found.undecided:
+    if found.undecided or found.unreadable:
         blocks += _failed_search(found, style, view)
     elif found.repaired is None:
         blocks += [_proof(found.verdict, style, view), *_failed_search(found, style, view)]
@@ -61,7 +61,8 @@ def answer(found: ProofRepair, written: str = "") -> Cell:
         done = f"{written} now has {changes(found)}" if written else "nothing to add"
         return printable(f"{proved}{';' if ',' in proved or ';' in proved else ':'} {done}"), tone
     if found.repaired is None and (wrong := [p.name for p in verdict.violations if p.kind != "lemma"]):
-        return printable(f"{word}: not repaired: a run violates {', '.join(wrong)}, so no lemma can help"), "bad"
+        violation = f"a run violates {', '.join(wrong)}{proof.with_settings(verdict.unconfigured)}"
+        return printable(f"{word}: not repaired: {violation}, so no lemma can help"), "bad"
     if found.repaired is None:
         return printable(f"{word}: not repaired: {_obstacle(found)}"), "warn"
     if found.proved:
@@ -81,6 +82,7 @@ def changes(found: ProofRepair) -> str:
     false = ", ".join(lemma.name for lemma in found.false_lemmas)
     lines = len(found.proofs) + len(found.dropped) - found.new_proofs
     parts = [
+        count(len(found.assumptions), "new assumption") if found.assumptions else "",
         count(len(found.lemmas), "new lemma") if found.lemmas else "",
         count(found.new_proofs, "new `proof` line") if found.new_proofs else "",
         count(lines, "changed `proof` line") if lines else "",
@@ -102,6 +104,8 @@ def _obstacle(found: ProofRepair) -> str:
     match found.verdict.cut:
         case "interrupted":
             return "the search was interrupted"
+        case _ if found.unreadable:
+            return f"the candidates prove the translation, but the module cannot read them: {found.unreadable}"
         case _ if found.undecided:
             more = f" and {len(found.undecided) - 1} more" if len(found.undecided) > 1 else ""
             return (
@@ -145,6 +149,7 @@ def _false_lemmas(found: ProofRepair, style: Style, view: View) -> Iterator[str]
 
 def _declarations(found: ProofRepair, style: Style) -> Iterator[str]:
     """The new text. It is neither wrapped nor indented, so that it can be pasted."""
+    yield "\n".join(style.paint(printable(f"ASSUME {each}"), "strong") for each in found.assumptions)
     for text in (*(lemma.text for lemma in found.lemmas), *found.proofs):
         head, *lines = map(printable, text.expandtabs(4).split("\n"))
         yield "\n".join([style.paint(head, "strong"), *lines])
@@ -170,7 +175,9 @@ def _failed_search(found: ProofRepair, style: Style, view: View) -> Iterator[str
         return
     if verdict.obligations or found.undecided:  # otherwise the report of the proof has shown them
         yield from _false_lemmas(found, style, view)
-    shown = found.candidates if view.full or found.undecided else found.candidates[:_MOST_CANDIDATES]
+    shown = (
+        found.candidates if view.full or found.undecided or found.unreadable else found.candidates[:_MOST_CANDIDATES]
+    )
     if shown:
         lines = ["  Candidates that are true in all explored states, but NOT proved:"]
         lines += [line for text in shown for line in style.indented(printable(text), 4, hanging=4)]

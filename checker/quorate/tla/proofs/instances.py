@@ -10,6 +10,7 @@ from itertools import chain, count
 from quorate.language.element_names import prefixes
 from quorate.tla.decoding import Decoder
 from quorate.tla.loading import LAST_NUMBER, LoadedModule
+from quorate.tla.proofs.assumptions import unconfigured_constants
 from quorate.tla.request import Request
 from quorate.tla.runs import Runs
 from quorate.tla.samples import Samples
@@ -51,6 +52,12 @@ class FoundInstance:
         """As a configuration writes them, without those such as `first = first`."""
         texts = {each.word: self._order.text(value) for each, value in self._settings.items()}
         return {name: text for name, text in texts.items() if name != text}
+
+    @property
+    def unconfigured(self) -> tuple[str, ...]:
+        """The settings, such as `N = -1`, in which it differs most clearly from the configuration."""
+        values = {each: self._settings[each] for each in self._configured.written.constants.values()}
+        return tuple(f"{each.word} = {self._order.text(values[each])}" for each in unconfigured_constants(values))
 
     @cached_property
     def module(self) -> LoadedModule:

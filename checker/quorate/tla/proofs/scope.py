@@ -7,14 +7,14 @@ from collections.abc import Iterator
 
 from quorate.interpret.replay import text
 from quorate.language import ir
-from quorate.tla.loading import LoadedModule
+from quorate.tla.loading import ADDED_ASSUMPTION, LoadedModule
 from quorate.tla.proofs.printer import ModulePrinter
 from quorate.tla.runs import Runs
 from quorate.tla.translate.types import Map, SetOf
 from quorate.tla.values import ModelValue
 from quorate.verdict import ProofScope
 
-_NOTATION = {" == ": " = ", "size(": "Cardinality(", "= true": "= TRUE", "= false": "= FALSE"}
+_NOTATION = {"== true": "= TRUE", "== false": "= FALSE", "==": "=", "size(": "Cardinality("}
 
 
 def module_scope(spec: ir.Spec, runs: Runs, printer: ModulePrinter, module: LoadedModule) -> ProofScope:
@@ -78,12 +78,23 @@ def _assumptions(spec: ir.Spec, runs: Runs, printer: ModulePrinter) -> Iterator[
         yield runs.translation.model.modules.code(span) if span else _setting(clause, printer)
 
 
-def size_limit(of_prover: str, spec: ir.Spec, runs: Runs, printer: ModulePrinter) -> str:
-    """The limit that the prover has found, with each setting on which the translation depends."""
+def size_limit(of_prover: str, spec: ir.Spec, runs: Runs, printer: ModulePrinter, *, is_saved: bool) -> str:
+    """The limit that the prover has found, with each assumption that is not in the user's own modules."""
     limit = re.sub("|".join(map(re.escape, _NOTATION)), lambda found: _NOTATION[found[0]], of_prover)
-    clauses = (each for each in _assumed(spec) if not runs.origin(each.span.line) and not _is_distinctness(each))
-    others = [_setting(each, printer) for each in clauses if text(each.span) not in of_prover]
-    return ", and ".join(filter(None, [limit, f"it assumes {' and '.join(others)}" * bool(others)]))
+    modules, others = runs.translation.model.modules, list[str]()
+    for clause in (each for each in _assumed(spec) if not _has_phrase(of_prover, text(each.span))):
+        if (span := runs.origin(clause.span.line)) is None:
+            others += () if _is_distinctness(clause) else [_setting(clause, printer)]
+        elif span.source.name == ADDED_ASSUMPTION or (is_saved and modules.root.contains(span)):
+            others += () if _has_phrase(limit, formula := modules.code(span)) else [formula]
+    if not others:
+        return limit
+    opening = f"{limit} and " if "it assumes " in limit else f"{limit}, and it assumes " if limit else "it assumes "
+    return opening + " and ".join(dict.fromkeys(others))
+
+
+def _has_phrase(sentence: str, phrase: str) -> bool:
+    return f" {phrase} " in f"{sentence} "
 
 
 def _assumed(spec: ir.Spec) -> Iterator[ir.Expr]:

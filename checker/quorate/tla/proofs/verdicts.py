@@ -75,6 +75,8 @@ class ModuleVerdicts:
             results = [replace(x, message=_MAY_BE_UNDEFINED) if x.status is Status.HOLDS else x for x in results]
         real = {old.name for old, new in zip(found.properties, results, strict=True) if new.status is Status.VIOLATED}
         run = next((each.trace for each in found.properties if each.trace), None)
+        runs = (each.trace for each in found.properties if each.trace and each.name in real)
+        unconfigured = [self._instance(each).unconfigured for each in runs]
         verdict = replace(
             found,
             spec=self._runs.translation.model.modules.root.name,
@@ -82,7 +84,10 @@ class ModuleVerdicts:
             sizes=self._sizes(run) if run else (),
             obligations=tuple(self.obligation(each, is_real=each.property in real) for each in found.obligations),
             notes=(*self._runs.left_out_notes, *filter(None, map(self._note, found.notes))),
-            size_limit=size_limit(found.size_limit, self._spec, self._runs, self.printer),
+            size_limit=size_limit(
+                found.size_limit, self._spec, self._runs, self.printer, is_saved=self._request.is_saved
+            ),
+            unconfigured=unconfigured[0] if unconfigured and all(unconfigured) else (),
             scope=found.scope and module_scope(self._spec, self._runs, self.printer, self._module),
             agenda=self._runs.renamed_part(tuple(map(self._runs.with_own_name, found.agenda))),
         )
@@ -218,4 +223,5 @@ class ModuleVerdicts:
             tuple(suggestions),
             larger=self._sizes(run) if run and self._sizes(run) != self._sizes(failure.trace) else (),
             run_clauses=self._instance(run).runs.renamed_part(failure.run_clauses) if run else (),
+            unconfigured=self._instance(run).unconfigured if run else (),
         )

@@ -1,0 +1,187 @@
+"""`infer` finds the assumptions and the lemmas of a module, and saves them for `prove` and `ci`."""
+
+import json
+import re
+from pathlib import Path
+
+import pytest
+import quorate as api
+from quorate.check.module_proofs import ModuleProof
+from quorate.cli import run
+from quorate.prove.solver.discharge import ProofOptions
+from quorate.tla import importer
+from quorate.tla.comparison import Comparison
+from quorate.tla.errors import Difference, Refusal
+from quorate.tla.proofs.printer import ModulePrinter
+from quorate.tla.request import Request
+from quorate.tla.samples import Samples
+
+from tests.edits import replaced
+from tests.tla.importing import written
+
+pytestmark = [pytest.mark.slow, pytest.mark.compiler]
+
+SEATS = r"""CONSTANTS Capacity, Price
+VARIABLES taken, paid
+Init == taken = 0 /\ paid = 0
+Next == \/ taken < Capacity /\ taken' = taken + 1 /\ paid' = Price
+        \/ taken > 0 /\ taken' = taken - 1 /\ paid' = paid
+Inv == taken \in 0..Capacity
+-- CONSTANTS Capacity = 3 Price = 5 INVARIANT Inv"""
+LOCK = r"""EXTENDS TLC
+CONSTANTS Node, Checked
+VARIABLES held, free
+Init == held = {} /\ free = TRUE
+Take(n) == (Checked => free) /\ held' = held \cup {n} /\ free' = FALSE
+Give(n) == n \in held /\ held' = held \ {n} /\ free' = TRUE
+Next == \E n \in Node : Take(n) \/ Give(n)
+Inv == \A a, b \in held : a = b
+-- CONSTANTS Node = {a, b} Checked = TRUE INVARIANT Inv"""
+RING = r"""CONSTANTS Size, Floor
+VARIABLE at
+Init == at = 0
+Next == at' = IF at + 1 < Size THEN at + 1 ELSE 0
+Inv == at < Size /\ at > Floor
+-- CONSTANTS Size = 4 Floor = -2 INVARIANT Inv"""
+VOTES = r"""CONSTANTS Node, Quorum
+VARIABLES yes, no
+Init == yes = {} /\ no = {}
+Next == \E n \in Node \ (yes \cup no) : (yes' = yes \cup {n} /\ no' = no) \/ (no' = no \cup {n} /\ yes' = yes)
+Inv == \A p, q \in Quorum : ~(p \subseteq yes /\ q \subseteq no)
+-- CONSTANTS Node = {a, b, c} Quorum = {{a, b}, {b, c}} INVARIANT Inv"""
+BROKEN_LOCK = replaced(LOCK, (r"n \in held /\ ", ""))
+
+
+@pytest.fixture
+def quorate(tmp_path, monkeypatch, capfd):
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.delenv("GITHUB_ACTIONS", raising=False)
+    Path(".git").mkdir()
+
+    def command(line, text=None):
+        if text is not None:
+            written(tmp_path, text)
+        return run([*line.split(), "--jobs=1"]), " ".join(" ".join(capfd.readouterr()).split())
+
+    return command
+
+
+@pytest.mark.every_commit
+@pytest.mark.parametrize(
+    ("text", "assumed", "mistake"),
+    [
+        (SEATS, ["Capacity >= 0"], ("taken < Capacity", "taken <= Capacity")),
+        (LOCK, ["Checked = TRUE"], (r"n \in held /\ ", "")),
+        (RING, ["Size >= 1", "Floor < 0"], ("at < Size", "at < 4")),
+        (VOTES, [r"\A p, q \in Quorum : p \intersect q # {}"], (r"\ (yes \cup no)", r"\ yes")),
+    ],
+    ids=["number", "switch", "signs", "quorums"],
+)
+def test_infer_assumes_only_what_is_needed_and_does_not_prove_a_mutant(text, assumed, mistake, tmp_path):
+    found = api.load(written(tmp_path, text)).infer()
+    assert found.proved and sorted(found.assumptions) == sorted(assumed)
+    assert all(each in found.repaired.size_limit for each in assumed)
+    assert found.verdict.outcome is not api.Outcome.PASSED
+    mutant = api.load(written(tmp_path, replaced(text, mistake))).infer()
+    assert not mutant.proved and mutant.verdict.violations
+
+
+def test_a_module_that_needs_no_assumption_gets_none(quorate):
+    code, said = quorate("infer Main.tla --write", replaced(SEATS, (r"taken \in 0..Capacity", "taken >= 0")))
+    assert code == 0 and "proved for every size: nothing to add" in said and "assume" not in said
+    assert not Path("MainProved.tla").exists()
+
+
+@pytest.mark.parametrize(("text", "setting"), [(SEATS, r"Capacity = -\d+"), (LOCK, "Checked = FALSE")])
+def test_prove_names_the_constants_that_the_configuration_lacks(text, setting, quorate):
+    code, said = quorate("prove Main.tla", text)
+    assert code == 1 and re.search(f"initial state with {setting}, which the configuration does not have", said)
+    assert said.endswith("like the configured ones: quorate infer Main.tla")
+
+
+def test_a_violation_of_the_configuration_blames_no_constant(quorate):
+    code, said = quorate("prove Main.tla", BROKEN_LOCK)
+    assert code == 1 and "does not have" not in said and "quorate infer" not in said
+
+
+@pytest.mark.every_commit
+@pytest.mark.parametrize(
+    "settings", ["", '[[module]]\npath = "*.tla"\n', '[[module]]\npath = "Main.tla"\nassurance = "proved"\n']
+)
+def test_prove_and_ci_use_a_saved_proof_until_the_module_is_wrong(settings, quorate):
+    if settings:
+        Path("quorate.toml").write_text(settings)
+    one_node = ("{a, b}", "{a}")
+    before = Path(written(Path.cwd(), replaced(LOCK, one_node))).read_text()
+    code, said = quorate("infer Main.tla --write")
+    assert code == 0 and "MainProved.tla now has 1 new assumption and 1 new lemma" in said
+    assert Path("Main.tla").read_text() == before
+    for command in ("prove MainProved.tla", "ci", "ci Main.tla", "ci MainProved.tla"):
+        code, said = quorate(command)
+        assert code == 0 and "proved, but it assumes Checked = TRUE" in said, command
+    assert quorate("check Main.tla", replaced(LOCK, one_node, (r"(Checked => free) /\ ", "")))[0] == 0
+    assert quorate("ci")[0] != 0 and quorate("prove MainProved.tla")[0] != 0
+
+
+def test_a_saved_proof_keeps_the_options_and_leaves_out_liveness(quorate, capfd):
+    text = replaced(LOCK, ("INVARIANT Inv", "INVARIANTS Inv Free PROPERTY Live")) + "\nFree == free\nLive == <>~free"
+    Path(written(Path.cwd(), text)).with_suffix(".cfg").rename("two-nodes.cfg")
+    options = ["--config=two-nodes.cfg", "--without=Free", r"--lemma=held \subseteq Node", "--write", "--json"]
+    assert run(["infer", "Main.tla", *options]) == 0
+    (repair,) = json.loads(capfd.readouterr().out)["repairs"]
+    assert (repair["file"], repair["assumptions"]) == ("MainProved_two_nodes.tla", ["Checked = TRUE"])
+    code, said = quorate("prove MainProved_two_nodes.tla")
+    assert code == 0 and "not proved: Live; not covered: Free" in said and "lemmas Lemmas2, Lemmas" in said
+
+
+def test_a_saved_proof_follows_its_configuration_and_can_grow(quorate):
+    assert quorate("infer Main.tla --write", SEATS)[0] == 0
+    assert quorate("prove MainProved.tla", f"{SEATS} Paid\nPaid == paid >= 0")[0] == 1
+    assert quorate("infer MainProved.tla --write")[0] == 0
+    assert re.findall("ASSUME (.*)", Path("MainProved.tla").read_text()) == ["Capacity >= 0", "Price >= 0"]
+    assert quorate("infer Main.tla --write", SEATS)[0] == 0
+    assert "Price" not in Path("MainProved.tla").read_text()
+
+
+def test_only_a_saved_proof_is_replaced(quorate):
+    Path("MainProved.tla").write_text("mine")
+    code, said = quorate("infer Main.tla --write", SEATS)
+    assert code == 2 and "it is not a saved proof" in said and Path("MainProved.tla").read_text() == "mine"
+
+
+def test_a_proof_that_fails_in_its_own_module_is_not_saved(quorate):
+    code, said = quorate("infer Main.tla --write", replaced(SEATS, ("Inv ==", "LOCAL Inv ==")))
+    assert code == 2 and "is not written, because its proof fails" in said and not Path("MainProved.tla").exists()
+
+
+def test_wrong_options_of_a_saved_proof_have_their_place(quorate):
+    Path("Own.tla").write_text("---- MODULE Own ----\n\\* quorate: prove --lemma\nEXTENDS Main\n====\n")
+    code, said = quorate("prove Own.tla", SEATS)
+    assert code == 2 and "Own.tla:2" in said and "each with one value" in said
+
+
+def test_lemmas_that_the_module_cannot_read_get_one_answer(quorate, monkeypatch):
+    monkeypatch.setattr(ModulePrinter, "conjunction", lambda *_: ["Unknown"])
+    code, said = quorate("infer Main.tla --no-cache", LOCK)
+    assert code == 4 and said.count("unknown:") == 1 and "the module cannot read them: `Unknown`" in said
+    assert "no lemmas" not in said and "proved with" not in said
+
+
+@pytest.mark.every_commit
+def test_a_postponed_comparison_comes_before_any_proof_is_reported(tmp_path, monkeypatch):
+    def differ(_):
+        raise Difference("planted")
+
+    monkeypatch.setattr(importer, "_WORK_BEFORE_PROOF", 0)
+    proof = ModuleProof(Request(written(tmp_path, SEATS), assumptions=["Capacity >= 0"]))
+    assert not proof.is_compared
+    monkeypatch.setattr(Comparison, "run", differ)
+    with pytest.raises(Difference, match="planted"):
+        proof.prove(ProofOptions(cache=False, jobs=1))
+
+
+def test_the_translation_refuses_before_it_samples(tmp_path, monkeypatch):
+    monkeypatch.setattr(Samples, "explore", lambda *_: pytest.fail("it has sampled"))
+    text = "VARIABLE x\nInit == x = {}\nNext == x' = {n \\in Nat : n > 3}\nInv == 0 \\notin x\n-- INVARIANT Inv"
+    with pytest.raises(Refusal):
+        ModuleProof(Request(written(tmp_path, text)))
