@@ -143,6 +143,14 @@ def test_an_incomplete_proof_also_names_an_image_that_never_changes(portfolio: b
     assert {p.name: p.message for p in verdict.properties}["Grows"] == "no step changes its image in any small state"
 
 
+def test_remarks_end_at_their_limit_of_work_and_say_so(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("quorate.prove.reporting.remarks._SECONDS", 0.0)
+    Path("seats.spec").write_text(SEATS % "")
+    verdict = prove(load("seats.spec").spec, ProofOptions(jobs=1, cache=False))
+    assert verdict.assurance is Assurance.PROVED
+    assert any("has ended at its limit of work" in note for note in verdict.notes)
+
+
 @pytest.mark.every_commit
 def test_a_proof_that_is_cut_short_before_its_remarks_still_has_them(monkeypatch: pytest.MonkeyPatch) -> None:
     calls = iter([mock.Mock(side_effect=KeyboardInterrupt), remarks_on])
