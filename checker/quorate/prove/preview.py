@@ -39,13 +39,21 @@ class Preview:
         """Invariants that follow from other properties in any state, each with these. No two need each other."""
         facts, found = self._plan.invariants, dict[str, Sequence[str]]()
         names = [each.name for each in self._plan.spec.properties if each.kind == "invariant"]
-        for name in reversed(names):
+        for name in reversed(self._seem_derivable(names)):
             excluded = {name, *(other for other in found if name in _all_premises(other, found))}
             others = tuple(each for each in facts if each.source not in excluded)
             goals = [self._derived(each, others) for each in facts if each.source == name]
-            if others and goals and self._used(goals[-1:]) is not None and (used := self._used(goals)):
+            if others and goals and (used := self._used(goals)):
                 found[name] = [*dict.fromkeys(each.source for each in others if each.name in used)]
         return {name: premises for name, premises in found.items() if premises}
+
+    def _seem_derivable(self, names: Sequence[str]) -> list[str]:
+        """Return the invariants whose last clause follows from all other properties. One run shares its scopes."""
+        facts = self._plan.invariants
+        last = {each.source: each for each in facts if each.source in names}
+        goals = [self._derived(x, tuple(each for each in facts if each.source != name)) for name, x in last.items()]
+        results = self._results((each for each in goals if each.hypotheses), self._options)
+        return [each.obligation.about for each in results if each.status == "proved"]
 
     def _derived(self, fact: Assumption, others: tuple[Assumption, ...]) -> Obligation:
         plan = self._plan
