@@ -92,7 +92,9 @@ def test_a_module_that_needs_no_assumption_gets_none(quorate):
     assert not Path("MainProved.tla").exists()
 
 
-@pytest.mark.parametrize(("text", "setting"), [(SEATS, r"Capacity = -\d+( and Price = \S+)?"), (LOCK, "Checked = FALSE")])
+@pytest.mark.parametrize(
+    ("text", "setting"), [(SEATS, r"Capacity = -\d+( and Price = \S+)?"), (LOCK, "Checked = FALSE")]
+)
 def test_prove_names_the_constants_that_the_configuration_lacks(text, setting, quorate):
     code, said = quorate("prove Main.tla", text)
     assert code == 1 and re.search(f"initial state with {setting}, which the configuration does not have", said)
@@ -141,6 +143,16 @@ def test_a_saved_proof_follows_its_configuration_and_can_grow(quorate):
     assert re.findall("ASSUME (.*)", Path("MainProved.tla").read_text()) == ["Capacity >= 0", "Price >= 0"]
     assert quorate("infer Main.tla --write", SEATS)[0] == 0
     assert "Price" not in Path("MainProved.tla").read_text()
+
+
+def test_prove_names_a_saved_proof_and_ci_takes_none_of_another_module(quorate):
+    assert quorate("infer Main.tla --write", SEATS)[0] == 0
+    code, said = quorate("prove Main.tla")
+    assert code == 1 and said.endswith("quorate prove MainProved.tla")
+    saved = Path("MainProved.tla")
+    saved.write_text(replaced(saved.read_text(), ("EXTENDS Main", "EXTENDS Integers")))
+    code, said = quorate("ci")
+    assert code == 2 and "does not extend `Main`" in said
 
 
 def test_only_a_saved_proof_is_replaced(quorate):

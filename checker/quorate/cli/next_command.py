@@ -254,6 +254,12 @@ def _after_proof(verdict: Verdict, file: str, context: click.Context) -> Next | 
     infer += (
         word for name, option in options.items() for each in context.params.get(name, ()) for word in (option, each)
     )
+    if is_module(file) and not has_searched and not context.params.get("configs"):
+        from quorate.tla.proofs.saved import is_saved_proof, saved_path
+        from quorate.tla.request import Request
+
+        if context.info_name != "ci" and is_saved_proof(saved := saved_path(Request(file))):
+            return Next("use the saved assumptions and lemmas", ["prove", str(saved)])
     if verdict.unconfigured and not has_searched:
         return Next("look for a proof with constants like the configured ones", infer)
     if any(p.kind != "lemma" for p in verdict.violations):

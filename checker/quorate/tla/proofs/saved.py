@@ -57,7 +57,11 @@ def find_saved_proof(request: Request) -> Request | None:
         return request
     saved = with_saved_options(replace(request, path=str(saved_path(request)), config=None))
     is_same = os.path.realpath(saved.config_path) == os.path.realpath(request.config_path)
-    return saved if saved.is_saved and is_same else None
+    if not (saved.is_saved and is_same):
+        return None
+    if not re.search(rf"(?m)^EXTENDS {re.escape(base := Path(request.path).stem)}\b", read(saved.path).text):
+        raise BadModule(f"`{saved.path}` does not extend `{base}`", None, f"begin a line with `EXTENDS {base}`")
+    return saved
 
 
 def _read_options(source: Source) -> dict[str, list[str]]:
