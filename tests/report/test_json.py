@@ -113,6 +113,7 @@ def everything() -> Verdict:
         (("n", "3"),),
         ("Small",),
         run_clauses=(clause,),
+        unconfigured=("N = -1",),
         spurious=SpuriousRun(
             trace, (("R", "2"),), clause, ImpossibleStep(1, True, RecordValue("A", ()), RecordValue("B", ()))
         ),
@@ -145,9 +146,10 @@ def everything() -> Verdict:
         error_free_but_liveness=True,
         is_safe_without_ranges=True,
         depth_limit="Short",
+        unconfigured=("N = -1",),
         agenda=(NO_ERRORS,),
         error_free=Assurance.BOUNDED,
-        scope=ProofScope(("any number of Node",), ("fifo",), ("Node can stop forever",), ("f > 0",)),
+        scope=ProofScope(("any number of Node",), ("fifo",), ("Node can stop forever",), ("f > 0",), ("deadlocks",)),
         checks_assertions=True,
         coverage=Coverage(
             True,
