@@ -30,7 +30,8 @@ class Preview:
 
     def open_ranges(self) -> list[str]:
         """The variables that are not evidently within their ranges."""
-        results = self._results(each for each in self._plan.obligations if each.kind == "range")
+        ranges = (each for each in self._plan.obligations if each.kind == "range")
+        results = self._results(ranges, replace(self._options, uses_scopes=False))
         open_ = {each.obligation.about for each in results if each.status != "proved"}
         return [each.name for each in self._plan.spec.variables if range_of(each.name) in open_]
 
@@ -38,13 +39,21 @@ class Preview:
         """Invariants that follow from other properties in any state, each with these. No two need each other."""
         facts, found = self._plan.invariants, dict[str, Sequence[str]]()
         names = [each.name for each in self._plan.spec.properties if each.kind == "invariant"]
-        for name in reversed(names):
+        for name in reversed(self._seem_derivable(names)):
             excluded = {name, *(other for other in found if name in _all_premises(other, found))}
             others = tuple(each for each in facts if each.source not in excluded)
             goals = [self._derived(each, others) for each in facts if each.source == name]
-            if others and goals and self._used(goals[-1:]) is not None and (used := self._used(goals)):
+            if others and goals and (used := self._used(goals)):
                 found[name] = [*dict.fromkeys(each.source for each in others if each.name in used)]
         return {name: premises for name, premises in found.items() if premises}
+
+    def _seem_derivable(self, names: Sequence[str]) -> list[str]:
+        """Return the invariants whose last clause follows from all other properties. One run shares its scopes."""
+        facts = self._plan.invariants
+        last = {each.source: each for each in facts if each.source in names}
+        goals = [self._derived(x, tuple(each for each in facts if each.source != name)) for name, x in last.items()]
+        results = self._results((each for each in goals if each.hypotheses), self._options)
+        return [each.obligation.about for each in results if each.status == "proved"]
 
     def _derived(self, fact: Assumption, others: tuple[Assumption, ...]) -> Obligation:
         plan = self._plan
@@ -53,11 +62,11 @@ class Preview:
 
     def _used(self, goals: Iterable[Obligation]) -> set[str] | None:
         """The facts that prove all goals, or None."""
-        results = self._results(goals)
+        results = self._results(goals, self._options)
         return {name for each in results for name in each.used} if all(x.status == "proved" for x in results) else None
 
-    def _results(self, obligations: Iterable[Obligation]) -> tuple[Discharged, ...]:
-        discharger = Discharger(self._plan, self._options, HintCache(None))
+    def _results(self, obligations: Iterable[Obligation], options: ProofOptions) -> tuple[Discharged, ...]:
+        discharger = Discharger(self._plan, options, HintCache(None))
         results = discharger.run(obligations, waiting=self._tick)
         if discharger.cut:
             raise stop_for(cast(Cause, discharger.cut))
