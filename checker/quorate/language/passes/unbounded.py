@@ -174,7 +174,9 @@ class _Room:
                 case ir.VariableDecl(type=type_, initial=ir.Node() as value):
                     is_constant = not self.analysis.reads(value)
                     if for_proof or (is_constant and any(isinstance(x, ir.Read | ir.Call) for x in subterms(value))):
-                        yield from (freshened(c) for c in self.to_store(value, type_) if not self.analysis.reads(c))
+                        keys = self._to_change_maps(value) if for_proof else ()
+                        conditions = (*keys, *self.to_store(value, type_))
+                        yield from (freshened(each) for each in conditions if not self.analysis.reads(each))
 
     def to_run(self, statement: ir.Statement) -> _Conditions:
         """The conditions of a statement, without those of the statements in it."""

@@ -127,7 +127,7 @@ def merged(ty: Types, first: Term, second: Term) -> Term:
             fields = tuple(ty.order.sorted({*one.fields, *other.fields}))
 
             def combined(a: Term, b: Term) -> Term:
-                return record(ty, fields, [_field(ty, a if name in one.fields else b, name) for name in fields])
+                return record(ty, fields, [field(ty, a if name in one.fields else b, name) for name in fields])
 
             return helper(ty, "merged", {"first": left, "second": right}, combined)
         type_ = (ty.map(ty.join(ty.keys(one), ty.keys(other)), ty.join(ty.values(one), ty.values(other)), None),)
@@ -177,12 +177,12 @@ def applied(ty: Types, whole: Term, key: Term) -> Term:
 def _entry(ty: Types, whole: Term, key: Term) -> Term:
     match whole.type[0]:
         case Record(fields) if key.literal is not None:
-            return _field(ty, whole, key.literal) if key.literal in fields else UNDEFINED
+            return field(ty, whole, key.literal) if key.literal in fields else UNDEFINED
         case Tuple(items) if key.literal is not None:
             is_position = key.type == INT and 1 <= key.literal <= len(items)
-            return _field(ty, whole, key.literal) if is_position else UNDEFINED
+            return field(ty, whole, key.literal) if is_position else UNDEFINED
         case Record() | Tuple() as member if ty.overlap(ty.keys(member), key.type):
-            return helper(ty, "entry", {"r": whole, "key": key}, lambda it, k: _cases(ty, it, k, _field))
+            return helper(ty, "entry", {"r": whole, "key": key}, lambda it, k: _cases(ty, it, k, field))
         case Seq() | Map() as member if ty.overlap(ty.keys(member), key.type) and ty.values(member):
             return Term(Form.INDEX, ty.values(member), (whole, key), has_key=_has_key(ty, member, key))
     return UNDEFINED
@@ -222,10 +222,11 @@ def parts(ty: Types, whole: Term) -> list[Term]:
     """The parts of a record or a tuple."""
     member = whole.type[0]
     names = member.fields if isinstance(member, Record) else range(1, len(components(member)) + 1)
-    return [_field(ty, whole, name) for name in names]
+    return [field(ty, whole, name) for name in names]
 
 
-def _field(ty: Types, whole: Term, name: Any) -> Term:
+def field(ty: Types, whole: Term, name: Any) -> Term:
+    """A field of a record, or a position of a tuple."""
     member: Any = whole.type[0]
     if whole.form in (Form.RECORD, Form.TUPLE):
         return whole.args[member.fields.index(name) if isinstance(member, Record) else name - 1]
@@ -272,7 +273,7 @@ def _with(ty: Types, whole: Term, key: Term, new: Term) -> Term:
 def _with_field(ty: Types, whole: Term, name: Any, new: Term) -> Term:
     member: Any = whole.type[0]
     if isinstance(member, Tuple):
-        return tuple_of([new if i == name else _field(ty, whole, i) for i in range(1, len(member.items) + 1)])
+        return tuple_of([new if i == name else field(ty, whole, i) for i in range(1, len(member.items) + 1)])
     ty.store(member, name, new.type, new.literal)
     return Term(Form.WITH, whole.type, (whole, new), name) if new.type else UNDEFINED
 
@@ -283,7 +284,7 @@ def with_field(ty: Types, whole: Term, name: str, new: Term) -> Term:
 
     def copy(old: Term, value: Term) -> Term:
         return Term(
-            Form.RECORD, old.type, tuple(value if each == name else _field(ty, old, each) for each in member.fields)
+            Form.RECORD, old.type, tuple(value if each == name else field(ty, old, each) for each in member.fields)
         )
 
     value = Term(Form.AS, ty.field(member, name), (new,))

@@ -43,6 +43,7 @@ class Start:
     `extremes` has values for some of these, which together have the greatest and least numbers and lengths.
     It `is_plain` if each of them is chosen by a conjunct of its own, and has a simple type with known ranges.
     In a proof, the numbers of the `signed` variables have no least value, because a guess could exclude some.
+    `domains` has the `S` of each conjunct `f \\in [S -> T]`, for a proof.
     """
 
     values: dict[str, Term] = field(default_factory=dict)
@@ -50,6 +51,7 @@ class Start:
     extremes: dict[str, list[Value]] = field(default_factory=dict)
     is_plain: bool = True
     signed: set[str] = field(default_factory=set)
+    domains: dict[str, Term] = field(default_factory=dict)
 
 
 def initial(formulas: Formulas, conjuncts: Sequence[Closure], variables: Iterable[str], *, unbounded: bool) -> Start:
@@ -78,6 +80,11 @@ def initial(formulas: Formulas, conjuncts: Sequence[Closure], variables: Iterabl
             whole = formulas.variable(variable)
             condition = logic.conjunction([_choice(formulas, whole, closure.parts[1]), _is_valid(ty, whole)])
             start.is_plain &= _is_plain_set(closure.parts[1])
+            if (
+                formulas.parameters.for_proof
+                and (among := formulas.parameters.unfolded(closure.parts[1])).op is Op.FUNCTIONS
+            ):
+                start.domains[variable] = formulas.set(among.parts[0])
             if ty.has_ranges(ty.variable(variable)):
                 extremes = _Extremes(formulas, variable, unbounded)
                 with suppress(LookupError):

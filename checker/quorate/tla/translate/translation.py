@@ -17,14 +17,16 @@ from quorate.tla.resolve.model import Model, conjuncts
 from quorate.tla.translate import logic, properties
 from quorate.tla.translate.cases import Case, cases
 from quorate.tla.translate.context import placed
+from quorate.tla.translate.domains import find_domain_lemmas
 from quorate.tla.translate.fairness import Conjunct, Fairness, Matcher
 from quorate.tla.translate.formulas import Formulas
 from quorate.tla.translate.initial import Start, initial
 from quorate.tla.translate.numbers import NumberUses
 from quorate.tla.translate.parameters import Parameters, stated
-from quorate.tla.translate.properties import Kind, Property
+from quorate.tla.translate.properties import Goal, Kind, Property
 from quorate.tla.translate.schedule import scheduled
 from quorate.tla.translate.statements import Statement, Verb, nested
+from quorate.tla.translate.temporal import Literal, Mode
 from quorate.tla.translate.terms import TRUE, Term
 from quorate.tla.translate.types import Types
 from quorate.tla.values import Value
@@ -80,7 +82,7 @@ class Translation:
 
 def translate(model: Model, choices: Choices) -> Translation:
     """Raises a Refusal for what has no translation."""
-    ty = Types(model.order, cautious=choices.cautious)
+    ty = Types(model.order, cautious=choices.cautious, for_proof=choices.for_proof)
     return settled(Translation(model, ty, Parameters(model, ty, choices.symmetric, choices.for_proof)), choices)
 
 
@@ -147,8 +149,17 @@ class _Pass:
             result.constraints += ((formulas.formula(self._at_most(word, level)), level) for word in words)
         if config.view:
             result.view = [formulas.term(each) for each in self._at_most(config.view, Level.STATE).items()] or [TRUE]
+        if self._choices.for_proof and result.properties:
+            self._add_domain_lemmas()
         if self._choices.is_kept:
             self._assumptions()
+
+    def _add_domain_lemmas(self) -> None:
+        result, spans = self._result, self._model.variables
+        statements = [statement for _, block in result.actions for statement in block]
+        for name, clauses in find_domain_lemmas(result.ty, [*spans], result.start, statements).items():
+            goals = [Goal(Literal(Mode.ALWAYS, each), spans[name]) for each in clauses]
+            result.properties.append(Property(Kind.LEMMA, f"{name}_keeps_its_domain", "", spans[name], goals))
 
     def _temporal_property(self, name: str, formula: Closure) -> list[Property]:
         parts = [*conjuncts(formula)]

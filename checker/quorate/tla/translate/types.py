@@ -175,8 +175,8 @@ class Types:
     Formulas are folded by types, so a type never leaves out a value. One that would be recursive is refused.
     """
 
-    def __init__(self, order: Order, *, cautious: bool) -> None:
-        self.order, self.cautious, self.changed = order, cautious, False
+    def __init__(self, order: Order, *, cautious: bool, for_proof: bool) -> None:
+        self.order, self.cautious, self.for_proof, self.changed = order, cautious, for_proof, False
         self.sorts: dict[str, frozenset[Value]] = {}
         self.helpers: dict[Hashable, Any] = {}
         self.refusals: list[Unsupported] = []
@@ -188,6 +188,7 @@ class Types:
         self._table: dict[Hashable, Type] = {}
         self._literals: dict[tuple[Record, str], set[Atom | int | None]] = {}
         self._in_partial_maps: set[Atom] = set()
+        self._in_domains: set[Atom | bool] = set()
         self._keys: set[Type] = set()
 
     # --- the lattice --------------------------------------------------------------------------------
@@ -261,6 +262,8 @@ class Types:
         self._keys.add(key)
         if (enum := find(value, Enum)) and not self.is_total(found):
             self._in_partial_maps.add(enum.atom)
+        if self.for_proof and isinstance(domain, Elements) and domain.sorts:
+            self._in_domains.update(domain.values)
         return found
 
     def as_map(self, member: Record | Indexed) -> Map:
@@ -322,10 +325,10 @@ class Types:
         return any(member in self.parts(key) for key in self._keys)
 
     def sentinel(self, type_: Type) -> Enum | None:
-        """The member that is written as `none`. Options cannot be nested."""
+        """The member that is written as `none`. Options cannot be nested, and `infer` takes none as a key."""
         enum: Enum | None = find(type_, Enum) if len(type_) > 1 else None
         is_alone = enum is not None and len(self._enums[enum.atom]) == 1
-        return enum if enum and is_alone and enum.atom not in self._in_partial_maps else None
+        return enum if enum and is_alone and enum.atom not in self._in_partial_maps | self._in_domains else None
 
     # --- the order of values ------------------------------------------------------------------------
 
