@@ -60,10 +60,13 @@ class Replay:
         """The result without a trace, if the end of a run violates a claim of safety."""
         is_invariant = any(word.text == claim.origin for word in self._config.invariants)
         form = Form.NOW if is_invariant or claim.occasion is Occasion.INITIALLY else Form.ALWAYS
-        states = [*map(self.state, run[-2 if claim.occasion is Occasion.IN_STEPS else -1 :])]
+        is_of_step = claim.occasion is Occasion.IN_STEPS
+        states = [*map(self.state, run[-2 if is_of_step else -1 :])]
         if (reason := self._reference.why_false(claim.origin, states, len(states) - 1, {form})) is None:
             return None
-        clause = self.traces.clause(reason, is_of_step=claim.occasion is Occasion.IN_STEPS)
+        if is_of_step and len(states) == 2:  # the first false conjunct can be an invariant
+            reason = self._reference.why_step_is_false(claim.origin, *states) or reason
+        clause = self.traces.clause(reason, is_of_step=is_of_step)
         return replace(open_result(claim), status=Status.VIOLATED, clauses=(clause,))
 
     # --- findings -----------------------------------------------------------------------------------
@@ -155,10 +158,9 @@ class Replay:
         for after in self.successors(last):
             self._check_kinds(self.state(after), system.model.behaviour().next.expr.span)
             self.is_within_constraints(after, last)
-        for states in ([self.state(each) for each in run[-count:]] for count in (1, 2)):
-            for claim in system.liveness:
-                list(self._reference.conjuncts(claim.origin, states, 0))
-                self._reference.unfair(states, 0)
+        for length in (1, 2) if system.liveness else ():
+            states = [*map(self.state, run[-length:])]
+            self._reference.evaluate_liveness([claim.origin for claim in system.liveness], states)
 
     def _check_kinds(self, state: State, span: Span | None) -> None:
         for name, value in state.items():
@@ -169,4 +171,4 @@ class Replay:
     def _of_error(self, error: Undefined, run: Sequence[Row]) -> PropertyResult:
         status = Status.UNKNOWN if isinstance(error, PerhapsUndefined) else Status.VIOLATED
         at, trace, kind = place(error.span) if error.span else None, self.traces.trace(run), "undefined"
-        return PropertyResult(ERROR_NAMES[kind], kind, status, at, trace, (), error.message, error.code)
+        return PropertyResult(ERROR_NAMES[kind], kind, status, at, trace, (), error.message, error.code_of_result)
