@@ -119,6 +119,11 @@ class _Writes:
             case ir.If(condition, then, otherwise) if is_new(condition):
                 a, b = self.test(then, place), self.test(otherwise, place)
                 return lambda env, path: t.ite(e.truth(condition, env), a(env, path), b(env, path))
+            case ir.And((first, *others)) | ir.Or((first, *others)) if others and is_new(first):
+                is_and = isinstance(expr, ir.And)
+                rest = self.test(build.all_of(others) if is_and else build.any_of(others), place)
+                decides = build.not_(first) if is_and else first
+                return lambda env, path: t.or_(e.truth(decides, env), rest(env, path))
             case ir.Call(arguments=arguments) if all(is_new(each) or _is_same(each, place) for each in arguments):
                 return self.test(e.analysis.unfolded(expr), place)
             case ir.LetIn(binder, value, body) if is_new(value):
