@@ -104,6 +104,8 @@ def without_ghost_cuts(spec: ir.Spec) -> ir.Spec:
 def with_any_bounds(spec: ir.Spec) -> ir.Spec:
     """The spec for a proof: its steps stay within the bounds, which are large enough for the initial values."""
     spec = with_plain_map_changes(spec) if spec.source.is_for_proof else spec
+    for name in unbounded_types(spec):  # these come first, because the other assumptions evaluate initial values
+        spec = _assuming(spec, f"keys in {name}", _Room(spec, name).for_initial_keys())
     for name in unbounded_types(spec):
         cuts = _Cuts(spec, name, None)
         spec = _assuming(cuts.applied(), f"bound of {name}", cuts.room.at_start(for_proof=True))
@@ -174,9 +176,12 @@ class _Room:
                 case ir.VariableDecl(type=type_, initial=ir.Node() as value):
                     is_constant = not self.analysis.reads(value)
                     if for_proof or (is_constant and any(isinstance(x, ir.Read | ir.Call) for x in subterms(value))):
-                        keys = self._to_change_maps(value) if for_proof else ()
-                        conditions = (*keys, *self.to_store(value, type_))
-                        yield from (freshened(each) for each in conditions if not self.analysis.reads(each))
+                        yield from (freshened(c) for c in self.to_store(value, type_) if not self.analysis.reads(c))
+
+    def for_initial_keys(self) -> Iterator[ir.Expr]:
+        """The conditions on constants under which the maps in initial values have room for their keys."""
+        for value in filter(None, (each.initial for each in self.spec.variables)):
+            yield from (freshened(each) for each in self._to_change_maps(value) if not self.analysis.reads(each))
 
     def to_run(self, statement: ir.Statement) -> _Conditions:
         """The conditions of a statement, without those of the statements in it."""
