@@ -8,6 +8,7 @@ _FORMS = {
     "I": [
         "n", "N", "0", "1", "(<I> + 1)", "(<I> - <I>)", "f[<E>]", "Len(q)", "(IF <B> THEN <I> ELSE <I>)",
         "(IF <I> \\in DOMAIN b THEN 1 ELSE 0)", "(IF q = <<>> THEN <I> ELSE Head(q))",
+        "Top(<S>, <I>)", "Total(q)", "Latest(q)", "(IF <I> \\in Procs THEN pc[0] ELSE pc[N + 1])",
     ],
     "E": ["e", "Home", "e", "(IF <B> THEN <E> ELSE <E>)"],
     "S": [
@@ -18,7 +19,8 @@ _FORMS = {
         "n >= 0", "e \\in s", "n <= N", "<I> <= <I>", "<I> # <I>", "<E> \\in <S>", "<S> \\subseteq <S>", "~(<B>)",
         "(<B> /\\ <B>)", "(<B> \\/ <B>)", "(<B> => <B>)", "(\\A $ \\in <S> : f[$] <= <I>)",
         "(\\A $ \\in DOMAIN b : $ >= <I$>)", "(\\E $ \\in DOMAIN q : q[$] = <I$>)", "(\\A $ \\in 1..N : <B$>)",
-        "<I> \\in {f[$] : $ \\in <S>}", "<I> \\in Nat",
+        "<I> \\in {f[$] : $ \\in <S>}", "<I> \\in Nat", "Below(N, <I>)", "DOMAIN b \\subseteq {2 * $ : $ \\in Count}",
+        "(\\E $ \\in Majorities(<S>) : $ \\subseteq <S>)", "(\\A $ \\in Majorities(<S>) : $ \\cap <S> # {})",
     ],
 }  # fmt: skip
 _CHANGES = {
@@ -28,11 +30,25 @@ _CHANGES = {
     "f": ["f' = [f EXCEPT ![<E>] = <I>]"],
     "q": ["q' = Append(q, <I>)", "q # <<>> /\\ q' = Tail(q)"],
     "b": ["b' = (<I> :> 1) @@ b", "b' = b @@ (<I> :> 1)"],
+    "pc": [
+        "pc' = [pc EXCEPT ![<I>] = <I>]",
+        "pc' = [pc EXCEPT ![0] = 1, ![1] = @, ![2] = <I>, ![3] = 0, ![4] = @ + 1]",
+    ],
 }
 _START = r"""CONSTANTS Node, Home, N
 ASSUME Home \in Node
-VARIABLES n, e, s, f, q, b
-Init == n = 0 /\ e = Home /\ s = {Home} /\ f = [i \in Node |-> 0] /\ q = <<>> /\ b = (0 :> 1)
+VARIABLES n, e, s, f, q, b, pc
+RECURSIVE Top(_, _), Total(_), Latest(_), Below(_, _)
+Top(S, m) == IF S = {} THEN m ELSE LET x == CHOOSE y \in S : TRUE IN Top(S \ {x}, IF f[x] > m THEN f[x] ELSE m)
+Total(t) == IF t = <<>> THEN 0 ELSE Head(t) + Total(Tail(t))
+Latest(t) == IF t = <<>> THEN 0 ELSE IF Head(t) > 0 THEN Head(t) ELSE Latest(Tail(t))
+Below(k, m) == IF k <= 0 THEN TRUE ELSE pc[k] <= m /\ Below(k - 1, m)
+Majorities(S) == {Q \in SUBSET S : 2 * Cardinality(Q) > Cardinality(S)}
+Procs == 1..N \cup {0, N + 1}
+Count == Nat
+Many == 0..500
+Init == pc = [p \in Procs |-> 0] /\
+    n = 0 /\ e = Home /\ s = {Home} /\ f = [i \in Node |-> 0] /\ q = <<>> /\ b = (0 :> 1)
 Near == TLCGet("level") < 5
 """
 INSTANCES = [{"Node": node, "N": str(n)} for node, n in [("{a}", 0), ("{a, b, c}", 1), ("{a, b}", -2), ("{a, b}", 3)]]
@@ -48,5 +64,5 @@ def random_module_to_prove(seed):
 
     steps = " \\/ ".join(f"({action(each)})" for each in chance.sample([*_CHANGES], 3))
     claims = "".join(f"I{number} == {terms.term('B', 2)}\n" for number in range(3))
-    config = "-- CONSTANTS Node = {a, b} Home = a N = 2 INVARIANTS I0 I1 I2 CONSTRAINT Near"
+    config = "-- CONSTANTS Node = {a, b} Home = a N = 2 Count <- Many INVARIANTS I0 I1 I2 CONSTRAINT Near"
     return f"{_START}Next == {steps}\n{claims}{config}"

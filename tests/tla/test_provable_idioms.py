@@ -38,7 +38,7 @@ Adds == total = Sum(cash, Till)
         (r"f[x] + Sum(f, S \ {x})", r"Sum(f, S \ {x}) + f[x]", True, "9"),
         ("f[x] +", "2 * f[x] +", True, "violated"),
         ("f[x] +", "f[x] * Cardinality(S) +", False, "violated"),
-        ("THEN 0", "THEN 1", False, "violated"),
+        ("THEN 0", "THEN 1", True, "violated"),
         ("f[x] +", "f[x] -", False, "violated"),
         (r"Sum(f, S \ {x})", r"Sum([t \in Till |-> 0], S \ {x})", False, "violated"),
         (r"S \ {x}", r"S \ {y \in S : f[y] = f[x]}", False, "violated"),

@@ -10,6 +10,7 @@ from quorate.language import ir
 from quorate.tla.loading import LoadedModule
 from quorate.tla.proofs.printer import ModulePrinter
 from quorate.tla.runs import Runs
+from quorate.tla.translate.parameters import elements
 from quorate.tla.translate.types import Map, SetOf
 from quorate.tla.values import ModelValue
 from quorate.verdict import ProofScope
@@ -61,7 +62,10 @@ def _is_collection(member: object) -> bool:
 
 
 def _of_model_values(runs: Runs) -> Iterator[str]:
-    if sorts := [each.word for each in runs.written.sorts.values()]:
+    identifiers = [x.word for x in runs.written.sorts.values() if ModelValue not in map(type, elements(x))]
+    if identifiers:
+        yield f"{', '.join(identifiers)}: finite, not empty, and of values that occur nowhere else"
+    if sorts := [each.word for each in runs.written.sorts.values() if each.word not in identifiers]:
         yield f"{', '.join(sorts)}: finite, not empty, and of model values" + " that no two of them share" * bool(
             sorts[1:]
         )

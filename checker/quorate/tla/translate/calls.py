@@ -9,8 +9,9 @@ from quorate.tla.errors import Unsupported
 from quorate.tla.resolve.closures import Closure
 from quorate.tla.resolve.expressions import Binder, Definition, Expr, Level, Op
 from quorate.tla.translate import functions, logic, sets
+from quorate.tla.translate.numbers import is_endless
 from quorate.tla.translate.parameters import Parameters
-from quorate.tla.translate.sums import as_sum
+from quorate.tla.translate.recursions import as_fold
 from quorate.tla.translate.terms import UNDEFINED, Form, Local, Name, Routine, Term, subterms
 from quorate.tla.translate.types import EMPTY, INT, Type, Types, is_inhabited
 
@@ -115,7 +116,7 @@ class Calls:
         if definition.body.op in (Op.LITERAL, Op.BOUND, Op.VARIABLE) or any(map(_is_static, given)):
             return None
         arguments = [self._given(each) for each in given]
-        if not all(is_inhabited(each.type) for each in arguments):
+        if not all(is_inhabited(each.type) and not is_endless(each) for each in arguments):
             return None
         key = (_identity(definition, body, definition.parameters), *(each.type for each in arguments))
         if key not in self._routines:
@@ -125,7 +126,7 @@ class Calls:
             self._routines[key] = Routine(definition.name, definition.span, parameters, result), body
         routine = self._routines[key][0]
         assert routine.body is not None
-        if routine.body.open or routine.body.next or not is_inhabited(routine.body.type):
+        if routine.body.open or routine.body.next or not is_inhabited(routine.body.type) or is_endless(routine.body):
             return None
         if self._ty.cautious:
             strict = {each.data for each in subterms(routine.body, strict=True) if each.form is Form.LOCAL}
@@ -197,7 +198,7 @@ class Calls:
                 self._ty.refusals.append(Unsupported(message, definition.span, "merge the operators into one"))
                 return replace(routine, body=UNDEFINED, is_recursive=False)
             if active.types == types and self._ty.join(result, term.type) == result:
-                term = as_sum(self._ty, routine, term) or term
+                term = as_fold(self._ty, routine, term) or term
                 routine.body, routine.is_recursive = logic.as_type(term, result), bool(term.open)
                 routine.measure = _measure(self._ty, routine, term) if term.open and not self._ty.cautious else None
                 return routine

@@ -15,11 +15,14 @@ from quorate.tla.translate.calls import Calls
 from quorate.tla.translate.clashes import clash_in, clash_of, for_some, unless_clash
 from quorate.tla.translate.context import Context, placed, primed
 from quorate.tla.translate.definedness import strict_operands, with_operands
+from quorate.tla.translate.identifiers import note_operand
 from quorate.tla.translate.membership import member
 from quorate.tla.translate.parameters import Parameters
+from quorate.tla.translate.reductions import reduce_fold
 from quorate.tla.translate.substitution import Substitution
 from quorate.tla.translate.terms import FALSE, TRUE, UNDEFINED, Choice, Form, Local, Term, number
 from quorate.tla.translate.types import BOOL, INT, Enum, SetOf, Types, find, is_inhabited
+from quorate.tla.translate.updates import translate_except
 
 _RELATIONS = {Op.SUBSET_EQ: Form.SUBSET, Op.INTERSECTION: Form.INTERSECT, Op.DIFFERENCE: Form.MINUS}
 _COMPUTED = "computed string\ud800"
@@ -63,6 +66,7 @@ class Formulas(Context):
         super().__init__(ty, parameters)
         self._deepest_action, self._is_strict = deepest_action, is_strict
         self._place: Span | None = None
+        self._operator: Op | None = None
         self.calls = Calls(ty, parameters, self.term)
         self.actions = Actions(self, variables, deepest_action)
 
@@ -87,13 +91,15 @@ class Formulas(Context):
 
     def _with_operands(self, closure: Closure) -> Term:
         outer, self._operands = self._operands, {}
+        operator, self._operator = self._operator, closure.op
         try:
             found = self._translated(closure)
+            note_operand(self.ty, operator, found.type)
             operands = (self._operands[each] for each in strict_operands(closure.expr) if each in self._operands)
             outer[closure.expr] = found = with_operands(self.ty, operands, found)
             return found
         finally:
-            self._operands = outer
+            self._operands, self._operator = outer, operator
 
     def _translated(self, closure: Closure) -> Term:
         ty, parts, data = self.ty, closure.parts, closure.expr.data
@@ -260,8 +266,11 @@ class Formulas(Context):
             case Op.FOLD:
                 words = [name.name for name in parts[0].operator()[0].parameters]
                 among, first = self.set(parts[2]), self.term(parts[1])
-                step, span = parts[0].applied, _place(parts[2])
-                return sets.fold(ty, among, first, words, lambda *arguments: self.term(step(*arguments)), span=span)
+
+                def step(item: Term, result: Term) -> Term:
+                    return self.term(parts[0].applied(item, result))
+
+                return sets.fold(ty, among, first, words, step, span=_place(parts[2]), simplify=reduce_fold)
         return None
 
     def _quantified(self, form: Form, name: Local, among: Term, test: Term) -> Term:
@@ -307,8 +316,7 @@ class Formulas(Context):
             case Op.APPLY:
                 return self.calls.entry(closure) or self._applied(*parts)
             case Op.EXCEPT:
-                changed, at = map(self.term, parts[:2])
-                return functions.replaced(ty, changed, at, partial(self.inside, closure))
+                return translate_except(self, closure)
             case Op.SELECT:
                 sequence = functions.as_sequence(ty, self.term(parts[0]))
                 item = Local(parts[1].operator()[0].parameters[0].name, functions.item_type(sequence))

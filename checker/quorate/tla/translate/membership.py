@@ -103,4 +103,8 @@ def _of_one_kind(formulas: Context, item: Term, among: Closure) -> Term:
         case Op.RECORDS, Map(key) if ty.has_strings(key):
             names = [logic.atom(ty, name) for name in among.expr.data]
             return has_entries(names, has_keys(sets.enumeration(ty, names)))
+        case Op.RECORDS, Map(key):
+            ty.inspect(key)
+        case Op.NAT | Op.INT | Op.STRINGS, _:
+            ty.inspect(item.type)
     return FALSE

@@ -15,6 +15,7 @@ from quorate.source import Span
 from quorate.tla.errors import Unsupported
 from quorate.tla.translate.statements import Statement, Verb, nested
 from quorate.tla.translate.terms import Form, Term
+from quorate.tla.translate.types import BOOL
 
 _OTHER = {Form.FORALL: Form.EXISTS, Form.EXISTS: Form.FORALL, None: None}
 _HINT = "use a finite set here, or replace it in the configuration: `Nat <- FiniteNat`"
@@ -74,12 +75,13 @@ class NumberUses:
         match term.form:
             case Form.NUMBERS:
                 raise self._refusal("an infinite set of numbers would have to be listed")
-            case Form.FORALL | Form.EXISTS if _is_endless(term.args[0]):
+            case Form.FORALL | Form.EXISTS if is_endless(term.args[0]):
                 inner = self._below(term.form, position)
                 self._in_choices(term.args[0], inner.of_operand)
                 return self._visit(term.args[1], inner)
-            case Form.IN if _is_endless(term.args[1]):
-                self._in_choices(term.args[1], self._below(Form.EXISTS, position).of_operand)
+            case Form.IN | Form.SUBSET | Form.MINUS | Form.INTERSECT if is_endless(term.args[1]):
+                of_test = position if term.type == BOOL else position.of_operand
+                self._in_choices(term.args[1], self._below(Form.EXISTS, of_test).of_operand)
                 return self._visit(term.args[0], position.of_operand)
             case Form.AND | Form.OR | Form.NAMED | Form.PRIMED:
                 positions = [position] * len(term.args)
@@ -108,7 +110,7 @@ class NumberUses:
         return _Position(quantifier, is_in_cut=True)
 
     def _in_choices(self, among: Term, of_operand: _Position) -> None:
-        if not _is_endless(among):
+        if not is_endless(among):
             return self._visit(among, of_operand)
         sets = _growing_operands(among)
         for each in sets:
@@ -124,5 +126,5 @@ def _growing_operands(among: Term) -> tuple[Term, ...]:
     return among.args[: counts.get(among.form, 0)]
 
 
-def _is_endless(among: Term) -> bool:
-    return among.form is Form.NUMBERS or any(map(_is_endless, _growing_operands(among)))
+def is_endless(among: Term) -> bool:
+    return among.form is Form.NUMBERS or any(map(is_endless, _growing_operands(among)))

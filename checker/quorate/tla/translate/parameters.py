@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
 from functools import partial, reduce
 from typing import Any
 
@@ -21,10 +21,18 @@ class Parameters:
     """A set of model values becomes a sort. A number, a Boolean or a value made of sorts becomes a constant.
 
     With `symmetric`, only these sets become sorts. `fixed` has all other settings, and the parameters on whose values
-    the spec depends in other ways. `inhabited` has the ranges that must not be empty.
+    the spec depends in other ways. `inhabited` has the ranges that must not be empty. The settings that are
+    `identifiers` become sorts too, but their elements do not become constants.
     """
 
-    def __init__(self, model: Model, ty: Types, symmetric: frozenset[Value] | None, for_proof: bool) -> None:
+    def __init__(
+        self,
+        model: Model,
+        ty: Types,
+        symmetric: frozenset[Value] | None,
+        for_proof: bool,
+        identifiers: Collection[Definition] = (),
+    ) -> None:
         self._ty, self._model, self.values, self.for_proof = ty, model, Constants(model.order), for_proof
         self.fixed: dict[Definition, None] = {}
         self.inhabited: dict[Interval, None] = {}
@@ -32,9 +40,13 @@ class Parameters:
         self._elements: dict[Value, Term] = {}
         self._settings = {each: self._value(each) for each in model.settings}
         self._sort_named = dict(self._sorts(symmetric))
+        self._of_model_values = [*self._sort_named.values()]
+        self._sort_named |= {
+            each: Constant(each.name, self._settings[each] or frozenset(), each.span) for each in identifiers
+        }
         self.sorts = {each.word: each for each in self._sort_named.values()}
         ty.sorts = {name: elements(sort) for name, sort in self.sorts.items()}
-        self._sort_of = {item: name for name, sort in self.sorts.items() for item in elements(sort)}
+        self._sort_of = {item: sort.word for sort in self._of_model_values for item in elements(sort)}
         self.fix(each for each in self._settings if not self._parameter(each))
 
     @property
@@ -90,7 +102,7 @@ class Parameters:
         if not definition.setting and not any(each in self._sort_of for each in others):
             return None
         value = self._value(definition)
-        if sort := next((each for each in self.sorts.values() if each.value == value), None):
+        if sort := next((each for each in self._of_model_values if each.value == value), None):
             return _whole(sort)
         type_ = BOOL if isinstance(value, bool) else INT if isinstance(value, int) else self._of_sorts(value)
         if value is None or not type_ or not definition.setting:
@@ -175,7 +187,7 @@ class Parameters:
             case Function():
                 keys = self.literal(frozenset(value))
                 return functions.function(ty, key := sets.each_of("key", keys), keys, self._table(key, value))
-        wholes = [each for each in self.sorts.values() if elements(each) <= value]
+        wholes = [each for each in self._of_model_values if elements(each) <= value]
         self.fix(each for sort in wholes for each in self._of(sort))
         others = [*map(self.literal, ordered(value.difference(*map(elements, wholes))))]
         parts = [*map(_whole, wholes), sets.enumeration(ty, others) if others else sets.NO_ELEMENTS]

@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from collections.abc import Set as AbstractSet
 from contextlib import suppress
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from enum import Enum
 
 from quorate.source import Span
@@ -96,12 +97,21 @@ def _conjuncts(formulas: Formulas, formula: Closure) -> Iterator[tuple[Term, Spa
 
 
 def temporal(
-    formulas: Formulas, name: str, formula: Closure, conjuncts: Sequence[Closure], init: Sequence[Closure]
+    formulas: Formulas,
+    name: str,
+    formula: Closure,
+    conjuncts: Sequence[Closure],
+    init: Sequence[Closure],
+    changing: AbstractSet[str],
 ) -> list[Property]:
-    """The properties that together say the same as these conjuncts of a temporal formula."""
+    """The properties that together say the same as these conjuncts of a temporal formula.
+
+    For a proof, `P => []Q` becomes an invariant if P reads none of the `changing` variables.
+    """
     found: list[Property] = []
     for conjunct, clause in ((part, each) for part in conjuncts for each in _clauses(formulas, part)):
-        kind, suffix, goal, assumptions = _translated(formulas, clause, init)
+        plain = _with_premise_inside(clause, changing) if formulas.ty.for_proof else clause
+        kind, suffix, goal, assumptions = _translated(formulas, plain, init)
         alike = (each for each in found if each.word == name + suffix and not each.assumptions and not assumptions)
         if (target := next(alike, None)) is None:
             target = Property(kind, name + suffix, name, formula.expr.span, [], assumptions, suffix == _INITIAL)
@@ -120,6 +130,17 @@ def _clauses(formulas: Formulas, formula: Closure) -> list[Clause]:
         if not any(each.formula.free for clause in clauses for each in _split(clause)[1]):
             return clauses
     return NormalForm(formulas, expands=True).of(formula)
+
+
+def _with_premise_inside(clause: Clause, changing: AbstractSet[str]) -> Clause:
+    """`[](P => Q)` for `P => []Q`, if P has one value in each behaviour. Any other clause stays as it is."""
+    match clause.having(Mode.NOW), clause.having(Mode.ALWAYS), len(clause.literals):
+        case [Literal(formula=other, needs_step=None)], [always], 2 if not other.next and other.reads.isdisjoint(
+            changing
+        ):
+            formula = logic.implication(logic.negation(other), always.formula)
+            return replace(clause, literals=(replace(always, formula=formula),))
+    return clause
 
 
 def _is_written_as_safety(conjunct: Closure) -> bool:

@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Hashable, Mapping, Sequence
-from typing import Any
+from typing import Any, NamedTuple
 
 from quorate.source import Span
 from quorate.tla.errors import Unsupported
 from quorate.tla.translate import logic
+from quorate.tla.translate.numbers import is_endless
 from quorate.tla.translate.terms import (
     FALSE,
     TRUE,
@@ -109,6 +110,8 @@ def related(ty: Types, form: Form, left: Term, right: Term) -> Term:
     both = ty.join(left.type, right.type)
     if item_type(left) and item_type(right) and (both == left.type or (form is Form.SUBSET and both == right.type)):
         return Term(form, BOOL if form is Form.SUBSET else both, (left, right), both)
+    if is_endless(right):  # it must not become a value
+        return restricted(form, left, lambda item: contains(ty, right, item))
     return logic.shared(right, lambda it: restricted(form, left, lambda item: contains(ty, it, item)), "others")
 
 
@@ -229,6 +232,15 @@ def any_of(name: Local, among: Term, condition: Term) -> Term:
     return Term(Form.CHOOSE, name.type, (among, condition), Choice.ANY, (name,))
 
 
+class Fold(NamedTuple):
+    """For each `item` that is `among` a set, the `step` gives the next `result`."""
+
+    item: Local
+    among: Term
+    result: Local
+    step: Term
+
+
 def fold(
     ty: Types,
     among: Term,
@@ -237,6 +249,7 @@ def fold(
     step: Callable[[Term, Term], Term],
     choose: Callable[[Local, Term, Term], Term] = chosen,
     span: Span | None = None,
+    simplify: Callable[[Types, Fold, Term], Term | None] | None = None,
 ) -> Term:
     """Applies `step(element, result)` to the elements in the order of `choose`. `words` name its two arguments."""
     item, result = each_of(words[0], among), Local(words[1], first.type)
@@ -249,11 +262,8 @@ def fold(
         result = Local(result.word, wider)
     else:
         raise Unsupported("the result of this fold is nested ever more deeply", None, "types cannot be recursive")
-    if body.form is Form.ARITHMETIC and body.data == "+" and result.type == INT:
-        for total, added in (body.args, body.args[::-1]):
-            if total.data is result and result not in added.free:
-                whole = Term(Form.SUM, INT, (among, added), binds=(item,))
-                return whole if first.literal == 0 else logic.arithmetic("+", first, whole)
+    if simplify and (simpler := simplify(ty, Fold(item, among, result, body), first)):
+        return simpler
     if item.type == INT:
         return Term(Form.FOLD, result.type, (among, first, body), binds=(item, result))
     if body.open:

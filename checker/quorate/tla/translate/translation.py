@@ -14,7 +14,7 @@ from quorate.tla.errors import BadConfiguration, Refusal, TooLarge, Unsupported,
 from quorate.tla.resolve.closures import Closure, is_liveness
 from quorate.tla.resolve.expressions import Level, Op
 from quorate.tla.resolve.model import Model, conjuncts
-from quorate.tla.translate import logic, properties
+from quorate.tla.translate import identifiers, logic, properties
 from quorate.tla.translate.cases import Case, cases
 from quorate.tla.translate.context import placed
 from quorate.tla.translate.domains import find_domain_lemmas
@@ -25,7 +25,7 @@ from quorate.tla.translate.numbers import NumberUses
 from quorate.tla.translate.parameters import Parameters, stated
 from quorate.tla.translate.properties import Goal, Kind, Property
 from quorate.tla.translate.schedule import scheduled
-from quorate.tla.translate.statements import Statement, Verb, nested
+from quorate.tla.translate.statements import Statement, Verb, nested, writes
 from quorate.tla.translate.temporal import Literal, Mode
 from quorate.tla.translate.terms import TRUE, Term
 from quorate.tla.translate.types import Types
@@ -82,8 +82,20 @@ class Translation:
 
 def translate(model: Model, choices: Choices) -> Translation:
     """Raises a Refusal for what has no translation."""
-    ty = Types(model.order, cautious=choices.cautious, for_proof=choices.for_proof)
-    return settled(Translation(model, ty, Parameters(model, ty, choices.symmetric, choices.for_proof)), choices)
+    candidates = identifiers.find_candidates(model) if choices.for_proof else []
+    while True:
+        ty = Types(model.order, cautious=choices.cautious, for_proof=choices.for_proof)
+        parameters = Parameters(model, ty, choices.symmetric, choices.for_proof, candidates)
+        try:
+            result = settled(Translation(model, ty, parameters), choices)
+        except Refusal:
+            if not candidates:
+                raise
+            result = None
+        valid = [x for x in candidates if x not in parameters.fixed and not identifiers.is_told_apart(ty, x.name)]
+        if result and valid == candidates:
+            return result
+        candidates = valid if valid != candidates else []
 
 
 def settled(earlier: Translation, choices: Choices) -> Translation:
@@ -163,10 +175,11 @@ class _Pass:
 
     def _temporal_property(self, name: str, formula: Closure) -> list[Property]:
         parts = [*conjuncts(formula)]
+        changing = writes(each for _, statements in self._result.actions for each in statements)
         if not self._choices.for_proof:
-            return properties.temporal(self._formulas, name, formula, parts, self._init)
+            return properties.temporal(self._formulas, name, formula, parts, self._init, changing)
         others = [each for each in parts if not self._is_liveness(each)]
-        found = properties.temporal(self._formulas, name, formula, others, self._init) if others else []
+        found = properties.temporal(self._formulas, name, formula, others, self._init, changing) if others else []
         safety = [each for each in found if each.kind is not Kind.LIVENESS]
         if len(others) < len(parts) or len(safety) < len(found):
             self._result.unproved[name] = formula.expr.span

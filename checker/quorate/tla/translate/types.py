@@ -183,6 +183,10 @@ class Types:
         """Those that only count in the last pass, because wider types can remove their cause."""
         self.clashes: dict[Span | None, None] = {}
         """The comparisons whose operands may be of different kinds."""
+        self.inspected_sorts: set[str] = set()
+        """Those with an element of which the module asks more than whether it equals another value."""
+        self.sorts_beside_numbers: set[str] = set()
+        """Those that have been joined with numbers, or with Booleans, which Python takes for numbers."""
         self.names: dict[Record, set[str]] = {}
         self._enums: dict[Atom, list[Atom]] = {}
         self._table: dict[Hashable, Type] = {}
@@ -210,11 +214,21 @@ class Types:
             for record in [each for each in members.values() if isinstance(each, Record)]:
                 members[kind(map_)] = map_ = self._merged(map_, self.as_map(record))
                 del members[kind(record)]
+        if any(isinstance(each, Integer | Boolean) for each in members.values()):
+            self.sorts_beside_numbers.update(each.name for each in members.values() if isinstance(each, Sort))
         return tuple(members[key] for key in sorted(members))
 
     def overlap(self, first: Type, second: Type) -> bool:
         """Whether a value can have both types. If so, their enums are merged."""
         return len(self.join(first, second)) < len(first) + len(second)
+
+    def inspect(self, type_: Type) -> None:
+        """Adds the sorts among its members to the `inspected_sorts`."""
+        self.inspected_sorts.update(each.name for each in type_ if isinstance(each, Sort))
+
+    def words(self) -> set[Atom]:
+        """All atoms and names of fields that have occurred."""
+        return {*self._enums, *(name for _, name in self._literals)}
 
     def has_strings(self, type_: Type) -> bool:
         return bool(enum := find(type_, Enum)) and any(isinstance(atom, str) for atom in self._enums[enum.atom])
