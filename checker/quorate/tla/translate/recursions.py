@@ -119,7 +119,7 @@ def _of_set(ty: Types, whole: Term, is_done: Term, rest: Term) -> Iterator[_Trav
     meanings = [(chosen, item.term)]
 
     def is_term(term: Term, expected: Term) -> bool:
-        return same(*(_replace_parts(each, meanings) for each in (unfold(term), expected)))
+        return same(_replace_parts(unfold(term), meanings), _replace_parts(expected, meanings))
 
     only = sets.enumeration(ty, [chosen])
     others = sets.related(ty, Form.MINUS, whole, only)
@@ -292,7 +292,7 @@ class _Recursion:
     def _fold(self, result: Local, step: Term) -> Fold | None:
         traversal = self._traversal
         of_item = self._in_first_call(step, traversal.in_step)
-        return of_item and Fold(traversal.item, traversal.among, result, of_item)
+        return Fold(traversal.item, traversal.among, result, of_item) if of_item else None
 
     def _value(self, fold: Fold, first: Term, *, is_ascending: bool) -> Term | None:
         """A step of a plain fold is evaluated even if a later one does not need it, and so may be undefined."""
