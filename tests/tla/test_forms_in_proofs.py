@@ -69,7 +69,7 @@ STRINGS, NUMBERS = '{"a", "b"} Other = "b"', "{1, 2} Other = 2"
         (NUMBERS, "<<5, 6>>[w] > 0", False),
     ],
 )
-def test_a_set_is_a_sort_only_if_nothing_tells_its_elements_apart(elements, claim, is_sort, tmp_path):
+def test_a_set_is_a_sort_only_if_its_elements_are_only_identifiers(elements, claim, is_sort, tmp_path):
     text = replaced(WORKERS, ("CLAIM", claim), ("SET", elements))
     text = text if elements == STRINGS else replaced(text, ('owner = "nobody"', r"owner \in Worker"))
     spec = translated(tmp_path, text)

@@ -259,9 +259,9 @@ def test_choose_has_one_order_for_constants_and_states(values: str, result: str,
 
 def test_a_fold_without_an_order_is_refused_at_its_set(tmp_path: Path) -> None:
     text = f"EXTENDS Integers, TLC, FiniteSetsExt\n{COUNTER}All == {{<<TRUE>>, <<x + 2>>}}\n"
-    text += "Inv == FoldSet(LAMBDA e, s : {e} \\ s, {}, All) # {}\n-- INVARIANT Inv"
+    text += "Inv == FoldSet(LAMBDA e, s : {y \\in s : x < 9} \\cup {e}, {}, All) # {}\n-- INVARIANT Inv"
     assert outcome(tmp_path, text) == "refused: All"
-    assert outcome(tmp_path, text.replace("{e} \\ s", "{e} \\cup s")) == "3"
+    assert outcome(tmp_path, text.replace("{y \\in s : x < 9}", "s")) == "3"
 
 
 def test_choose_among_all_functions_takes_the_least(tmp_path: Path) -> None:

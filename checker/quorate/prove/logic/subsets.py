@@ -24,7 +24,7 @@ _Test: TypeAlias = Callable[[ir.Expr], ir.Expr]
 
 
 class _Trend(Flag):
-    """What a value surely does when the subset grows. Sets are ordered by inclusion, and `false` is below `true`."""
+    """The change of a value when the subset grows. Sets are ordered by inclusion, and `false` is below `true`."""
 
     UNKNOWN = 0
     NEVER_FALLS = auto()

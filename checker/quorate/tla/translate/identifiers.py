@@ -1,6 +1,6 @@
 """Constant sets of strings or numbers that a proof treats as sorts, because their elements serve only as identifiers.
 
-A proof about a sort covers sets of model values. It covers the configured set too if nothing can tell the difference:
+A proof about a sort covers sets of model values. It covers the configured set too under these conditions:
 
 * An element is an operand only of the `_ALLOWED` operators, which store it, pass it on or test it for equality.
 * It is not tested for being in `Nat`, `Int` or `STRING`, and a function on such keys is not tested for being a record.
@@ -50,7 +50,7 @@ def note_operand(ty: Types, operator: Op | None, operand: Type) -> None:
         ty.inspect(operand)
 
 
-def is_told_apart(ty: Types, sort: str) -> bool:
+def is_distinguished(ty: Types, sort: str) -> bool:
     """Whether the translation has had a use of its elements that model values would not allow, or not answer alike."""
     elements = ty.sorts[sort]
     if sort in ty.inspected_sorts:

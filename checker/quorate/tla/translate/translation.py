@@ -92,7 +92,7 @@ def translate(model: Model, choices: Choices) -> Translation:
             if not candidates:
                 raise
             result = None
-        valid = [x for x in candidates if x not in parameters.fixed and not identifiers.is_told_apart(ty, x.name)]
+        valid = [x for x in candidates if x not in parameters.fixed and not identifiers.is_distinguished(ty, x.name)]
         if result and valid == candidates:
             return result
         candidates = valid if valid != candidates else []
