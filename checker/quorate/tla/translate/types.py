@@ -175,19 +175,24 @@ class Types:
     Formulas are folded by types, so a type never leaves out a value. One that would be recursive is refused.
     """
 
-    def __init__(self, order: Order, *, cautious: bool) -> None:
-        self.order, self.cautious, self.changed = order, cautious, False
+    def __init__(self, order: Order, *, cautious: bool, for_proof: bool) -> None:
+        self.order, self.cautious, self.for_proof, self.changed = order, cautious, for_proof, False
         self.sorts: dict[str, frozenset[Value]] = {}
         self.helpers: dict[Hashable, Any] = {}
         self.refusals: list[Unsupported] = []
         """Those that only count in the last pass, because wider types can remove their cause."""
         self.clashes: dict[Span | None, None] = {}
         """The comparisons whose operands may be of different kinds."""
+        self.inspected_sorts: set[str] = set()
+        """Those with an element of which the module asks more than whether it equals another value."""
+        self.sorts_beside_numbers: set[str] = set()
+        """Those that have been joined with numbers, or with Booleans, which Python takes for numbers."""
         self.names: dict[Record, set[str]] = {}
         self._enums: dict[Atom, list[Atom]] = {}
         self._table: dict[Hashable, Type] = {}
         self._literals: dict[tuple[Record, str], set[Atom | int | None]] = {}
         self._in_partial_maps: set[Atom] = set()
+        self._in_domains: set[Atom | bool] = set()
         self._keys: set[Type] = set()
 
     # --- the lattice --------------------------------------------------------------------------------
@@ -209,11 +214,21 @@ class Types:
             for record in [each for each in members.values() if isinstance(each, Record)]:
                 members[kind(map_)] = map_ = self._merged(map_, self.as_map(record))
                 del members[kind(record)]
+        if any(isinstance(each, Integer | Boolean) for each in members.values()):
+            self.sorts_beside_numbers.update(each.name for each in members.values() if isinstance(each, Sort))
         return tuple(members[key] for key in sorted(members))
 
     def overlap(self, first: Type, second: Type) -> bool:
         """Whether a value can have both types. If so, their enums are merged."""
         return len(self.join(first, second)) < len(first) + len(second)
+
+    def inspect(self, type_: Type) -> None:
+        """Adds the sorts among its members to the `inspected_sorts`."""
+        self.inspected_sorts.update(each.name for each in type_ if isinstance(each, Sort))
+
+    def words(self) -> set[Atom]:
+        """All atoms and names of fields that have occurred."""
+        return {*self._enums, *(name for _, name in self._literals)}
 
     def has_strings(self, type_: Type) -> bool:
         return bool(enum := find(type_, Enum)) and any(isinstance(atom, str) for atom in self._enums[enum.atom])
@@ -261,6 +276,8 @@ class Types:
         self._keys.add(key)
         if (enum := find(value, Enum)) and not self.is_total(found):
             self._in_partial_maps.add(enum.atom)
+        if self.for_proof and isinstance(domain, Elements) and domain.sorts:
+            self._in_domains.update(domain.values)
         return found
 
     def as_map(self, member: Record | Indexed) -> Map:
@@ -322,10 +339,10 @@ class Types:
         return any(member in self.parts(key) for key in self._keys)
 
     def sentinel(self, type_: Type) -> Enum | None:
-        """The member that is written as `none`. Options cannot be nested."""
+        """The member that is written as `none`. Options cannot be nested, and `infer` takes none as a key."""
         enum: Enum | None = find(type_, Enum) if len(type_) > 1 else None
         is_alone = enum is not None and len(self._enums[enum.atom]) == 1
-        return enum if enum and is_alone and enum.atom not in self._in_partial_maps else None
+        return enum if enum and is_alone and enum.atom not in self._in_partial_maps | self._in_domains else None
 
     # --- the order of values ------------------------------------------------------------------------
 
