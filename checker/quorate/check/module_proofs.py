@@ -11,7 +11,7 @@ from dataclasses import replace
 from itertools import count
 
 from quorate.language import ir
-from quorate.language.load import Loaded, reload
+from quorate.language.load import Loaded, reload, reloaded
 from quorate.prove.missing_intersections import with_intersections
 from quorate.prove.preview import Preview
 from quorate.prove.prove import prove
@@ -117,7 +117,7 @@ class ModuleProof:
             names = {each.name for each in found.lemmas}
             clauses = [
                 x
-                for each in reload(self.spec, "declared", found.text).properties
+                for each in reloaded(self.spec, "declared", found.text).written.properties
                 if each.name in names
                 for x in each.clauses
             ]

@@ -1,30 +1,46 @@
-"""Formulas about the translation of a module as TLA+ about the module. No verdict trusts this text."""
+"""Formulas about the translation of a module as TLA+ about the module. No verdict trusts this text.
+
+The text has only the operators of the standard modules, and TLC can evaluate it unless it must range over all numbers.
+"""
 
 from __future__ import annotations
 
+import re
 from collections.abc import Sequence
+from dataclasses import replace
 from functools import reduce
 
 from quorate.export import terms
 from quorate.export.expressions import TlaExpressions, TlaScope
 from quorate.export.names import Names
-from quorate.export.terms import Row, Tla, call, infix, listed, of_rows
+from quorate.export.terms import AND, OPEN, OR, Row, Tla, call, headed, infix, listed, of_rows
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.unbounded import bounds_in
-from quorate.language.traverse import substitute
+from quorate.language.ir import build
+from quorate.language.load import as_written
+from quorate.tla.proofs.finite_domains import FiniteDomains
+from quorate.tla.proofs.notations import PLAIN, Notation, Notations, field_key
+from quorate.tla.proofs.options import Domain, Field, IsMember, OptionRemover, Sentinel, expand
 from quorate.tla.resolve.expressions import Definition
 from quorate.tla.translate.translation import Translation
-from quorate.tla.translate.types import EMPTY, Indexed, Map, Record, Tuple, Type, find
+from quorate.tla.translate.types import Record, Tuple
 from quorate.tla.values import Value
 from quorate.tla.write.names import field_name
 from quorate.tla.write.spec import Written
 
-_TOP, _TRUE = TlaScope(), Tla("TRUE")
+_TOP, _TRUE, _FALSE = TlaScope(), Tla("TRUE"), Tla("FALSE")
+_STANDARD_OPERATORS = {
+    "Integers": r"\bInt\b|-\d",
+    "Naturals": r"\bNat\b|[+*%]|\.\.| [<>-] | [<>]= ",
+    "Sequences": r"\b(?:Seq|Len|Append|Tail|SubSeq)\(",
+    "FiniteSets": r"\bCardinality\(",
+}
+"""For each standard module, a pattern for its operators as they are printed."""
 
 
 class ModulePrinter(TlaExpressions):
-    """An option is its value or the sentinel, a union is its member, and a map that is not total has a domain."""
+    """Prints formulas about `spec`, which is the translation with total maps. A union is printed as its member."""
 
     def __init__(self, spec: ir.Spec, written: Written, translation: Translation) -> None:
         self._written, self._ty, self._model = written, translation.ty, translation.model
@@ -32,31 +48,71 @@ class ModulePrinter(TlaExpressions):
         given = {("value", name): word for name, word in words.items()}
         given |= {("type", name): sort.word for name, sort in written.sorts.items()}
         given |= {("taken", word): word for word in self._model.root.names}
-        super().__init__(spec, Names(self._model.modules.root.name, given))
+        super().__init__(as_written(spec), Names(self._model.modules.root.name, given))
+        self._notations = Notations(self.spec, written, translation.ty)
 
     def text(self, formula: ir.Expr) -> str:
-        return self.term(formula, _TOP).text
+        """Return the formula on one line."""
+        return self._formula(formula).text
 
     def conjunction(self, formulas: Sequence[ir.Expr]) -> list[str]:
-        return terms.bullets(terms.AND, (self.lines(x, _TOP) for x in formulas if self.term(x, _TOP) != _TRUE))
+        """Return the lines of a list of the formulas, without those that are trivially true."""
+        printed = dict.fromkeys(map(self._formula, formulas))
+        return terms.bullets(AND, (each.lines() for each in printed if each != _TRUE))
+
+    def missing_modules(self, text: str) -> list[str]:
+        """Return the standard modules that a printed text needs, and that the user's modules do not mention."""
+        own = " ".join(each.text.code for each in self._model.modules.by_name.values() if not each.in_library)
+        needed = [name for name, pattern in _STANDARD_OPERATORS.items() if re.search(pattern, text)]
+        known = {*re.findall(r"\w+", own)}
+        if "Integers" in (*known, *needed):
+            known.add("Naturals")
+        return [name for name in needed if name not in known]
+
+    def _formula(self, formula: ir.Expr) -> Tla:
+        finite = FiniteDomains(self.analysis).restrict(expand(formula, self.analysis, self._is_in_module))
+        return self.term(OptionRemover(self.spec, self._notations).rewrite(finite), _TOP)
+
+    def _is_in_module(self, name: str) -> bool:
+        """Whether the root module has this definition, and a call needs no conversion of options."""
+        own, translated = self._model.root.find(name), self.analysis.definitions[name]
+        types = [translated.type, *(parameter.type for parameter in translated.parameters)]
+        return (
+            isinstance(own, Definition)
+            and own.span == self._written.origins[translated.span.line - 1]
+            and len(own.parameters) == len(translated.parameters)
+            and not any(isinstance(part, ty.Option) for type_ in types for part in ty.types_in(type_))
+        )
 
     # --- types --------------------------------------------------------------------------------------
 
-    def values(self, type_: ty.Type) -> Tla:
+    def values(self, type_: ty.Type, notation: Notation = PLAIN) -> Tla:
         match type_:
             case ty.Range(low, high) if bounds_in(high):
                 return Tla("Int" if bounds_in(low) else "Nat")
-            case ty.Enum(name):
-                own = next(each.values for each in self.spec.enums if each.name == name)
-                return terms.set_of([self._literal(self._written.types.atoms[each]) for each in own])
+            case ty.Range(low, high):
+                return infix(self._formula(low), "..", self._formula(high))
+            case ty.Enum():
+                return terms.set_of([*map(self._literal, self._notations.atoms(type_))])
             case ty.Option(item):
-                return infix(self.values(item), "\\union", terms.set_of([self._sentinel(type_, EMPTY)]))
+                none = self._literal(self._notations.sentinel(type_, notation))
+                return infix(self.values(item, notation), "\\union", terms.set_of([none]))
+            case ty.Set(item):
+                return terms.subsets(self.values(item, notation.elements))
             case ty.Seq(_, item):
-                return call("Seq", self.values(item))
+                return call("Seq", self.values(item, notation.values))
+            case ty.Map(key, ty.Option(item)) if notation.is_partial:
+                name, _ = self._named("keys", _TOP)
+                functions = Tla(f"[{name} -> {self.values(item, notation.values).text}]")
+                subsets = terms.subsets(self.values(key, notation.keys))
+                return of_rows(Row("UNION ", terms.image(functions, name, subsets)), level=OPEN)
+            case ty.Map(key, value):
+                return Tla(f"[{self.values(key, notation.keys).text} -> {self.values(value, notation.values).text}]")
             case ty.Record() if union := ty.union(self.spec, type_):
-                return reduce(lambda a, b: infix(a, "\\union", b), map(self.values, union.members.values()))
+                return _union([self.values(member, notation) for member in union.members.values()])
             case ty.Record(name):
-                sets = [self.values(each) for _, each in ty.fields(self.spec, type_)]
+                fields = ty.fields(self.spec, type_)
+                sets = [self.values(part, self._notations.of_field(type_, field)) for field, part in fields]
                 if isinstance(product := self._written.types.products[name], Tuple):
                     return Tla("({})".format(" \\X ".join(each.atom.text for each in sets)))
                 return of_rows(*listed("[", [(f"{x}: ", y) for x, y in zip(product.fields, sets, strict=True)], "]"))
@@ -65,130 +121,190 @@ class ModulePrinter(TlaExpressions):
     def _literal(self, value: Value) -> Tla:
         return Tla(self._model.order.text(value))
 
-    def _sentinel(self, option: ty.Option, own: Type) -> Tla:
-        if sentinel := self._ty.sentinel(own):
-            return self._literal(sentinel.atom)
-        known = self._written.types.sentinels
-        return self._literal(known.get(ty.show(option.item)) or next(iter(known.values()), "none"))
-
-    def _type_of(self, place: ir.Expr) -> Type:
-        """The type in the module of a part of a variable, or EMPTY for another expression."""
-        match place:
-            case ir.Read(name) if name in self._written.variables:
-                return self._ty.variable(self._written.variables[name])
-            case ir.Lift(operand) | ir.Unwrap(operand) | ir.Old(operand):
-                return self._type_of(operand)
-            case ir.At(whole) if member := find(self._type_of(whole), Indexed):
-                return self._ty.values(member)
-            case ir.FieldOf(ir.Node(type=ty.Record(name)), field) if product := self._written.types.products.get(name):
-                key = _key(product, field)
-                return self._ty.field(product, str(key)) if isinstance(product, Record) else product.items[int(key) - 1]
-        return EMPTY
-
-    def _is_partial(self, whole: ir.Expr) -> bool:
-        return bool(member := find(self._type_of(whole), Map)) and not self._ty.is_total(member)
-
     # --- expressions --------------------------------------------------------------------------------
 
     def term(self, expr: ir.Expr, scope: TlaScope) -> Tla:
+        """Return the text of an expression that has no options."""
         match expr:
-            case ir.Const(value, type=ty.Enum(name)):
-                word = next(each.values[value] for each in self.spec.enums if each.name == name)
-                return self._literal(self._written.types.atoms.get(word, word))
-            case ir.NoneValue(type=ty.Option() as option):
-                return self._sentinel(option, EMPTY)
-            case ir.Unwrap(operand):
-                return self.term(operand, scope)
-            case ir.And(items):  # the tests for a member of a union and for its tag look alike
-                return terms.junction(terms.AND, [*dict.fromkeys(self.term(each, scope) for each in items)])
-            case ir.Binary("=>", left, right) if self.term(left, scope) == self.term(right, scope):
-                return _TRUE
+            case ir.Const(value, type=ty.Enum() as enum):
+                return self._literal(self._notations.atoms(enum)[value])
+            case Sentinel(atom):
+                return self._literal(atom)
+            case Domain(function):
+                return Tla(f"DOMAIN {self.term(function, scope).atom.text}", terms.LEVELS["SUBSET"])
+            case IsMember():
+                return self._member_test(expr, scope, is_wanted=True)
+            case ir.Not(IsMember() as test):
+                return self._member_test(test, scope, is_wanted=False)
+            case ir.And(items) | ir.Or(items):
+                return _junction(AND if isinstance(expr, ir.And) else OR, [self.term(each, scope) for each in items])
+            case ir.Binary("=>", left, right):
+                return _implication(self.term(left, scope), self.term(right, scope))
             case ir.Quantified("forall", where=None):
                 return _TRUE if (whole := super().term(expr, scope)).rows[-1].part == _TRUE else whole
-            case ir.LetIn(binder, value, body):
-                return self.term(substitute(body, {binder.uid: value}), scope)
-            case ir.SetOf((key,), ir.Binary("!=", ir.At(whole))) if key.sparse:
-                return self._domain(whole, scope)
-            case ir.FieldOf(ir.Node(type=ty.Record(name)) as whole, field):
-                return self._field(self.term(whole, scope), self._written.types.products.get(name), field)
-            case ir.Construct(fields, type=ty.Record(name)):
-                return self._product(self._written.types.products.get(name), fields, scope)
             case ir.If(_, then, otherwise) if (same := self.term(then, scope)) == self.term(otherwise, scope):
                 return same
-            case ir.Binary("==" | "!=" as sign, left, right) if found := self._test(left, right, sign == "==", scope):
-                return found
-            case ir.Binary("<" | "<=" | ">" | ">=" as sign, left, right) if not isinstance(left.type, ty.Option):
-                return infix(self.term(left, scope), sign, self.term(right, scope))
-            case ir.Not(ir.Binary("==" | "!=" as sign, left, right)):
-                return self.term(ir.Binary(ir.OPPOSITES[sign], left, right, type=expr.type, span=expr.span), scope)
+            case Field(whole, record, field):
+                return of_rows(Row("", self.term(whole, scope).atom, self._selector(record, field)))
+            case ir.Construct(fields, type=ty.Record(name)):
+                return _product(self._written.types.products[name], [self.term(each, scope) for each in fields])
+            case ir.WithField(whole, field, value):
+                return self._except(whole, self._selector(expr.type, field), value, scope)
+            case ir.WithAt(whole, key, value):
+                return self._except(whole, f"[{self.term(key, scope).text}]", value, scope)
             case ir.Prefix(whole, end):
                 return call("SubSeq", self.term(whole, scope), Tla("1"), self.term(end, scope))
+            case ir.Suffix(whole, start) if not (isinstance(start, ir.Const) and start.value == 2):
+                sequence = self.term(whole, scope)
+                return call("SubSeq", sequence, self.term(start, scope), call("Len", sequence))
+            case ir.Divide(operator, left, right):
+                sign = "%" if operator == "%" else "\\div"
+                return infix(self.term(left, scope).atom, sign, self.term(right, scope).atom).atom
             case ir.Call(name, arguments):
-                own = self._model.root.find(name)
-                if (
-                    isinstance(own, Definition)
-                    and own.span == self._origin(name)
-                    and len(own.parameters) == len(arguments)
-                ):
-                    return call(name, *(self.term(each, scope) for each in arguments))
-                return self.term(self.analysis.unfolded(expr), scope)
+                return call(name, *(self.term(each, scope) for each in arguments))
         return super().term(expr, scope)
 
-    def _origin(self, definition: str) -> object:
-        return self._written.origins[self.analysis.definitions[definition].span.line - 1]
+    def _selector(self, record: ty.Type, field: str) -> str:
+        key = field_key(self._written.types.products[ty.show(record)], field)
+        return f"[{key}]" if isinstance(key, int) else f".{key}"
 
-    def _domain(self, whole: ir.Expr, scope: TlaScope) -> Tla:
-        return Tla(f"DOMAIN {self.term(whole, scope).atom.text}", terms.LEVELS["SUBSET"])
+    def _except(self, whole: ir.Expr, path: str, value: ir.Expr, scope: TlaScope) -> Tla:
+        return headed(f"[{self.term(whole, scope).atom.text} EXCEPT !{path} =", self.term(value, scope), "]")
 
-    def _field(self, whole: Tla, product: Record | Tuple | None, field: str) -> Tla:
-        if product is None:  # the member of a union
-            return whole
-        key = _key(product, field)
-        return of_rows(Row("", whole.atom, f"[{key}]" if isinstance(key, int) else f".{key}"))
+    def _compared(self, operator: str, type_: ty.Type, left: Tla, right: Tla) -> Tla:
+        return infix(left, operator, right)
 
-    def _product(self, product: Record | Tuple | None, fields: Sequence[ir.Expr], scope: TlaScope) -> Tla:
-        if product is None:
-            return self.term(next(each for each in fields[1:] if not isinstance(each, ir.NoneValue)), scope)
-        values = [self.term(each, scope) for each in fields]
-        if isinstance(product, Tuple):
-            return of_rows(*listed("<<", [("", each) for each in values], ">>"))
-        return of_rows(*listed("[", [(f"{x} |-> ", y) for x, y in zip(product.fields, values, strict=True)], "]"))
+    def _no_longer(self, sequence: Tla, expr: ir.Append | ir.Concat | ir.SeqLiteral, scope: TlaScope) -> Tla:
+        return sequence
 
-    def _test(self, left: ir.Expr, right: ir.Expr, is_equal: bool, scope: TlaScope) -> Tla | None:
-        """An equation that asks for the member of a union, for a key of a function, or for a sentinel."""
-        match left, right:
-            case ir.FieldOf(whole, ty.CASE), ir.Const(position) if union := ty.union(self.spec, whole.type):
-                members = [*union.members.values()]
-                found = self._is_member(self.term(whole, scope), members[position], members)
-                return found if is_equal else terms.negation(found)
-            case ir.At(whole, key), ir.NoneValue() if self._is_partial(whole):
-                return infix(self.term(key, scope), "\\notin" if is_equal else "\\in", self._domain(whole, scope))
-            case _, ir.NoneValue(type=ty.Option() as option):
-                return infix(
-                    self.term(left, scope), "=" if is_equal else "#", self._sentinel(option, self._type_of(left))
-                )
-        return None
+    # --- choices and repetition ---------------------------------------------------------------------
 
-    def _is_member(self, value: Tla, member: ty.Type, members: Sequence[ty.Type]) -> Tla:
-        """Among records, a field such as `type` tells the member, if all have it."""
-        products = [
-            self._written.types.products.get(each.name) if isinstance(each, ty.Record) else None for each in members
-        ]
-        if not isinstance(own := products[members.index(member)], Record):
-            return infix(value, "\\in", self.values(member))
+    def _first(self, expr: ir.First, scope: TlaScope) -> Tla:
+        name, inner = self._named("x", scope)
+        return headed(f"CHOOSE {name} \\in {self.term(expr.operand, inner).above(OPEN).text} :", _TRUE)
+
+    def _extreme(self, expr: ir.Extreme, scope: TlaScope) -> Tla:
+        candidates = self._set_of((expr.binder,), expr.where, build.use(expr.binder), scope).above(OPEN).text
+        best, with_best = self.bind(expr.binder, scope)
+        other, with_both = self.bind(expr.binder, with_best)
+        keys = self.term(expr.key, with_both), self.term(expr.key, with_best)
+        is_beaten = infix(keys[0], "<=" if expr.kind == "max" else ">=", keys[1])
+        return headed(f"CHOOSE {best} \\in {candidates} :", headed(f"\\A {other} \\in {candidates} :", is_beaten))
+
+    def _repeated(self, expr: ir.Fold | ir.Closure | ir.Recursive | ir.Recur, scope: TlaScope) -> Tla:
+        match expr:
+            case ir.Fold():
+                return self._fold(expr, scope)
+            case ir.Recursive(arguments, binders, _, body):
+                again, outer = self._named("Again", scope)
+                inner, parameters = replace(outer, recursion=(again, "")), []
+                for binder in binders:
+                    name, inner = self.bind(binder, inner)
+                    parameters.append(name)
+                return _recursion(again, parameters, self.term(body, inner), [self.term(x, outer) for x in arguments])
+            case ir.Recur(arguments) if scope.recursion:
+                return call(scope.recursion[0], *(self.term(each, scope) for each in arguments))
+        raise AssertionError(f"no translation has a {type(expr).__name__}")
+
+    def _fold(self, expr: ir.Fold, scope: TlaScope) -> Tla:
+        """Return a recursion over a set. It takes the greatest number last, and other elements in any order."""
+        (element, total), is_sum = expr.binders, expr.kind == "sum"
+        again, outer = self._named("Sum" if is_sum else "Folded", scope)
+        rest, inner = self._named("rest", outer)
+        last, inner = self.bind(element, inner)
+        other, _ = self._named("other", inner)
+        is_last = (
+            f"\\A {other} \\in {rest} : {other} <= {last}" if ty.is_ordered(element.type) and not is_sum else "TRUE"
+        )
+        earlier = f"{again}({rest} \\ {{{last}}})"
+        step = self.term(expr.body, replace(inner, names={**inner.names, total.uid: earlier}))
+        body = of_rows(
+            Row(f"IF {rest} = {{}} THEN ", self.term(expr.initial, outer)),
+            Row(f"ELSE LET {last} == CHOOSE {last} \\in {rest} : {is_last} IN ", step),
+            level=OPEN,
+        )
+        return _recursion(again, [rest], body, [self._set_of((element,), expr.where, build.use(element), outer)])
+
+    # --- unions -------------------------------------------------------------------------------------
+
+    def _member_test(self, test: IsMember, scope: TlaScope, *, is_wanted: bool) -> Tla:
+        """Return a test that compares no values of different kinds, except model values, as TLC demands."""
+        value, member, members = self.term(test.operand, scope), test.member, test.members
+        model_values = [each for each in members if self._notations.has_only_model_values(each)]
+        rivals = [each for each in members if each != member and each not in model_values]
+        products = [self._written.types.products.get(ty.show(each)) for each in (member, *rivals)]
+        if member in model_values or (isinstance(member, ty.Enum) and not rivals):
+            return self._is_in(value, [member], is_wanted=is_wanted)
+        if isinstance(member, ty.Enum) or not rivals:
+            return self._is_in(value, [each for each in members if each != member], is_wanted=not is_wanted)
         records = tuple(each for each in products if isinstance(each, Record))
-        for name in own.fields if len(records) == len(members) else ():
+        if len(records) < len(products):
+            return self._is_in(value, [member], is_wanted=is_wanted)
+        guard = self._is_in(value, model_values, is_wanted=not is_wanted)
+        return _junction(AND if is_wanted else OR, [guard, self._record_test(value, records, is_wanted=is_wanted)])
+
+    def _is_in(self, value: Tla, members: Sequence[ty.Type], *, is_wanted: bool) -> Tla:
+        """Return the test for any of these members. It has one part for each, so that TLC lists no infinite set."""
+        tests = []
+        for member in members:
+            atoms = self._notations.atoms(member) if isinstance(member, ty.Enum) else []
+            if atoms:
+                tests.append(self._is_one_of(value, atoms, is_wanted=is_wanted))
+            else:
+                tests.append(infix(value, "\\in" if is_wanted else "\\notin", self.values(member)))
+        return _junction(OR if is_wanted else AND, tests)
+
+    def _is_one_of(self, value: Tla, atoms: Sequence[Value], *, is_wanted: bool) -> Tla:
+        literals = [*map(self._literal, atoms)]
+        if len(literals) == 1:
+            return infix(value, "=" if is_wanted else "#", literals[0])
+        return infix(value, "\\in" if is_wanted else "\\notin", terms.set_of(literals))
+
+    def _record_test(self, value: Tla, records: tuple[Record, ...], *, is_wanted: bool) -> Tla:
+        """Return the test for the first of the records: by a field such as `type`, if all have it, or by its fields."""
+        own = records[0]
+        for name in own.fields:
             tags = self._ty.tags(own, name)
-            if (
-                tags
-                and all(name in each.fields for each in records)
-                and all(self._ty.tagged(records, name, x) for x in tags)
-            ):
-                field, literals = self._field(value, own, field_name(name)), [*map(self._literal, tags)]
-                return infix(field, "\\in", terms.set_of(literals)) if tags[1:] else infix(field, "=", literals[0])
-        return infix(Tla(f"DOMAIN {value.atom.text}"), "=", terms.set_of([*map(self._literal, own.fields)]))
+            is_common = all(name in each.fields for each in records)
+            if tags and is_common and all(self._ty.tagged(records, name, tag) for tag in tags):
+                field = of_rows(Row("", value.atom, f".{field_key(own, field_name(name))}"))
+                return self._is_one_of(field, tags, is_wanted=is_wanted)
+        fields = terms.set_of([*map(self._literal, own.fields)])
+        return infix(Tla(f"DOMAIN {value.atom.text}"), "=" if is_wanted else "#", fields)
 
 
-def _key(product: Record | Tuple, field: str) -> str | int:
-    keys: Sequence[str | int] = product.fields if isinstance(product, Record) else range(1, len(product.items) + 1)
-    return next(each for each in keys if field_name(each) == field)
+def _union(sets: Sequence[Tla]) -> Tla:
+    return reduce(lambda left, right: infix(left, "\\union", right), sets)
+
+
+def _junction(operator: str, items: Sequence[Tla]) -> Tla:
+    """Return a conjunction or disjunction without repeated items: the tests for a member and for its tag look alike."""
+    neutral, decisive = (_TRUE, _FALSE) if operator == AND else (_FALSE, _TRUE)
+    flat = (
+        part for item in items for part in ([row.part for row in item.rows] if item.operator == operator else [item])
+    )
+    kept = [each for each in dict.fromkeys(flat) if each != neutral]
+    return decisive if decisive in kept else terms.junction(operator, kept or [neutral])
+
+
+def _implication(premise: Tla, conclusion: Tla) -> Tla:
+    if conclusion in (premise, _TRUE) or premise == _FALSE:
+        return _TRUE
+    if premise == _TRUE:
+        return conclusion
+    return terms.negation(premise) if conclusion == _FALSE else infix(premise, "=>", conclusion)
+
+
+def _product(product: Record | Tuple, values: Sequence[Tla]) -> Tla:
+    if isinstance(product, Tuple):
+        return of_rows(*listed("<<", [("", each) for each in values], ">>"))
+    return of_rows(*listed("[", [(f"{x} |-> ", y) for x, y in zip(product.fields, values, strict=True)], "]"))
+
+
+def _recursion(name: str, parameters: Sequence[str], body: Tla, arguments: Sequence[Tla]) -> Tla:
+    return of_rows(
+        Row("LET RECURSIVE ", call(name, *(Tla("_") for _ in parameters))),
+        Row(f"    {call(name, *map(Tla, parameters)).text} == ", body),
+        Row("IN ", call(name, *arguments)),
+        level=OPEN,
+    )

@@ -45,7 +45,7 @@ class ModuleVerdicts:
 
     def formula(self, text: str) -> str:
         """A formula of the translation in TLA+."""
-        return self.printer.text(expressions_about(self._spec, {})(" ".join(text.split()), ty.Bool()))
+        return self.printer.text(expressions_about(self.printer.spec, {})(" ".join(text.split()), ty.Bool()))
 
     def verdict(self, found: Verdict, *, has_liveness: bool = True) -> Verdict:
         """Unless it `has_liveness`, such properties are left out, and are not just open."""

@@ -1,0 +1,204 @@
+"""Gives quantifiers over all numbers a finite set that their conditions imply, so that TLC can evaluate them.
+
+For example, `forall i in Length: 0 < i and i <= length(s) => P` becomes `forall i in 1..length(s): P`.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from typing import Literal, NamedTuple
+
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.analyses.expressions import Analysis, conjuncts
+from quorate.language.analyses.unbounded import bounds_in, unbounded_in
+from quorate.language.ir import build
+from quorate.language.traverse import bottom_up, free
+from quorate.tla.proofs.options import keys_of
+
+_Kind = Literal["forall", "exists"]
+
+
+class _Restriction(NamedTuple):
+    """A set with all values of a name that satisfy the conditions. It can replace those at the `implied` positions."""
+
+    domain: ir.Expr
+    last_used: int
+    implied: tuple[int, ...] = ()
+
+
+class FiniteDomains:
+    def __init__(self, analysis: Analysis) -> None:
+        self._analysis, self._spec = analysis, analysis.spec
+
+    def restrict(self, formula: ir.Expr) -> ir.Expr:
+        """Return an equivalent formula. A quantifier stays as it is if no condition limits its values."""
+        return bottom_up(formula, self._restrict_quantifier)
+
+    def _restrict_quantifier(self, part: ir.Expr) -> ir.Expr:
+        if not isinstance(part, ir.Quantified) or not any(map(self._is_infinite, part.binders)):
+            return part
+        conditions = [*conjuncts(part.where)] if part.where else []
+        if part.kind == "exists":
+            true = build.truth(True, part.span)  # it remains if the sets replace all other conditions
+            return self._quantify("exists", part.binders, [*conditions, *conjuncts(part.body), true], None)
+        premises, conclusion = _as_implication(part.body)
+        return self._quantify("forall", part.binders, [*conditions, *premises], conclusion)
+
+    def _is_infinite(self, binder: ir.Binder) -> bool:
+        return binder.domain is None and bool(unbounded_in(binder.type, self._spec))
+
+    def _quantify(
+        self, kind: _Kind, pending: Sequence[ir.Binder], conditions: Sequence[ir.Expr], conclusion: ir.Expr | None
+    ) -> ir.Expr:
+        """Bind the pending names, each after the names and the conditions that its set needs."""
+        if not pending:
+            return _guarded(conditions, conclusion)
+        uids = {binder.uid for binder in pending}
+        ready = [binder for binder in pending if binder.domain is None or uids.isdisjoint(free(binder.domain))]
+        binder = next((each for each in ready if not self._is_infinite(each)), ready[0])
+        before: list[ir.Expr] = []
+        if self._is_infinite(binder):
+            options = ((each, found) for each in ready for found in self._restrictions(each, conditions, uids))
+            binder, restriction = next(options, (binder, None))
+            if restriction is not None:
+                if not self._analysis.total(restriction.domain):
+                    before = [each for each in conditions[: restriction.last_used] if uids.isdisjoint(free(each))]
+                rest = [x for i, x in enumerate(conditions) if i not in restriction.implied and x not in before]
+                conditions = [*_lower_end(binder, restriction.domain), *rest]
+                binder = replace(binder, domain=restriction.domain)
+        inner = self._quantify(kind, [each for each in pending if each.uid != binder.uid], conditions, conclusion)
+        if isinstance(inner, ir.Quantified) and inner.kind == kind:
+            whole: ir.Expr = replace(inner, binders=(binder, *inner.binders))
+        else:
+            whole = build.quantified(kind, [binder], inner)
+        return _guarded(before, whole) if kind == "forall" else build.all_of([*before, whole])
+
+    def _restrictions(
+        self, binder: ir.Binder, conditions: Sequence[ir.Expr], pending: set[int]
+    ) -> Iterator[_Restriction]:
+        """Yield the finite sets for a name that do not depend on the pending names."""
+        for position, condition in enumerate(conditions):
+            for pattern, among in _memberships(condition):
+                if pending.isdisjoint(free(among)) and (values := self._matches(binder, pattern, among)):
+                    is_implied = values is among and isinstance(condition, ir.Binary) and condition.operator == "in"
+                    yield _Restriction(values, position, (position,) if is_implied else ())
+        if isinstance(binder.type, ty.Range):
+            ends = [(i, end) for i, each in enumerate(conditions) for end in _ends(binder, each)]
+            ends = [(i, end) for i, end in ends if pending.isdisjoint(free(end.value))]
+            lows = [(i, end.value) for i, end in ends if not end.is_upper]
+            if not bounds_in(least := binder.type.low):
+                lows = [(i, x) for i, x in lows if _is_at_least(x, least)] or [(-1, least)]
+            for (i, low), (j, high) in zip(lows, ((j, end.value) for j, end in ends if end.is_upper), strict=False):
+                yield _Restriction(ir.Interval(low, high, type=ty.Set(ty.Int()), span=binder.span), max(i, j), (i, j))
+
+    def _matches(self, binder: ir.Binder, pattern: ir.Expr, among: ir.Expr) -> ir.Expr | None:
+        """Return the values of the name for which a pattern, such as a record with this name as a field, is in a set."""
+        if _is_name(pattern, binder):
+            return among
+        element = ir.Binder(binder.name, pattern.type, among, binder.span)
+        for tests, value in self._extract(binder, pattern, build.use(element)):
+            where = build.all_of(tests) if tests else None
+            return ir.SetOf((element,), where, value, type=ty.Set(value.type), span=binder.span)
+        return None
+
+    def _extract(self, binder: ir.Binder, pattern: ir.Expr, value: ir.Expr) -> Iterator[tuple[list[ir.Expr], ir.Expr]]:
+        """Yield each part of the value at which the pattern has the name, after the tests that it exists."""
+        if _is_name(pattern, binder):
+            yield [], value
+        elif isinstance(pattern, ir.Lift):
+            exists = build.compare(value, "!=", ir.NoneValue(type=value.type, span=value.span))
+            for tests, part in self._extract(binder, pattern.operand, build.unwrapped(value)):
+                yield [exists, *tests], part
+        elif isinstance(pattern, ir.Construct):
+            for (name, _), field in zip(ty.fields(self._spec, pattern.type), pattern.fields, strict=True):
+                yield from self._extract(binder, field, ir.FieldOf(value, name, type=field.type, span=value.span))
+
+
+class _End(NamedTuple):
+    value: ir.Expr
+    is_upper: bool
+
+
+def _ends(binder: ir.Binder, condition: ir.Expr) -> Iterator[_End]:
+    """Yield the least or greatest value that a comparison allows the name."""
+    if isinstance(condition, ir.Binary) and condition.operator in ("<", "<=", ">", ">="):
+        sides = condition.left, condition.right
+        low, high = sides if condition.operator in ("<", "<=") else reversed(sides)
+        gap = int(condition.operator in ("<", ">"))
+        if _is_name(low, binder):
+            yield _End(_plus(high, -gap), is_upper=True)
+        if _is_name(high, binder):
+            yield _End(_plus(low, gap), is_upper=False)
+
+
+def _memberships(condition: ir.Expr) -> Iterator[tuple[ir.Expr, ir.Expr]]:
+    """Yield pairs of an element and a set, such that the condition is only true if the set has the element."""
+    match condition:
+        case ir.Binary("in", element, among):
+            yield element, among
+        case ir.Binary("!=", ir.At(ir.Node(type=ty.Map()) as whole, key), ir.NoneValue()):
+            yield key, keys_of(whole)
+        case ir.Binary("==", left, right):
+            for one, other in ((left, right), (right, left)):
+                if isinstance(one, ir.At) and isinstance(one.operand.type, ty.Map) and isinstance(other, ir.Lift):
+                    yield one.key, keys_of(one.operand)
+                yield one, build.set_of(ty.Set(other.type), [other], other.span)
+        case ir.Quantified("exists", names, None, body) if all(name.domain is not None for name in names):
+            tests, own = [*conjuncts(body)], {name.uid for name in names}
+            for position, test in enumerate(tests):
+                for element, among in _memberships(test):
+                    if isinstance(among, ir.SetLiteral) and len(among.items) == 1 and own.isdisjoint(free(element)):
+                        guards = [each for each in tests[:position] if free(each) <= own]
+                        where = build.all_of(guards) if guards else None
+                        yield element, ir.SetOf(names, where, among.items[0], type=among.type, span=among.span)
+
+
+def _as_implication(formula: ir.Expr) -> tuple[list[ir.Expr], ir.Expr]:
+    match formula:
+        case ir.Binary("=>", left, right):
+            premises, conclusion = _as_implication(right)
+            return [*conjuncts(left), *premises], conclusion
+        case ir.Or((*others, last)):
+            return [part for each in others for part in conjuncts(_opposite(each))], last
+        case ir.Not() | ir.Binary("!="):
+            return [*conjuncts(_opposite(formula))], build.truth(False, formula.span)
+    return [], formula
+
+
+def _opposite(formula: ir.Expr) -> ir.Expr:
+    if isinstance(formula, ir.Binary) and formula.operator in ir.OPPOSITES:
+        return replace(formula, operator=ir.OPPOSITES[formula.operator])
+    return build.negated(formula)
+
+
+def _guarded(conditions: Sequence[ir.Expr], conclusion: ir.Expr | None) -> ir.Expr:
+    """Return the implication, or without a conclusion the conjunction."""
+    if conclusion is None:
+        return build.all_of(conditions)
+    return build.compare(build.all_of(conditions), "=>", conclusion) if conditions else conclusion
+
+
+def _lower_end(binder: ir.Binder, domain: ir.Expr) -> list[ir.Expr]:
+    """Return the condition that a natural number no longer gets from its type."""
+    if not isinstance(binder.type, ty.Range) or bounds_in(binder.type.low):
+        return []
+    if isinstance(domain, ir.Interval) and _is_at_least(domain.low, binder.type.low):
+        return []
+    return [build.compare(binder.type.low, "<=", build.use(binder))]
+
+
+def _is_at_least(number: ir.Expr, least: ir.Expr) -> bool:
+    return isinstance(number, ir.Const) and isinstance(least, ir.Const) and number.value >= least.value
+
+
+def _is_name(expr: ir.Expr, binder: ir.Binder) -> bool:
+    return isinstance(expr, ir.Local) and expr.uid == binder.uid
+
+
+def _plus(number: ir.Expr, amount: int) -> ir.Expr:
+    if isinstance(number, ir.Const):
+        return replace(number, value=number.value + amount)
+    size = ir.Const(abs(amount), type=ty.Int(), span=number.span)
+    return ir.Binary("+" if amount > 0 else "-", number, size, type=ty.Int(), span=number.span) if amount else number

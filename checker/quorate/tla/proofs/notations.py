@@ -1,0 +1,114 @@
+"""How a module writes the values that are options in its translation.
+
+The same option type can stand for different things: `none` may be `Nobody` in one variable, `"clock"` in the keys of
+another, and a key outside of the domain in a third.
+"""
+
+from __future__ import annotations
+
+from itertools import chain, count
+
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.support.frozen import frozen
+from quorate.tla.translate.types import Indexed, Map, Record, SetOf, Tuple, Type, Types, find
+from quorate.tla.values import Atom, ModelValue
+from quorate.tla.write.names import field_name
+from quorate.tla.write.spec import Written
+
+
+@frozen
+class Notation:
+    """The value that stands for none, and the notations of the parts of a collection. A part is None if it is plain.
+
+    A function `is_partial` if it lacks the keys whose values are none.
+    """
+
+    sentinel: Atom | None = None
+    is_partial: bool = False
+    of_elements: Notation | None = None
+    of_keys: Notation | None = None
+    of_values: Notation | None = None
+
+    @property
+    def elements(self) -> Notation:
+        return self.of_elements or PLAIN
+
+    @property
+    def keys(self) -> Notation:
+        return self.of_keys or PLAIN
+
+    @property
+    def values(self) -> Notation:
+        return self.of_values or PLAIN
+
+    def __bool__(self) -> bool:
+        return self != PLAIN
+
+
+PLAIN = Notation()
+
+
+def set_notation(elements: Notation) -> Notation:
+    return Notation(of_elements=elements or None)
+
+
+def function_notation(keys: Notation, values: Notation, *, is_partial: bool = False) -> Notation:
+    return Notation(is_partial=is_partial, of_keys=keys or None, of_values=values or None)
+
+
+class Notations:
+    """The notations of the variables and fields of one translation."""
+
+    def __init__(self, spec: ir.Spec, written: Written, types: Types) -> None:
+        self._spec, self._written, self._ty = spec, written, types
+
+    def atoms(self, enum: ty.Enum) -> list[Atom | bool]:
+        """Return the values that the module has for those of an enum."""
+        names = next(each.values for each in self._spec.enums if each.name == enum.name)
+        return [self._written.types.atoms[name] for name in names]
+
+    def has_only_model_values(self, type_: ty.Type) -> bool:
+        """Whether TLC can compare each value of the type with any other value."""
+        if isinstance(type_, ty.Enum):
+            return all(isinstance(atom, ModelValue) for atom in self.atoms(type_))
+        return isinstance(type_, ty.Sort)
+
+    def of_variable(self, name: str) -> Notation:
+        """Return that of a variable of the spec. A constant is plain."""
+        variables = self._written.variables
+        return self._of_type(self._ty.variable(variables[name])) if name in variables else PLAIN
+
+    def of_field(self, record: ty.Type, field: str) -> Notation:
+        product = self._written.types.products[ty.show(record)]
+        key = field_key(product, field)
+        is_record = isinstance(product, Record)
+        return self._of_type(self._ty.field(product, str(key)) if is_record else product.items[int(key) - 1])
+
+    def sentinel(self, option: ty.Type, notation: Notation) -> Atom:
+        """Return the value for none. If the notation has none, any value outside of the option's item type will do."""
+        assert isinstance(option, ty.Option)
+        if notation.sentinel is not None:
+            return notation.sentinel
+        known, taken = self._written.types.sentinels, self._written.types.atoms.values()
+        words = (f"none{'_' * length}" for length in count())
+        others = (atom for atom in chain(known.values(), words) if atom not in taken)
+        return known.get(ty.show(option.item)) or next(others)
+
+    def _of_type(self, type_: Type) -> Notation:
+        sentinel, set_, function = self._ty.sentinel(type_), find(type_, SetOf), find(type_, Indexed)
+        if isinstance(function, Tuple):  # it is a record in the translation
+            function = None
+        return Notation(
+            sentinel.atom if sentinel else None,
+            isinstance(function, Map) and not self._ty.is_total(function),
+            (set_ and self._of_type(set_.item)) or None,
+            (function and self._of_type(self._ty.keys(function))) or None,
+            (function and self._of_type(self._ty.values(function))) or None,
+        )
+
+
+def field_key(product: Record | Tuple, field: str) -> str | int:
+    """Return the name or the position that a field of the translation has in the module."""
+    keys = product.fields if isinstance(product, Record) else range(1, len(product.items) + 1)
+    return next(key for key in keys if field_name(key) == field)
