@@ -213,30 +213,39 @@ class GateList:
             return self._read_set(stored, type_.item, keys)
 
         def at(key: Wires) -> Wires:
-            if isinstance(type_, ty.Map) and isinstance(type_.key, ty.Record):
-                union = ty.union(self.spec, type_.key)
-                key = self._position(union, key) if union else self._record_position(type_.key, key)
+            if isinstance(type_, ty.Map) and not is_scalar(type_.key):
+                key = self._position(type_.key, key)
             return self.read(stored.parts[0], (*keys, key))
 
         return SequenceWires(self._load(stored, keys), at) if isinstance(type_, ty.Seq) else at
+
+    def _position(self, type_: ty.Type, value: Wires) -> int:
+        """The number of values of a type that come before this one."""
+        if isinstance(type_, ty.Option):
+            if value.item is None:
+                return FALSE
+            return int(self.select(value.present, self.gate(Gate.ADD, TRUE, self._position(type_.item, value.item)), FALSE))
+        if isinstance(type_, ty.Record):
+            union = ty.union(self.spec, type_)
+            return self._union_position(union, value) if union else self._record_position(type_, value)
+        return self.gate(Gate.SUBTRACT, value, self.gate(Gate.LEAST, self.tables.domain(type_)))
 
     def _record_position(self, record: ty.Record, value: Wires) -> int:
         """The number of values of a record of scalars that come before this one."""
         found = FALSE
         for (_, part), item in zip(ty.fields(self.spec, record), value, strict=True):
-            domain = self.tables.domain(part)
-            own = self.gate(Gate.SUBTRACT, item, self.gate(Gate.LEAST, domain))
-            found = self.gate(Gate.ADD, self.gate(Gate.MULTIPLY, found, self.gate(Gate.ELEMENTS, domain)), own)
+            count = self.gate(Gate.ELEMENTS, self.tables.domain(part))
+            found = self.gate(Gate.ADD, self.gate(Gate.MULTIPLY, found, count), self._position(part, item))
         return found
 
-    def _position(self, union: UnionDecl, value: Wires) -> int:
+    def _union_position(self, union: UnionDecl, value: Wires) -> int:
         """The number of values of a union of scalars that come before this one."""
         found: Wires = None
         before = FALSE
         for member, part in zip(union.members.values(), value[1:], strict=True):
             domain = self.tables.domain(member)
             if part.item is not None:
-                own = self.gate(Gate.SUBTRACT, part.item, self.gate(Gate.LEAST, domain))
+                own = self._position(member, part.item)
                 found = self.select(part.present, self.gate(Gate.ADD, before, own), found)
             before = self.gate(Gate.ADD, before, self.gate(Gate.ELEMENTS, domain))
         return int(found)

@@ -91,7 +91,7 @@ class Tables:
 
     def domain(self, type_: ty.Type | Subsets) -> int:
         """The domain of the values of a type. Raises Untabulated if it has none."""
-        if type_ not in self.domains or isinstance(type_, ty.Record):
+        if type_ not in self.domains or isinstance(type_, ty.Record | ty.Option):
             raise Untabulated
         return self.domains[type_]
 
@@ -104,17 +104,24 @@ class Tables:
         return len(self.keys)
 
     def _by_parts(self, type_: ty.Type) -> Tabulated | None:
-        """A map whose keys are a union or a record of scalars. Its domain numbers these keys in their order."""
-        if not isinstance(type_, ty.Map) or not isinstance(type_.key, ty.Record):
+        """Return a map whose keys are a union or a record of scalars, or None for another type."""
+        if not isinstance(type_, ty.Map):
             return None
-        union = ty.union(self.spec, type_.key)
-        parts = (union.members if union and union.untagged else dict(ty.fields(self.spec, type_.key))).values()
+        key = type_.key.item if isinstance(type_.key, ty.Option) else type_.key
+        if not isinstance(key, ty.Record):
+            return None
+        union = ty.union(self.spec, key)
+        parts = (union.members if union and union.untagged else dict(ty.fields(self.spec, key))).values()
         if not union and (len(parts) > _MOST_FIELDS or any(isinstance(part, ty.Range) for part in parts)):
             return None
         for part in parts:
             self._add_domain(part)
+        return self._numbered(type_, ())
+
+    def _numbered(self, type_: ty.Map, keys: tuple[int, ...]) -> Tabulated:
+        """Return a map whose keys are not scalars. Its domain numbers these keys in their order."""
         domain = self.domains.setdefault(type_.key, len(self.domains))
-        return Tabulated(type_, 0, domain, (self._tabulate(type_.value, (domain,)),))
+        return Tabulated(type_, 0, domain, (self._tabulate(type_.value, (*keys, domain)),))
 
     def _add_domain(self, domain: ty.Type | Slots) -> int:
         if not isinstance(domain, Slots) and (not is_scalar(domain) or isinstance(domain, ty.Int)):
@@ -140,6 +147,9 @@ class Tables:
                 return Tabulated(
                     type_, parts=tuple(self._tabulate(part, keys) for _, part in ty.fields(self.spec, type_))
                 )
+            case ty.Map(ty.Option(item)):
+                self._add_domain(item)
+                return self._numbered(type_, keys)
             case ty.Map(key, value):
                 domain = self._add_domain(key)
                 return Tabulated(type_, 0, domain, (self._tabulate(value, (*keys, domain)),))
