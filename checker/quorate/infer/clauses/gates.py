@@ -83,6 +83,17 @@ class CopyWires(tuple[Wires, ...]):
         return copy
 
 
+class FilteredWires(tuple[Wires, ...]):
+    """A record from a set comprehension, with the gates that are true because it has passed the filter."""
+
+    known: frozenset[int]
+
+    def __new__(cls, fields: Iterable[Wires], known: frozenset[int]) -> FilteredWires:
+        record = super().__new__(cls, fields)
+        record.known = known
+        return record
+
+
 class GateList:
     """A growing circuit. A gate is its position in `listed`, and equal gates are made only once."""
 
@@ -224,7 +235,9 @@ class GateList:
         if isinstance(type_, ty.Option):
             if value.item is None:
                 return FALSE
-            return int(self.select(value.present, self.gate(Gate.ADD, TRUE, self._position(type_.item, value.item)), FALSE))
+            return int(
+                self.select(value.present, self.gate(Gate.ADD, TRUE, self._position(type_.item, value.item)), FALSE)
+            )
         if isinstance(type_, ty.Record):
             union = ty.union(self.spec, type_)
             return self._union_position(union, value) if union else self._record_position(type_, value)

@@ -8,12 +8,14 @@ the spec, whose author may know constants and quorums that make the protocol wor
 from __future__ import annotations
 
 import random
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from functools import cache
 from itertools import chain, combinations, islice, product
+from typing import TypeAlias
 
+from quorate.infer.clauses.assumed_quorums import find_assumed_quorums
 from quorate.infer.clauses.blocks import MOST_ELEMENTS, LoadedCircuit
 from quorate.infer.clauses.families import sparse_families
 from quorate.infer.clauses.tables import Untabulated
@@ -36,6 +38,8 @@ MOST_NUMBERS = 64
 """The choices of numbers that the spec does not give, which are tried until one satisfies the assumptions."""
 LARGE_NUMBER = 20
 """Larger constants are scaled down, so that random walks reach the bounds that depend on them."""
+
+_Family: TypeAlias = tuple[tuple[int, ...], ...]
 
 
 @frozen
@@ -111,7 +115,11 @@ def _renumbered(spec: ir.Spec, decl: ir.InstanceDecl, chance: random.Random) -> 
     for _ in range(MOST_NUMBERS):
         drawn = {name: chance.randint(top // 3, top) for name, top in tops.items()}
         room = min(2 * sum(n for name, n in drawn.items() if name not in bounds), LARGE_NUMBER)  # as for two leases
-        new = {n: replace(given[n], value=least[n] + x + room * (n in bounds)) for n, x in drawn.items()}
+        numbers = {name: least[name] + number + room * (name in bounds) for name, number in drawn.items()}
+        if spec.source.is_for_proof:  # such a spec assumes that its bounds are equal
+            ends = [name for name in bounds if name in given]
+            numbers |= {name: numbers[ends[0]] for name in ends}
+        new = {name: replace(given[name], value=number) for name, number in numbers.items()}
         yield replace(decl, constants=tuple((name, new.get(name, value)) for name, value in decl.constants))
 
 
@@ -174,17 +182,23 @@ def _declarations(spec: ir.Spec, sizes: Mapping[str, int], proportions: Proporti
     def distance(constants: Iterable[tuple[str, object]]) -> int:
         return abs(max((v.value for _, v in constants if isinstance(v, ir.Const)), default=0) - proportions.nodes)
 
+    assumed = find_assumed_quorums(spec)
     names = [c.name for c in spec.constants if c.type == ty.Int()]
     least = dict.fromkeys(names, 0) | bound_offsets(spec)
     numbers = product(*([ir.Const(least[x] + n, type=ty.Int(), span=spec.span) for n in (3, 1, 9)] for x in names))
     guesses = (tuple(zip(names, each, strict=True)) for each in islice(numbers, MOST_NUMBERS))
     for constants in sorted(given, key=distance)[:MOST_CHOICES] or guesses:
-        for quorums in _quorums(spec, sizes, proportions.lopsided):
-            yield replace(default_instance(spec), sizes=tuple(sizes.items()), quorums=quorums, constants=constants)
+        for families in _quorums([each.of for each in (*spec.quorums, *assumed)], sizes, proportions.lopsided):
+            quorums = tuple(
+                (each.name, ir.Listed(family)) for each, family in zip(spec.quorums, families, strict=False)
+            )
+            pairs = zip(assumed, families[len(quorums) :], strict=True)
+            values = (*constants, *((each.constant.name, each.literal(family)) for each, family in pairs))
+            yield replace(default_instance(spec), sizes=tuple(sizes.items()), quorums=quorums, constants=values)
 
 
 def _sizes(spec: ir.Spec, proportions: Proportions) -> Iterator[tuple[str, int]]:
-    nodes = [role.type for role in spec.roles] + [quorum.of for quorum in spec.quorums]
+    nodes = [role.type for role in spec.roles] + [quorum.of for quorum in (*spec.quorums, *find_assumed_quorums(spec))]
     nodes += [action.parameters[0].type for action in spec.actions if action.parameters and not spec.roles]
     for sort in (each for each in spec.sorts if not each.single):
         yield sort.name, proportions.nodes if ty.Sort(sort.name) in nodes else proportions.sorts
@@ -192,11 +206,10 @@ def _sizes(spec: ir.Spec, proportions: Proportions) -> Iterator[tuple[str, int]]
         yield order.name, proportions.nodes if names_nodes(spec, order.name) else proportions.orders
 
 
-def _quorums(spec: ir.Spec, sizes: Mapping[str, int], lopsided: bool) -> Iterator[tuple[tuple[str, ir.Listed], ...]]:
-    """Choices of quorums: the majorities, and larger sets for assumptions that these do not satisfy."""
+def _quorums(kinds: Sequence[ty.Type], sizes: Mapping[str, int], lopsided: bool) -> Iterator[list[_Family]]:
+    """Choices of a family for each kind: the majorities, and larger sets for assumptions that these do not satisfy."""
+    nodes = [sizes[ty.show(kind)] for kind in kinds]
     if lopsided:
-        yield tuple((quorum.name, ir.Listed(((0,), (0, 1)))) for quorum in spec.quorums)
-    nodes = [sizes[ty.show(quorum.of)] for quorum in spec.quorums]
+        yield [((0,), (0, 1)) for _ in kinds]
     for members in sorted(product(*(range(n // 2 + 1, n + 1) for n in nodes)), key=sum)[:MOST_CHOICES]:
-        families = (ir.Listed(tuple(combinations(range(n), k))) for n, k in zip(nodes, members, strict=True))
-        yield tuple(zip((quorum.name for quorum in spec.quorums), families, strict=True))
+        yield [tuple(combinations(range(n), k)) for n, k in zip(nodes, members, strict=True)]

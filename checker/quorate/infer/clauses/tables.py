@@ -15,6 +15,7 @@ from typing import assert_never
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.transit import stores
+from quorate.language.traverse import reached
 from quorate.support.frozen import frozen
 
 MOST_KEYS = 6  # as in circuit.h
@@ -83,6 +84,12 @@ class Tables:
         """The number of tables after those of the variables, and after those of the constants."""
         self.members = {q.name: self._tabulate(ty.Map(ty.Quorum(q.name), ty.Set(q.of)), ()) for q in spec.quorums}
         """For each kind of quorums, the members of each quorum."""
+        claims = tuple(p for p in spec.properties if p.kind in ("invariant", "lemma", "step"))
+        bound = (part for part in reached(spec, claims) if isinstance(part, ir.Binder) and part.domain is None)
+        self.quantified = [*dict.fromkeys(each.type for each in bound if isinstance(each.type, ty.Range))]
+        """The ranges over which the properties quantify."""
+        for type_ in self.quantified:
+            self._add_domain(type_)
 
     def of_variable(self, name: str) -> list[Tabulated]:
         """The values that a variable of the spec is unpacked to."""

@@ -19,11 +19,13 @@ from quorate.prove.planning.assumptions import Assumption
 from quorate.prove.planning.obligations import ProofPlan
 from quorate.prove.solver.finite_scope import COUNTED_SIZES, FiniteCheck, contradiction, scope, with_integers
 from quorate.prove.solver.grounding import FiniteScope, instances
+from quorate.prove.solver.slots import with_slots
 from quorate.verdict import InductionFailure
 from quorate.verdict.values import BagValue, MapValue, RecordValue, SeqValue, SetValue
 
 _CHEAP = 1_000_000  # instances of subformulas in a further scope; more would slow down each later query
 _LONGEST_QUEUE = 2  # messages of one kind; a clause compares at most two
+_RECORD_SLOTS = 3  # for each kind of records in a set, until a counterexample of the prover has more
 _TRIES = 16  # sets of sorts that the assumptions may limit to one element
 _NUMBERS = [size + 1 for size in COUNTED_SIZES]  # the last integers of larger scopes
 
@@ -60,7 +62,9 @@ class ScopeSizes:
         found = _up_to(self.plan, replace(found, sizes={**found.sizes, **own}), max(numbers, default=0))
         trace = failure.trace
         values = (trace.constants, trace.states[:1], *(step.arguments for step in trace.steps))
-        return with_integers(found, _integers_in(values))
+        sets = (value for value in trace.states[0] if isinstance(value, SetValue))
+        largest = max((len(each.items) for each in sets), default=0)
+        return _with_record_slots(with_integers(found, _integers_in(values)), spec, max(_RECORD_SLOTS, largest))
 
     def _scope(self, sorts: int, orders: int) -> FiniteScope:
         spec, found = self.plan.spec, scope(self.plan, sorts)
@@ -71,7 +75,13 @@ class ScopeSizes:
             ordered |= dict.fromkeys(nodes, sorts)
         integers = range(_LONGEST_QUEUE + 1) if _counts_only_in_queues(spec) else found.integers
         found = replace(found, sizes={**found.sizes, **ordered, **self.single}, integers=integers)
-        return _up_to(self.plan, found, self.least_number)
+        return _with_record_slots(_up_to(self.plan, found, self.least_number), spec, _RECORD_SLOTS)
+
+
+def _with_record_slots(small: FiniteScope, spec: ir.Spec, count: int) -> FiniteScope:
+    """Return the scope with slots also for large sets of records, in which modules of TLA+ keep their messages."""
+    sets = [v.name for v in spec.variables if isinstance(v.type, ty.Set) and isinstance(v.type.item, ty.Record)]
+    return replace(small, slots={**with_slots(small, spec).slots, **dict.fromkeys(sets, count)}) if sets else small
 
 
 def _integers_in(value: object) -> Iterator[int]:

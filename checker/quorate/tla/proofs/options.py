@@ -328,6 +328,11 @@ class OptionRemover:
             case "<" | ">=" | ">" | "<=", ir.Node(type=ty.Option()):
                 less = self._less(left, right) if expr.operator in ("<", ">=") else self._less(right, left)
                 return less if expr.operator in ("<", ">") else _negation(less)
+            case "in", _ if _has_narrowed_field(left):
+                element = ir.Binder("m", left.type, right, expr.span)
+                return self.rewrite(
+                    build.quantified("exists", [element], build.compare(build.use(element), "==", left))
+                )
             case "in", _:
                 elements = self._notation(right).elements or self._notation(left)
                 return self._is_in(self.rewrite(left, elements), self.rewrite(right, set_notation(elements)))
@@ -344,6 +349,8 @@ class OptionRemover:
         for one, other in ((left, right), (right, left)):
             if isinstance(one, ir.FieldOf) and one.field == ty.CASE and isinstance(other, ir.Const):
                 return self._is_member(one.operand, other.value)
+            if isinstance(other, ir.Construct) and _has_narrowed_field(other):
+                return self._equal_by_fields(one, other)
         notation = self._common(left, right)
         if isinstance(left.type, ty.Option):
             is_stored = [self._is_stored(each, notation) for each in (left, right)]
@@ -359,6 +366,18 @@ class OptionRemover:
                 if not self._is_model_value(_value_in(other.fields[1 + case.value])):
                     return _conjunction([self._is_member(one, case.value), same])
         return same
+
+    def _equal_by_fields(self, value: ir.Expr, record: ir.Construct) -> ir.Expr:
+        pairs = zip(ty.fields(self._spec, record.type), record.fields, strict=True)
+        is_union = ty.union(self._spec, record.type) is not None
+        tests = []
+        for (name, _), field in pairs:
+            own: ir.Expr = ir.FieldOf(value, name, type=field.type, span=value.span)
+            if is_union and isinstance(field, ir.Lift):
+                tests.append(self._equal(build.unwrapped(own), field.operand))
+            elif not (is_union and isinstance(field, ir.NoneValue)):
+                tests.append(self._equal(own, field))
+        return _conjunction(tests)
 
     def _is_stored(self, option: ir.Expr, notation: Notation) -> bool:
         """Whether the option can be compared with a value as it is, because it is a value or the sentinel."""
@@ -403,6 +422,17 @@ def _keyed_by(expr: ir.Expr) -> ir.Expr | None:
         case ir.SetOf((key,), ir.Binary("!=", ir.At(whole), ir.NoneValue())) if key.sparse:
             return whole
     return None
+
+
+def _has_narrowed_field(record: ir.Expr) -> bool:
+    """Whether a record is built with the content of an option or union.
+
+    The text of such a record would give its field the wider type in the next translation, which the proof lacks.
+    """
+    fields = (
+        (x.operand if isinstance(x, ir.Lift) else x for x in record.fields) if isinstance(record, ir.Construct) else ()
+    )
+    return any(isinstance(each, ir.Unwrap) or _has_narrowed_field(each) for each in fields)
 
 
 def _value_in(option: ir.Expr) -> ir.Expr:

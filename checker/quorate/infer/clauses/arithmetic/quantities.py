@@ -13,7 +13,7 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.transit import copies_of, counted, matching
 from quorate.language.ir import build
-from quorate.language.traverse import reached
+from quorate.language.traverse import reached, subterms
 
 _MOST_PAIRS, _FEW_TAGS = 60, 4
 
@@ -128,7 +128,7 @@ class Quantities:
         terms, written = self._terms, set[str]()
         for path in (path for action in terms.spec.actions for path in cp.paths(terms.spec, action)):
             values = tuple(x.value for x in (*path.items, *path.updates) if isinstance(x, cp.Define | cp.Update))
-            if any(map(_counts, reached(terms.spec, values))):
+            if any(_counts(part) for value in values for part in _evaluated(terms, value)):
                 written |= path.writes
         found = (x for x in self._totals() if not any(isinstance(key.type, ty.Message) for key in x.variables))
         changed = (self._with_first_keys(x) for x in found if written & terms.analysis.reads(x.expr))
@@ -214,6 +214,13 @@ def _tests_any_number(term: Term) -> bool:
 def _is_flying(test: Term) -> bool:
     """Whether it tests for a message in transit. Its copies say more."""
     return test.operation == "in" and test.parts[1].operation is ir.BagItems
+
+
+def _evaluated(terms: Terms, value: ir.Expr) -> Iterator[ir.Expr]:
+    """Yield the parts of a value and of the definitions that it calls, without the bounds of their types."""
+    called = {part.name for part in reached(terms.spec, value) if isinstance(part, ir.Call)}
+    for whole in (value, *(terms.analysis.definitions[name].body for name in called)):
+        yield from subterms(whole)
 
 
 def _counts(part: object) -> bool:

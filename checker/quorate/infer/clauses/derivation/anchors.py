@@ -40,8 +40,10 @@ def components(terms: Terms, place: Term, value: Term) -> Iterator[tuple[Term, T
     if value.operation is ir.Lift:
         yield from components(terms, terms.content(place), value.parts[0])
     elif value.operation is ir.Construct:
+        is_union = ty.union(terms.spec, value.type) is not None
         for part, item in zip(terms.fields(place), value.parts, strict=True):
-            yield from components(terms, part, item)
+            if not (is_union and item.operation is ir.NoneValue):  # the case says that it lacks this field
+                yield from components(terms, part, item)
 
 
 def is_tag(value: Term) -> bool:
@@ -76,6 +78,10 @@ class Anchors:
             written = [] if tags else self._not_initial(place)
         anchor = Anchor(place, member, (*terms.needs(place), *written, *tags), tags)
         return self._anchors.setdefault(kind, {}).setdefault(tags, anchor)
+
+    def of_members(self) -> list[Anchor]:
+        """Return the anchors that are members of sets."""
+        return [anchor for (_, adds), by_tags in self._anchors.items() if adds for anchor in by_tags.values()]
 
     def matching(self, place: Term, member: Term | None = None) -> Iterator[tuple[Anchor, dict[Term, Term]]]:
         """The anchors for an entry or for its member, each with the values of its variables."""

@@ -10,6 +10,7 @@ from quorate.infer.clauses.derivation.facts import Fact
 from quorate.infer.clauses.derivation.steps import Step, Write
 from quorate.infer.clauses.derivation.terms import Term
 from quorate.language import ir
+from quorate.language import types as ty
 
 
 class Site:
@@ -48,6 +49,9 @@ class Site:
         true = [f.claim for f in self.guards if not f.premises and terms.universals.isdisjoint(f.claim.variables)]
         for claim in true:
             match claim:
+                case Term("==", (Term(expr=ir.FieldOf(field=ty.CASE), parts=(x,)), Term(expr=ir.Const(case)))):
+                    is_union = x in self.step.unknowns and (union := ty.union(terms.spec, x.type)) and union.untagged
+                    pairs = [(x, self.step.unknown_member(x.type, case))] if is_union else []
                 case Term("==" | "<=" as how, (a, b)) if how == "==" or terms.compare(b, "<=", a) in true:
                     pairs = [(b, a), (a, b)]
                 case Term(ir.Not, (a,)):

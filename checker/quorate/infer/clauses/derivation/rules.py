@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from itertools import combinations
+from itertools import combinations, product
 
 from quorate.infer.clauses.derivation.anchors import Anchors, is_tag
 from quorate.infer.clauses.derivation.chaining import Site
@@ -30,6 +30,7 @@ class AnchorRules:
         self._parts: dict[Term, None] = {}
         self._distinctions: list[Condition] = []
         self._seen: set[Fact] = set()
+        self._reports: list[tuple[Term, Term]] = []
 
     def direct(self) -> Iterator[Fact]:
         """The lemmas from the guards and writes themselves."""
@@ -39,13 +40,35 @@ class AnchorRules:
         facts += [Fact((), terms.compare(terms.constant(x.type, 0), "<", x)) for x in self._parts if has_zero(terms, x)]
         claims = [f.claim for f in dict.fromkeys(facts) if not f.premises and terms.universals.isdisjoint(f.variables)]
         self._distinctions = self._varying(dict.fromkeys(self._other_writers(claims)))
+        equations = (each.parts for each in claims if each.operation == "==" and self._anchor.member is not None)
+        self._reports = [(a, b) for pair in equations for a, b in (pair, pair[::-1]) if a in self._parts and b.reads]
+        yield from self._fixed_tags()
         yield from self._agreements()
         yield from self._lemmas(facts, [*self._distinctions, *self._varying(self._not_moved_on(claims))])
 
     def chained(self, anchors: Anchors) -> Iterator[Fact]:
         """The new lemmas from the lemmas of the anchors that the steps read."""
         facts = [fact for site in self._sites for fact in Projection(site, site.consequences(anchors)).facts()]
-        return self._lemmas(filter(self._is_specific, dict.fromkeys(facts)), self._distinctions)
+        yield from self._lemmas(filter(self._is_specific, dict.fromkeys(facts)), self._distinctions)
+        yield from filter(self._holds, self._bounds_by_reports(anchors))
+
+    def _bounds_by_reports(self, anchors: Anchors) -> Iterator[Fact]:
+        """Yield the facts that a message which reports a counter also bounds the earlier messages that this bounds.
+
+        For example, an acceptor's promise for a ballot reports its last vote, so it has no vote between the two.
+        """
+        terms = self._terms
+        for (reported, counter), other in product(self._reports, anchors.of_members()):
+            variable, keys = counter.entry()
+            twins = {x: terms.variable(terms.binders[x].type) for x in other.variables}
+            both = (*self._anchor.premises, *(terms.replaced(each, twins) for each in other.premises))
+            for lemma in other.lemmas if other is not self._anchor else ():
+                match lemma.replaced(terms, twins):
+                    case (), Term("<=", (number, bound)) if bound.entry()[0] is variable and not number.reads:
+                        same = [terms.compare(a, "==", b) for a, b in zip(keys, bound.entry()[1], strict=True)]
+                        for end in (x for x in self._parts if x.type == number.type and x is not reported):
+                            is_earlier = terms.compare(number, "<", end)
+                            yield Fact((*both, *same, is_earlier), terms.compare(number, "<=", reported))
 
     def _is_specific(self, fact: Fact) -> bool:
         """Whether a fact is about more than the nodes of the anchor. Facts about a node alone belong to its mode."""
@@ -94,10 +117,10 @@ class AnchorRules:
         terms, anchor = self._terms, self._anchor
         if anchor.member is None:
             return
-        is_record = isinstance(anchor.member.type, ty.Message | ty.Record) and not ty.union(
-            terms.spec, anchor.member.type
-        )
-        parts = [*anchor.place.variables, *(terms.fields(anchor.member) if is_record else [anchor.member])]
+        item, tagged = self._item(anchor.member), {tag.parts[0] for tag in anchor.tags}
+        is_record = isinstance(item.type, ty.Message | ty.Record) and not ty.union(terms.spec, item.type)
+        parts = [*anchor.place.variables, *(terms.fields(item) if is_record else [item])]
+        parts = [each for each in parts if item is anchor.member or each not in tagged]
         parts = [each for each in parts if not isinstance(each.type, ty.Map | ty.Seq | ty.Set | ty.Bool)]
         twins = {x: terms.variable(terms.binders[x].type) for x in anchor.variables}
         for part in parts:
@@ -110,6 +133,22 @@ class AnchorRules:
                 if not any(each <= set(key) for each in found) and self._holds(fact):
                     found.append(set(key))
                     yield fact
+
+    def _item(self, member: Term) -> Term:
+        """Return the member of a set as a value of the case that the anchor has, if it belongs to a union of types."""
+        union, terms = ty.union(self._terms.spec, member.type), self._terms
+        if union is not None and union.untagged and self._anchor.tags:
+            case = self._anchor.tags[0].parts[1].expr
+            assert isinstance(case, ir.Const)
+            return terms.content(terms.field(member, [*union.members][case.value]))
+        return member
+
+    def _fixed_tags(self) -> Iterator[Fact]:
+        """Yield the tags that a member of a union always has, such as the field `type` of a message in TLA+."""
+        anchor = self._anchor
+        if anchor.member is not None and self._item(anchor.member) is not anchor.member:
+            others = [each for each in anchor.premises if each not in anchor.tags[1:]]
+            yield from filter(self._holds, (Fact(tuple(others), tag) for tag in anchor.tags[1:]))
 
     def _lemmas(self, facts: Iterable[Fact], conditions: Sequence[Condition]) -> Iterator[Fact]:
         terms = self._terms

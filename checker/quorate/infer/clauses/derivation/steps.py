@@ -60,6 +60,16 @@ class Step:
             self.quorums[found] = QuorumKind(members, terms.binders[terms.bound(type_, found)])
         return found
 
+    def unknown_member(self, type_: ty.Type, case: int) -> Term:
+        """Return an unknown value of one member of a union."""
+        terms, union = self.terms, ty.union(self.terms.spec, type_)
+        assert union is not None
+        fields = [terms.constant(union.fields[0][1], case)]
+        for position, member in enumerate(union.members.values()):
+            none = terms.of(ir.NoneValue(type=ty.Option(member), span=terms.make.span))
+            fields.append(terms.lifted(self.unknown(member)) if position == case else none)
+        return terms.record(type_, fields)
+
     def _term(self, expr: ir.Expr, values: dict[Term, Term] | None = None) -> Term:
         terms = self.terms
         found = terms.replaced(

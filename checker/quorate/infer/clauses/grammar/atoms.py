@@ -95,7 +95,8 @@ class Atoms:
             waiting[each.cost].append(AtomPattern(with_holes(each), (each.cost, each.cost)))
         groups: dict[ty.Type, dict[int, list[Phrase]]] = defaultdict(lambda: defaultdict(list))
         for term in self._terms:
-            if not isinstance(term.type, ty.Message | ty.Bool):
+            is_quorum = term.operator is None and term.type in self._operators.quorums
+            if term.type != ty.Bool() and not self._operators.is_message(term.type) and not is_quorum:
                 groups[ty.erased(_item(term.type))][term.cost].append(term)
         simple: list[AtomPattern] = []
         tests = self._choices(self._tests, self._arguments, MOST_ATOM - ATOM)
@@ -233,14 +234,15 @@ class Atoms:
         make = self._make
         simple = [a for a in simple if not a.phrase.messages and not a.twins and a.costs[0] > VARIABLES]
         simple = sorted(
-            (a for a in simple if not any(isinstance(h, ty.Quorum) for h in a.phrase.holes)), key=lambda a: a.costs[0]
+            (a for a in simple if not any(isinstance(h, ty.Quorum | ty.Set) for h in a.phrase.holes)),
+            key=lambda a: a.costs[0],
         )
         for kind in (*quorums.declared, *quorums.counted):
             member = make.binder(kind.of)
             for cost, parameters, formula in (each for atom in simple for each in self._literals(atom, member)):
                 atom = _conclusion(parameters, kind.some(member, formula), cost + BY_QUORUM)
                 yield atom if kind.is_enough is None else replace(atom, costs=(atom.costs[0], atom.costs[0]))
-        for kind in quorums.declared:
+        for kind in {kind.whole.type: kind for kind in quorums.declared}.values():
             whole = make.binder(kind.whole.type)
             member = make.binder(kind.of, make.local(whole))
             literals = [each for atom in simple for each in self._literals(atom, member)]

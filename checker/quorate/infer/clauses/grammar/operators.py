@@ -6,6 +6,7 @@ import itertools
 from collections.abc import Iterator
 from dataclasses import replace
 
+from quorate.infer.clauses.assumed_quorums import find_assumed_quorums
 from quorate.infer.clauses.grammar.phrases import ExpressionMaker, Operator
 from quorate.infer.clauses.grammar.usage import Usage, is_alias
 from quorate.infer.clauses.tables import Tables, is_scalar
@@ -40,6 +41,7 @@ class Operators:
     """The operators of one spec. `variables` has the types over which clauses quantify.
 
     `messages` has the set over which a variable for a message or a record ranges. For a record, it is the first one.
+    `quorums` has the same for a variable for an assumed quorum, and `sets` has both.
     """
 
     def __init__(self, tables: Tables, make: ExpressionMaker, usage: Usage) -> None:
@@ -64,12 +66,21 @@ class Operators:
         own = self._names | {case for enum in self.spec.enums for case in enum.values}
         self._hidden = tuple(operation for word, operation in _WORDS.items() if word in own)
         keys = {domain for keys in tables.keys for domain in keys}
+        keys = (
+            keys
+            if any(isinstance(each, ty.Range) and n in keys for each, n in tables.domains.items())
+            else {*keys, *map(tables.domain, tables.quantified)}
+        )
         self.variables: list[ty.Type] = [
             each
             for each, domain in tables.domains.items()
             if isinstance(each, ty.Sort | ty.Order | ty.Quorum) or (isinstance(each, ty.Range) and domain in keys)
         ]
-        self.variables += self.messages
+        self.quorums: dict[ty.Type, ir.ConstantDecl] = {}
+        for each in find_assumed_quorums(self.spec):
+            self.quorums.setdefault(ty.Set(each.of), each.constant)
+        self.sets: dict[ty.Type, ir.VariableDecl | ir.ConstantDecl] = {**self.messages, **self.quorums}
+        self.variables += self.sets
 
     def all(self) -> Iterator[Operator]:
         make = self._make
@@ -77,7 +88,7 @@ class Operators:
         for path in self._definitions():
             yield from self._parts(path)
         declared: list[ir.VariableDecl | ir.ConstantDecl] = [v for v in self._stored if not v.holds_messages]
-        declared += self._given
+        declared += (each for each in self._given if each not in self.quorums.values())
         for each in declared:
             if each.name in self._tables.roots and not any(isinstance(t, ty.Message) for t in ty.types_in(each.type)):
                 yield from self._parts(Operator((), make.read(each), each.type, READ))
@@ -86,6 +97,10 @@ class Operators:
             yield from self._fields(Operator((message,), make.local(message), kind, FIELD))
         for quorum in self.spec.quorums:
             item, whole = make.binder(quorum.of), make.binder(ty.Quorum(quorum.name))
+            inside = build.compare(make.local(item), "in", make.local(whole))
+            yield self._with_heads(Operator((item, whole), inside, ty.Bool(), 1))
+        for type_ in self.quorums:
+            item, whole = make.binder(ty.component_types(type_)[0]), make.binder(type_)
             inside = build.compare(make.local(item), "in", make.local(whole))
             yield self._with_heads(Operator((item, whole), inside, ty.Bool(), 1))
         for record in self.spec.records:
@@ -127,6 +142,11 @@ class Operators:
         keys = [each.key for each in parts if isinstance(each, ir.At) and isinstance(each.key.type, ty.Int)]
         is_computed = bool(keys) and all(isinstance(each, ir.Divide | ir.Call) for each in keys)
         return [ty.Int() if is_computed and isinstance(each, ty.Range) else each for each in types]
+
+    def is_message(self, type_: ty.Type) -> bool:
+        """Whether it is a kind of messages, or the union of records that a module of TLA+ has in their place."""
+        union = ty.union(self.spec, type_)
+        return isinstance(type_, ty.Message) or (type_ in self.messages and union is not None and union.untagged)
 
     def _is_long(self, kind: ty.Message | ty.Record) -> bool:
         """Whether one variable for an item is better than one for each field."""
@@ -236,12 +256,15 @@ class Operators:
             for name, part in fields:
                 yield from self._parts(replace(path, expr=parts[name], type=part))
             return
+        is_message = self.is_message(path.type) and isinstance(path.expr, ir.Local)
+        cost = path.cost + (0 if is_message else GUARD)
         for number, case in enumerate(union.cases):
             test = build.compare(parts[ty.CASE], "==", make.constant(fields[0][1], number))
             yield self._with_heads(replace(path, expr=test, type=ty.Bool()))
             for name, part in case:
                 value = parts[name] if isinstance(part, ty.Option) else build.unwrapped(parts[name])
-                yield from self._parts(Operator(path.parameters, value, part, path.cost + GUARD, (*path.guards, test)))
+                inner = Operator(path.parameters, value, part, cost, (*path.guards, test))
+                yield from self._fields(inner) if is_message and isinstance(part, ty.Record) else self._parts(inner)
 
     def _patterns(self, variable: ir.VariableDecl, kind: ty.Message) -> Iterator[Operator]:
         """`sent M(x, _) from y` and its like. Those that leave out fields of long messages cost more."""

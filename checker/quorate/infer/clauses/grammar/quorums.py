@@ -9,6 +9,7 @@ from __future__ import annotations
 import itertools
 from collections.abc import Iterator
 
+from quorate.infer.clauses.assumed_quorums import find_assumed_quorums
 from quorate.infer.clauses.grammar.phrases import ExpressionMaker, Operator
 from quorate.language import control_paths as cp
 from quorate.language import ir
@@ -24,7 +25,7 @@ POSSIBLE = 8
 
 @frozen
 class QuorumKind:
-    """A kind of quorum. `whole` is a quorum of a declared kind, or a set for which `is_enough` is true."""
+    """A kind of quorum. `whole` is a declared or assumed quorum, or a set for which `is_enough` is true."""
 
     of: ty.Type
     whole: ir.Binder
@@ -44,7 +45,7 @@ class Quorums:
     def __init__(self, make: ExpressionMaker, variables: list[ty.Type]) -> None:
         spec = make.spec
         self._make, self._analysis = make, Analysis(spec)
-        self._variables = [each for each in variables if isinstance(each, ty.Sort | ty.Order)]
+        self._variables = {ty.erased(x): x for x in reversed(variables) if isinstance(x, ty.Sort | ty.Order | ty.Range)}
         stated = tuple(p for p in spec.properties if p.kind in ("invariant", "lemma", "step"))
         written = everything((spec.actions, spec.procedures, spec.definitions, stated))
         self._parts = [part for part in written if isinstance(part, ir.Expr)]
@@ -53,6 +54,8 @@ class Quorums:
         }
         self._counts = list(self._counting())
         self.declared = [QuorumKind(q.of, make.binder(ty.Quorum(q.name))) for q in spec.quorums]
+        for each in find_assumed_quorums(spec):
+            self.declared.append(QuorumKind(each.of, make.binder(ty.Set(each.of), make.read(each.constant))))
         self.counted = list(dict.fromkeys(kind for kind, _ in self._counts))
 
     def atoms(self) -> Iterator[Operator]:
@@ -119,9 +122,8 @@ class Quorums:
         outer, parameters = free(formula), dict[ir.Expr, ir.Binder]()
 
         def abstracted(part: ir.Expr) -> ir.Expr:
-            name = part.operand if isinstance(part, ir.FieldOf) else part
-            if isinstance(name, ir.Local) and name.uid in outer and part.type in self._variables:
-                return build.use(parameters.setdefault(part, self._make.binder(part.type)))
+            if _is_part_of_name(part) and free(part) <= outer and (type_ := self._variables.get(ty.erased(part.type))):
+                return self._make.local(parameters.setdefault(part, self._make.binder(type_)))
             return rebuild(part, [abstracted(each) for each in children(part)])
 
         found = abstracted(formula)
@@ -133,7 +135,17 @@ class Quorums:
             formula, own = found[0], found[1].values()
             for names in itertools.permutations((member, *others), len(own)):
                 if member in names and [each.type for each in names] == [each.type for each in own]:
-                    yield substitute(formula, {a.uid: build.use(b) for a, b in zip(own, names, strict=True)})
+                    yield substitute(formula, {a.uid: self._make.local(b) for a, b in zip(own, names, strict=True)})
+
+
+def _is_part_of_name(expr: ir.Expr) -> bool:
+    """Whether it is a bound name or a field of one. The field of a union has a branch for each member."""
+    match expr:
+        case ir.FieldOf(whole) | ir.Unwrap(ir.FieldOf(whole)):
+            return _is_part_of_name(whole)
+        case ir.If(ir.Binary("==", ir.FieldOf(ir.Local(), ty.CASE)), then, otherwise):
+            return _is_part_of_name(then) and _is_part_of_name(otherwise)
+    return isinstance(expr, ir.Local)
 
 
 def lower_bound(test: ir.Expr) -> tuple[ir.Expr, ir.Expr] | None:

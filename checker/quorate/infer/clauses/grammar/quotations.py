@@ -18,6 +18,8 @@ VARIED = 2
 """The extra cost of another comparison of the same terms."""
 COMPOUND = 3
 """The extra cost of a quantified formula."""
+NESTED = 4
+"""The extra cost of each quantifier after the second in a formula of a step. Lemmas with these are hard to prove."""
 NUMBER = 5
 """The cost of a sum or a size as a term."""
 CONSTRUCTED = 1
@@ -54,7 +56,8 @@ class Quotations:
             if isinstance(part, ir.Binary) and part.operator in ("==", "!=", *_ORDERINGS):
                 yield from self._comparisons(part, cost)
             elif isinstance(part, ir.Quantified):
-                yield from self._quoted(part, cost + COMPOUND)
+                nested = sum(isinstance(each, ir.Quantified) for each in subterms(part)) if cost == IN_STEP else 0
+                yield from self._quoted(part, cost + COMPOUND + NESTED * max(0, nested - 2))
             elif _is_test(part):
                 yield from self._quoted(part, cost)
 

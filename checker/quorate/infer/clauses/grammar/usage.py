@@ -80,6 +80,10 @@ class Usage:
                 return [f"{kind}.{field}"]
             case ir.FieldOf(operand=ir.Local(type=ty.Record(kind), uid=uid), field=field) if uid not in self._named:
                 return [f"{kind}.{field}"]
+            case ir.FieldOf(ir.Unwrap(ir.FieldOf(ir.Local() as item), type=ty.Record(kind)), field) if ty.union(
+                self._spec, item.type
+            ):
+                return [f"{kind}.{field}"]
             case ir.FieldOf(operand=operand, field=field):
                 return [f"{head}.{field}" for head in self.heads(operand)]
             case ir.At(operand=operand):

@@ -104,7 +104,7 @@ class ClauseGrammar:
 
     def domain(self, type_: ty.Type) -> int:
         """The domain of a variable."""
-        messages = self.operators.messages.get(type_)
+        messages = self.operators.sets.get(type_)
         return self._gates.tables.domain(type_) if messages is None else self._gates.tables.roots[messages.name].domain
 
     # --- clauses
@@ -124,7 +124,7 @@ class ClauseGrammar:
 
     def formula(self, types: Sequence[ty.Type], cube: Sequence[CubeLiteral]) -> ir.Expr:
         """The clause that the facts are never true together."""
-        make, messages = self._make, self.operators.messages
+        make, messages = self._make, self.operators.sets
         binders = [make.binder(each, make.read(messages[each]) if each in messages else None) for each in types]
         literals: list[ir.Expr] = []
         for fact in sorted(cube, key=lambda fact: not fact.is_true):
@@ -173,7 +173,7 @@ class ClauseGrammar:
 
     def hole(self, type_: ty.Type, register: int) -> tuple[Wires, int, frozenset[str]]:
         """The value of a variable in a register, its guard, and what it reads."""
-        gate, messages = self._gates.gate(Gate.REGISTER, register), self.operators.messages.get(type_)
+        gate, messages = self._gates.gate(Gate.REGISTER, register), self.operators.sets.get(type_)
         if messages is None:
             return gate, TRUE, frozenset()
         slot = self._gates.slot(self._gates.tables.roots[messages.name], (gate,))
@@ -215,7 +215,7 @@ class ClauseGrammar:
             else:
                 more, most = (
                     VARIABLE + earlier * REPEATED,
-                    MOST_QUORUMS if isinstance(type_, ty.Quorum) else MOST_OF_TYPE,
+                    MOST_QUORUMS if isinstance(type_, ty.Quorum) or type_ in self.operators.quorums else MOST_OF_TYPE,
                 )
             if earlier < most and cost + more <= MOST_TEMPLATE:
                 yield from self._templates((*types, type_), cost + more, rest[i:])
