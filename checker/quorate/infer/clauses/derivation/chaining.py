@@ -38,6 +38,8 @@ class Site:
         if write.adds:
             yield Fact(write.conditions, terms.compare(write.value, "in", write.place))
             return
+        if write.value.operation is ir.Append and isinstance(ty.component_types(write.place.type)[0], ty.Range):
+            yield Fact(write.conditions, terms.in_sequence(write.value.parts[1], write.place))
         for place, value in components(terms, write.place, write.value):
             yield Fact(write.conditions, terms.compare(place, "==", value))
             if value.operation is ir.Lift:

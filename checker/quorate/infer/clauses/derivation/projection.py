@@ -47,6 +47,8 @@ class Projection:
         for name, value in self._parts:
             for each in () if value.is_literal else self._class(value):
                 self._own[each].append(name)
+            for each in self._class(value.parts[0]) if value.operation is ir.Unwrap else ():
+                self._own[each].append(self.terms.lifted(name))
         self._known: dict[tuple[Term, int], list[Term]] = {}
 
     def _class(self, term: Term) -> dict[Term, None]:
@@ -77,7 +79,7 @@ class Projection:
 
     def _restated(self, fact: Fact) -> Iterator[Fact]:
         """The fact with those premises that have a name."""
-        if claims := self._names(fact.claim) or self._patterns(fact.claim):
+        if claims := self._entries(fact.claim) or self._names(fact.claim) or self._patterns(fact.claim):
             unused = self.terms.universals.difference(fact.claim.variables)
             related = (each for each in fact.premises if unused.isdisjoint(each.variables))
             premises = (self._names(each) or [each] * self._is_of_a_quorum(each) for each in related)
@@ -90,6 +92,28 @@ class Projection:
             and test.parts[0] in self.terms.universals
             and test.parts[1] in self.site.step.quorums
         )
+
+    def _entries(self, claim: Term) -> list[Term]:
+        """Return the forms of "some entry of a sequence has these values", with the values that have names."""
+        if not (tests := claim.tests_of_entry()):
+            return []
+        positions, sequence = claim.parts[0], claim.parts[0].parts[1].parts[0]
+        named = [self._tests_of_entry(test, sequence) for test in tests]
+        if 2 * named.count([]) > len(named):
+            return []
+        found = []
+        for name, chosen in islice(product(self._composed(sequence, 0), product(*filter(None, named))), _FORMS):
+            whole = self.terms.rebuilt(claim, (positions, self.terms.all_of(chosen)))
+            found.append(self.terms.replaced(whole, {sequence: name}))
+        return found
+
+    def _tests_of_entry(self, test: Term, sequence: Term) -> list[Term]:
+        """Return the forms of an equation for an entry. The other side does not read the sequence."""
+        if test.operation != "==":
+            return []
+        entry, value = test.parts if sequence in test.parts[0].subterms() else test.parts[::-1]
+        names = [value] if value.is_literal else self._names(value)
+        return [self.terms.compare(entry, "==", name) for name in names if sequence not in name.subterms()]
 
     def _patterns(self, claim: Term) -> list[Term]:
         """`sent M(x, _)` for a message of which at least half of the fields have names."""
@@ -126,6 +150,6 @@ class Projection:
 
     def _is_key(self, name: Term) -> bool:
         """Whether a name is short enough for a key. Otherwise chaining piles up terms such as `f[g[f[x].key]]`."""
-        variable, keys = (name.parts[0] if name.operation is ir.Length else name).entry()
+        (variable, _), keys = (name.parts[0] if name.operation in (ir.Length, ir.Unwrap) else name).location()
         is_entry = variable.operation is ir.Read and all(key in self.parts or not key.reads for key in keys)
         return is_entry or name in self.parts or not name.reads

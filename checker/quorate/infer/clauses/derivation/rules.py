@@ -173,13 +173,17 @@ class AnchorRules:
 
     def _is_plain(self, fact: Fact) -> bool:
         """Whether a fact is short, and compares no new record. Its fields have facts of their own."""
-        claim = fact.claim
+        claim = max(fact.claim.tests_of_entry(), key=lambda test: test.rank, default=fact.claim)
         lookups = {x for x in claim.subterms() if x.operation is ir.At and not isinstance(x.type, ty.Map | ty.Seq)}
         if claim.operation in ("==", "!=") and any(x.operation is ir.Construct for x in claim.subterms()):
             return False
         if claim.operation in ("<", "<=") and not self._terms.universals.isdisjoint(claim.parts):
             return False
-        return not claim.is_literal and len(lookups) <= _MOST_LOOKUPS and sum(x.size for x in fact.terms) <= _LARGEST
+        return (
+            not claim.is_literal
+            and len(lookups) <= _MOST_LOOKUPS
+            and sum(x.size for x in (*fact.premises, claim)) <= _LARGEST
+        )
 
     def _closed(self, fact: Fact) -> Fact:
         """The fact for the members of some quorum, if it is about those of an unknown one."""

@@ -52,6 +52,13 @@ class Term:
         whole, keys = self.parts[0].entry()
         return whole, (*keys, self.parts[1])
 
+    def tests_of_entry(self) -> tuple[Term, ...]:
+        """Return the conjuncts of `exists i in 1..length(s): …`, or nothing for another term."""
+        match self:
+            case Term(ir.Quantified, (Term(ir.Interval, (_, Term(ir.Length))), body), expr=ir.Quantified("exists")):
+                return body.parts if body.operation is ir.And else (body,)
+        return ()
+
     def location(self) -> tuple[Location, tuple[Term, ...]]:
         """Like `entry`, but fields can come between the keys."""
         if not isinstance(self.expr, ir.At | ir.FieldOf):
@@ -139,6 +146,19 @@ class Terms:
     def length(self, sequence: Term) -> Term:
         return self.of(ir.Length(sequence.expr, type=ty.component_types(sequence.type)[0], span=self.make.span))
 
+    def in_sequence(self, item: Term, sequence: Term) -> Term:
+        """Return the formula that some entry is the item. For a new record, it has an equation for each field."""
+        position, numbers = self.bound(ty.Int(), item), ty.Set(ty.Int())
+        entry = self.at(sequence, position)
+        pairs = zip(self.fields(entry), item.parts, strict=True) if self._is_plain_record(item) else [(entry, item)]
+        equations = self.all_of([self.compare(own, "==", value) for own, value in pairs])
+        ends = self.constant(ty.Int(), 1).expr, self.length(sequence).expr
+        binder = replace(self.binders[position], domain=ir.Interval(*ends, type=numbers, span=self.make.span))
+        return self.of(build.quantified("exists", [binder], equations.expr))
+
+    def _is_plain_record(self, value: Term) -> bool:
+        return value.operation is ir.Construct and not ty.union(self.spec, value.type)
+
     def computed(self, left: Term, operator: ir.BinaryOperator, right: Term) -> Term:
         return self.of(ir.Binary(operator, left.expr, right.expr, type=ty.Int(), span=self.make.span))
 
@@ -178,6 +198,8 @@ class Terms:
     def _needs(self, term: Term) -> tuple[Term, ...]:
         """The conditions under which a term is defined. Parts that are not always evaluated must protect themselves."""
         parts = () if binders(term.expr) else term.parts[:1] if term.operation in (ir.And, ir.Or, ir.If) else term.parts
+        sides = (side for test in term.tests_of_entry() if test.operation == "==" for side in test.parts)
+        parts += tuple(side for side in sides if {*side.variables} <= {*term.variables})
         own = list(map(self.of, self.make.guards(term.expr)))
         match term:
             case Term(ir.At, (Term(type=ty.Map(ty.Range(low, high) as keys)), key)):

@@ -25,6 +25,8 @@ GUARD = 1
 """The extra cost of an option that must have a value."""
 ZERO = 2
 """The cost of a number, or of the least element of an order."""
+SOME_ENTRY = 3
+"""The extra cost of the test that some entry of a sequence has a value in one field."""
 IN_TRANSIT = 4
 """The cost of an atom about the copies or the order of messages."""
 
@@ -207,7 +209,7 @@ class Operators:
             if isinstance(type_, ty.Seq):
                 length = ir.Length(path.expr, type=ty.erased(key_type), span=span)
                 yield self._with_heads(replace(path, expr=length, type=key_type))
-                yield from [self._in_queue(path, length, item_type)] if isinstance(key_type, ty.Range) else []
+                yield from self._in_queue(path, length, item_type) if isinstance(key_type, ty.Range) else ()
             entry = ir.At(path.expr, make.local(key), type=ty.erased(item_type), span=span)
             guards = (*path.guards, *make.guards(entry))
             yield from self._parts(Operator((*path.parameters, key), entry, item_type, path.cost, guards))
@@ -240,13 +242,19 @@ class Operators:
                     some = build.quantified("exists", (item,), build.all_of((*each.guards, test)))
                     yield self._with_heads(Operator(each.parameters, some, ty.Bool(), each.cost, path.guards))
 
-    def _in_queue(self, path: Operator, length: ir.Expr, type_: ty.Type) -> Operator:
-        """`x in s` for a sequence, in the form that the elaborator gives it."""
+    def _in_queue(self, path: Operator, length: ir.Expr, type_: ty.Type) -> Iterator[Operator]:
+        """Yield `x in s` for a sequence, in the form that the elaborator gives it, and the same for each field."""
         make, span = self._make, self._make.span
         place = make.binder(ty.Int(), ir.Interval(make.constant(ty.Int(), 1), length, type=ty.Set(ty.Int()), span=span))
-        item, entry = make.binder(type_), ir.At(path.expr, make.local(place), type=ty.erased(type_), span=span)
-        test = build.quantified("exists", (place,), build.compare(entry, "==", make.local(item)))
-        return self._with_heads(Operator((*path.parameters, item), test, ty.Bool(), path.cost, path.guards))
+        entry = ir.At(path.expr, make.local(place), type=ty.erased(type_), span=span)
+        parts: list[tuple[ir.Expr, ty.Type, int]] = [(entry, type_, path.cost)]
+        if isinstance(type_, ty.Record) and not ty.union(self.spec, type_):
+            for name, part in ty.fields(self.spec, type_):
+                parts.append((ir.FieldOf(entry, name, type=ty.erased(part), span=span), part, path.cost + SOME_ENTRY))
+        for stored, part, cost in parts:
+            value = make.binder(part)
+            test = build.quantified("exists", (place,), build.compare(stored, "==", make.local(value)))
+            yield self._with_heads(Operator((*path.parameters, value), test, ty.Bool(), cost, path.guards))
 
     def _fields(self, path: Operator) -> Iterator[Operator]:
         assert isinstance(path.type, ty.Record | ty.Message)

@@ -11,6 +11,7 @@ from typing import NamedTuple
 
 from quorate.infer.clauses.gates import MOST_HOLES, TRUE, Gate, GateList, OptionWires, Wires
 from quorate.infer.clauses.grammar.atoms import AtomPattern, Atoms, Twins
+from quorate.infer.clauses.grammar.key_guards import guard_keys
 from quorate.infer.clauses.grammar.operators import Operators
 from quorate.infer.clauses.grammar.phrases import ExpressionMaker, Operator, Phrase
 from quorate.infer.clauses.grammar.quorums import Quorums
@@ -21,6 +22,7 @@ from quorate.infer.clauses.wiring import Wiring
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis
+from quorate.language.analyses.ranges import within
 from quorate.language.formula_printer import FormulaPrinter
 from quorate.language.ir import build
 from quorate.language.traverse import free, freshened, substitute, subterms
@@ -79,14 +81,15 @@ class ClauseGrammar:
         self._wired: dict[tuple[Phrase, int], tuple[Wires, int, frozenset[str]]] = {}
         self._reads = cache(lambda operator: analysis.reads(operator.expr))
         quoted = Quotations(self.operators, self._make)
-        operators = [*self.operators.all(), *quoted.terms()]
+        operators = [guard_keys(each, analysis) for each in (*self.operators.all(), *quoted.terms())]
         usable = [each for each in operators if self._is_usable(each)]
         atoms = Atoms(self.operators, usable, self._make, usage)
         quorums = Quorums(self._make, self.operators.variables)
         possible = (
             each for each in (*quorums.atoms(), *self.operators.of_copies()) if self.operators.can_quote(each.expr)
         )
-        found = self._families(atoms.in_order(filter(self._is_usable, (*quoted.atoms(), *possible)), quorums))
+        tests = (guard_keys(each, analysis) for each in (*quoted.atoms(), *possible))
+        found = self._families(atoms.in_order(filter(self._is_usable, tests), quorums))
         offered, used = (_definitions(each) for each in (operators, usable))
         self.left_out = [name for name in offered if name not in used]
         self.families = list(itertools.islice(found, MOST_FAMILIES))
@@ -126,6 +129,8 @@ class ClauseGrammar:
         """The clause that the facts are never true together."""
         make, messages = self._make, self.operators.sets
         binders = [make.binder(each, make.read(messages[each]) if each in messages else None) for each in types]
+        ranges = (each for each in binders if isinstance(each.type, ty.Range))
+        known = [bound for each in ranges for bound in within(make.local(each), each.type, make.spec)]
         literals: list[ir.Expr] = []
         for fact in sorted(cube, key=lambda fact: not fact.is_true):
             guards: list[ir.Expr] = []
@@ -133,6 +138,7 @@ class ClauseGrammar:
                 (make.local(binders[v]) for v in fact.variables), guards
             )
             guards = [g for g in guards if not (isinstance(g, ir.Binary) and g.operator == "<=" and g.left == g.right)]
+            guards = [guard for guard in guards if guard not in known]
             literals += (*map(build.negated, guards), build.negated(atom) if fact.is_true else atom)
         for binder in tuple(binders):
             if (shorter := _without(binder, literals)) is not None:
