@@ -146,9 +146,11 @@ def packing_of(tables: Tables, instance: Instance, layout: Layout) -> CPacking:
     return CPacking(
         (CPart * (len(parts) + 1))(*parts),
         *(integers(roots), worlds, integers(lows), integers(sizes)),
+        (ctypes.c_int64 * len(tables.landmarks))(*tables.landmarks),
         *(len(placed), layout.state_words, of_world.state_words),
         *((0, 0) if world is None else (world.at, world.shape.bits)),
         LEAST_SLOTS,
+        len(tables.landmarks),
     )
 
 

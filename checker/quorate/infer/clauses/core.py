@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import ctypes
 from collections.abc import Sequence
-from ctypes import POINTER, Structure, c_bool, c_char_p, c_int32, c_size_t, c_uint8, c_uint64, c_void_p
+from ctypes import POINTER, Structure, c_bool, c_char_p, c_int32, c_int64, c_size_t, c_uint8, c_uint64, c_void_p
 from functools import cache
 from pathlib import Path
 from typing import Any
@@ -54,7 +54,8 @@ class CPacking(Structure):
         ("worlds", c_char_p),
         ("low", POINTER(c_int32)),
         ("size", POINTER(c_int32)),
-        *_integers("root_count state_words world_words world_at world_bits least_slots"),
+        ("landmarks", POINTER(c_int64)),
+        *_integers("root_count state_words world_words world_at world_bits least_slots landmark_count"),
     )
 
 
@@ -148,8 +149,8 @@ _FUNCTIONS: dict[str, tuple[Any, ...]] = {
     "gate_values": (None, POINTER(CCircuit), c_void_p, c_int32, c_int32, POINTER(c_int32), c_char_p, c_char_p),
     "mutate": (None, POINTER(CCircuit), c_void_p, c_uint64),
     "vary": (None, POINTER(CCircuit), c_void_p, c_int32, c_int32, POINTER(CConditions), c_uint64, c_uint64, c_uint64),
-    "scramble": (None, POINTER(CCircuit), c_void_p, c_int32, c_uint64),
-    "settle": (c_bool, POINTER(CCircuit), c_void_p, POINTER(c_int32), c_int32, c_uint64, c_uint64),
+    "scramble": (None, POINTER(CCircuit), c_void_p, c_int32, c_int64, c_uint64),
+    "settle": (c_bool, POINTER(CCircuit), c_void_p, POINTER(c_int32), c_int32, c_int64, c_uint64, c_uint64),
     "cell_value": (c_int32, c_void_p, c_int32, c_int32),
     "new_block": (c_void_p, POINTER(CCircuit), POINTER(CPacking), c_char_p, c_int32),
     "free_block": (None, c_void_p),

@@ -7,6 +7,7 @@ from enum import IntEnum
 from functools import partial, reduce
 from typing import Any, TypeAlias
 
+from quorate.infer.clauses.large_numbers import encode_number
 from quorate.infer.clauses.tables import Subsets, Tables, Tabulated, Untabulated, is_scalar
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis
@@ -114,9 +115,9 @@ class GateList:
         return number
 
     def constant(self, number: int) -> int:
-        if not -128 <= number < 128:
+        if (cell := encode_number(int(number), self.tables.landmarks)) is None:
             raise Untabulated
-        return self.gate(Gate.CONSTANT, int(number))
+        return self.gate(Gate.CONSTANT, cell)
 
     # --- truth values
 

@@ -152,7 +152,7 @@ class ClauseSource:
         ranges = [each for each in self._circuit.tables.domains if isinstance(each, ty.Range)]
         bounds = (each.instance.worlds[0].domains.bounds(range_) for each in self._samples for range_ in ranges)
         if any(max(abs(low), abs(high), high - low) >= MOST_ELEMENTS for low, high in bounds):
-            found.append(f"candidates about numbers from {MOST_ELEMENTS} on are not tested reliably")
+            found.append(f"candidates that compute with numbers from {MOST_ELEMENTS} on are not tested reliably")
         if not self._vocabulary.is_complete:
             found.append(f"candidates are made of the {len(self._vocabulary.families):,} simplest kinds of atoms")
         return tuple(found)

@@ -12,6 +12,7 @@ from collections.abc import Iterable
 from dataclasses import replace
 from typing import assert_never
 
+from quorate.infer.clauses.large_numbers import find_landmarks
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.transit import stores
@@ -59,6 +60,7 @@ class Tables:
 
     def __init__(self, spec: ir.Spec) -> None:
         self.spec = spec
+        self.landmarks = find_landmarks(spec)
         self.keys: list[tuple[int, ...]] = []
         """For each table, the domains of its keys."""
         self.values: list[int] = []

@@ -170,8 +170,12 @@ class Operators:
         values += [(ty.Enum(enum.name), i, 0) for enum in spec.enums for i in range(len(enum.values))]
         values += [(ty.Sort(name), 0, 0) for name in spec.fixed_sizes]
         written = everything((spec.actions, spec.procedures, spec.definitions, spec.variables))
-        numbers = {0, *(int(e.value) for e in written if isinstance(e, ir.Const) and isinstance(e.type, ty.Int))}
-        values += [(ty.Int(), number, ZERO) for number in sorted(numbers) if abs(number) < 100]
+        numbers = {
+            0,
+            *self._tables.landmarks,
+            *(int(e.value) for e in written if isinstance(e, ir.Const) and isinstance(e.type, ty.Int)),
+        }
+        values += [(ty.Int(), number, ZERO) for number in sorted(numbers)]
         return (Operator((), self._make.constant(type_, value), type_, cost) for type_, value, cost in values)
 
     def _definitions(self) -> Iterator[Operator]:

@@ -6,6 +6,7 @@
 #include "values.h"
 
 #define MOST_SLOTS 127
+#define FIRST_LARGE 112
 
 /* See `Form` in blocks.py. */
 enum { IGNORED, SCALAR, OPTION, RECORD, MAP, SEQUENCE, BIT_SET, SLOTS_OF_BITS, SLOTS_OF_LIST, COPIES };
@@ -28,14 +29,25 @@ typedef struct {
     const Root *roots;
     const uint64_t *worlds;
     const int32_t *low, *size; /* of each domain; the size is -1 for slots, whose number depends on the block */
-    int32_t root_count, state_words, world_words, world_at, world_bits, least_slots;
+    const int64_t *landmarks;  /* see large_numbers.py */
+    int32_t root_count, state_words, world_words, world_at, world_bits, least_slots, landmark_count;
 } Packing;
 
 typedef struct {
-    const Part *parts;
+    const Packing *packing;
     Block *block;
     int32_t lane;
 } Unpacker;
+
+/* The cell for a number. That of a large one says which landmark it is, or between which two it lies. */
+static int64_t number_cell(const Packing *packing, int64_t number)
+{
+    int64_t size = number < 0 ? -number : number, cell = FIRST_LARGE;
+    if (!packing->landmark_count || size < FIRST_LARGE) return number;
+    for (int32_t i = 0; i < packing->landmark_count; i++)
+        cell += (packing->landmarks[i] <= size) + (packing->landmarks[i] < size);
+    return number < 0 ? -cell : cell;
+}
 
 /* A block without cells is only measured. */
 static void put_cell(Unpacker *u, const Part *part, size_t cell, int64_t value)
@@ -53,7 +65,7 @@ static void fill_slot(Unpacker *u, const Part *set, int32_t slot, const uint64_t
     if (slot >= *size) *size = slot + 1;
     cell = cell * (size_t)*size + (size_t)slot;
     put_cell(u, set, cell, 1);
-    unpack(u, &u->parts[set->child], row, at, cell);
+    unpack(u, &u->packing->parts[set->child], row, at, cell);
 }
 
 static void unpack_copies(Unpacker *u, const Part *bag, const uint64_t *row, size_t at)
@@ -62,18 +74,18 @@ static void unpack_copies(Unpacker *u, const Part *bag, const uint64_t *row, siz
         for (size_t k = 0, length = load(row, at, bag->head); k < length && slot < MOST_SLOTS; k++) {
             size_t start = at + (size_t)bag->head + k * (size_t)bag->entry;
             if (load(row, start + (size_t)bag->payload, bag->entry - bag->payload) != (uint64_t)bag->low) continue;
-            put_cell(u, &u->parts[bag->child + 1], (size_t)slot, (int64_t)k);
+            put_cell(u, &u->packing->parts[bag->child + 1], (size_t)slot, (int64_t)k);
             fill_slot(u, bag, slot++, row, start, 0);
         }
 }
 
 static void unpack(Unpacker *u, const Part *part, const uint64_t *row, size_t at, size_t cell)
 {
-    const Part *item = &u->parts[part->child];
+    const Part *item = &u->packing->parts[part->child];
     uint64_t code = part->codes ? load(row, at, part->bits) : 0;
     size_t width = (size_t)item->bits, count = (size_t)part->count, size = (size_t)u->block->size[part->domain];
     switch (part->form) {
-    case SCALAR: put_cell(u, part, cell, (int64_t)code + part->low); break;
+    case SCALAR: put_cell(u, part, cell, number_cell(u->packing, (int64_t)code + part->low)); break;
     case COPIES: unpack_copies(u, part, row, at); break;
     case OPTION:
         if (!(part->codes ? code : load(row, at, 1))) break;
@@ -115,7 +127,7 @@ static void unpack(Unpacker *u, const Part *part, const uint64_t *row, size_t at
 
 static void unpack_states(const Packing *packing, const uint64_t *states, Block *block)
 {
-    for (Unpacker u = {packing->parts, block, 0}; u.lane < block->count; u.lane++, states += packing->state_words) {
+    for (Unpacker u = {packing, block, 0}; u.lane < block->count; u.lane++, states += packing->state_words) {
         uint64_t number = load(states, (size_t)packing->world_at, packing->world_bits);
         const uint64_t *world = packing->worlds + number * (uint64_t)packing->world_words;
         for (const Root *root = packing->roots; root < packing->roots + packing->root_count; root++)
