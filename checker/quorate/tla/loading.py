@@ -17,6 +17,7 @@ from quorate.tla.lexical import read
 from quorate.tla.modules import Modules
 from quorate.tla.reference import Evaluator
 from quorate.tla.request import Request
+from quorate.tla.resolve.expressions import Definition
 from quorate.tla.resolve.limits import drop_limiting_settings, drop_search_sections
 from quorate.tla.resolve.model import Model, check_hidden_names
 from quorate.tla.resolve.scope_check import find_scope_mistakes
@@ -24,6 +25,8 @@ from quorate.tla.values import Order
 
 LAST_NUMBER = 3
 """Where `Nat` ends in the runs in which the translation for a proof is compared with its module."""
+ADDED_ASSUMPTION = "<assumption>"
+"""The name of the source of an assumption that only a request has."""
 
 
 class Doubt(Enum):
@@ -64,6 +67,10 @@ class LoadedModule:
         self.reference = Evaluator(modules, config, order, is_exact, last_number if request.for_proof else None)
         self.model.check_names_in_assumptions()
         self.unchecked = self.reference.check_assumptions(work)
+        for text in request.assumptions:
+            definition = self.model.root.find(self.define(ADDED_ASSUMPTION, text, "Assumption").text)
+            assert isinstance(definition, Definition)
+            self.model.assumptions.append(definition)
         self._add_invariants("--invariant", "Invariant", request.invariants, request.without)
         self.lemmas = self._add_invariants(
             "--lemma", "Lemma", request.lemmas if request.for_proof else (), request.without

@@ -130,6 +130,8 @@ class Verdict:
     """Whether a proof without the `open_ranges` shows all of safety, including assertions and defined operations."""
     depth_limit: str = ""
     """The formula of a module that bounds `TLCGet("level")`. The instance has no longer runs than it allows."""
+    unconfigured: tuple[str, ...] = ()
+    """If no violation that the proof of a module has found is with the configured constants: those of the first."""
 
     @property
     def assumption(self) -> str:
