@@ -92,7 +92,9 @@ def test_a_module_that_needs_no_assumption_gets_none(quorate):
     assert not Path("MainProved.tla").exists()
 
 
-@pytest.mark.parametrize(("text", "setting"), [(SEATS, r"Capacity = -\d+( and Price = \S+)?"), (LOCK, "Checked = FALSE")])
+@pytest.mark.parametrize(
+    ("text", "setting"), [(SEATS, r"Capacity = -\d+( and Price = \S+)?"), (LOCK, "Checked = FALSE")]
+)
 def test_prove_names_the_constants_that_the_configuration_lacks(text, setting, quorate):
     code, said = quorate("prove Main.tla", text)
     assert code == 1 and re.search(f"initial state with {setting}, which the configuration does not have", said)

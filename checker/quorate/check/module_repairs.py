@@ -15,7 +15,7 @@ from typing import Literal, TypeAlias
 
 from quorate.check.module_proofs import ModuleProof, Tick, no_tick
 from quorate.language import ir
-from quorate.language.load import reload
+from quorate.language.load import reloaded
 from quorate.prove.missing_intersections import missing_intersections
 from quorate.prove.solver.cache import HintCache
 from quorate.prove.solver.discharge import ProofOptions
@@ -97,7 +97,7 @@ def _is_safe(verdict: Verdict) -> bool:
 
 def _new_clauses(found: ProofRepair, assumed: ModuleProof) -> list[ir.Expr]:
     names = {each.name for each in found.lemmas}
-    properties = reload(assumed.spec, "declared", found.text).properties if names else ()
+    properties = reloaded(assumed.spec, "declared", found.text).written.properties if names else ()
     return [clause for each in properties if each.name in names for clause in each.clauses]
 
 

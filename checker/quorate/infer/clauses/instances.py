@@ -118,7 +118,7 @@ def _renumbered(spec: ir.Spec, decl: ir.InstanceDecl, chance: random.Random) -> 
         numbers = {name: least[name] + number + room * (name in bounds) for name, number in drawn.items()}
         if spec.source.is_for_proof:  # such a spec assumes that its bounds are equal
             ends = [name for name in bounds if name in given]
-            numbers |= {name: numbers[ends[0]] for name in ends}
+            numbers |= dict.fromkeys(ends, numbers[ends[0]])
         new = {name: replace(given[name], value=number) for name, number in numbers.items()}
         yield replace(decl, constants=tuple((name, new.get(name, value)) for name, value in decl.constants))
 

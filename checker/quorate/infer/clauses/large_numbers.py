@@ -1,7 +1,7 @@
 """Numbers that do not fit into the signed byte of a cell.
 
-If a spec has such literals, a cell keeps only the order of a large number among them. So comparisons with these literals
-are exact, as for a limit of 500 or a sentinel of -1000, while sums of large numbers have no meaning.
+If a spec has such literals, a cell keeps only the order of a large number among them. So comparisons with these
+literals are exact, as for a limit of 500 or a sentinel of -1000, while sums of large numbers have no meaning.
 """
 
 from __future__ import annotations

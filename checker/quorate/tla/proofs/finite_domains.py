@@ -7,15 +7,17 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
+from itertools import permutations
 from typing import Literal, NamedTuple
 
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis, conjuncts
 from quorate.language.analyses.unbounded import bounds_in, unbounded_in
+from quorate.language.formula_printer import plain
 from quorate.language.ir import build
-from quorate.language.traverse import bottom_up, free
-from quorate.tla.proofs.options import keys_of
+from quorate.language.traverse import bottom_up, children, free, substitute
+from quorate.tla.proofs.module_terms import keys_of
 
 _Kind = Literal["forall", "exists"]
 
@@ -40,6 +42,8 @@ class FiniteDomains:
         if not isinstance(part, ir.Quantified) or not any(map(self._is_infinite, part.binders)):
             return part
         conditions = [*conjuncts(part.where)] if part.where else []
+        used = frozenset[int]().union(*map(free, children(part)))
+        part = replace(part, binders=tuple(x for x in part.binders if x.uid in used or not self._is_infinite(x)))
         if part.kind == "exists":
             true = build.truth(True, part.span)  # it remains if the sets replace all other conditions
             return self._quantify("exists", part.binders, [*conditions, *conjuncts(part.body), true], None)
@@ -60,6 +64,11 @@ class FiniteDomains:
         binder = next((each for each in ready if not self._is_infinite(each)), ready[0])
         before: list[ir.Expr] = []
         if self._is_infinite(binder):
+            for each in ready if len(ready) == len(pending) else ():  # no other set depends on these names
+                if solved := self._solve(each, conditions):
+                    values, tests = {each.uid: solved[0]}, solved[1]
+                    others = [other for other in pending if other.uid != each.uid]
+                    return self._quantify(kind, others, tests, conclusion and substitute(conclusion, values))
             options = ((each, found) for each in ready for found in self._restrictions(each, conditions, uids))
             binder, restriction = next(options, (binder, None))
             if restriction is not None:
@@ -74,6 +83,18 @@ class FiniteDomains:
         else:
             whole = build.quantified(kind, [binder], inner)
         return _guarded(before, whole) if kind == "forall" else build.all_of([*before, whole])
+
+    def _solve(self, binder: ir.Binder, conditions: Sequence[ir.Expr]) -> tuple[ir.Expr, list[ir.Expr]] | None:
+        """Return the value that an equation gives a name, and the conditions with that value in place of the name."""
+        for position, condition in enumerate(conditions):
+            sides = children(condition) if isinstance(condition, ir.Binary) and condition.operator == "==" else ()
+            for pattern, known in permutations(sides, 2):
+                for tests, value in () if binder.uid in free(known) else self._extract(binder, pattern, known):
+                    earlier, later = conditions[:position], conditions[position + _is_name(plain(pattern), binder) :]
+                    guards = [each for each in earlier if binder.uid not in free(each)]
+                    uses = [*_lower_end(binder, value), *(each for each in earlier if each not in guards), *later]
+                    return value, [*guards, *tests, *(substitute(each, {binder.uid: value}) for each in uses)]
+        return None
 
     def _restrictions(
         self, binder: ir.Binder, conditions: Sequence[ir.Expr], pending: set[int]
@@ -94,7 +115,7 @@ class FiniteDomains:
                 yield _Restriction(ir.Interval(low, high, type=ty.Set(ty.Int()), span=binder.span), max(i, j), (i, j))
 
     def _matches(self, binder: ir.Binder, pattern: ir.Expr, among: ir.Expr) -> ir.Expr | None:
-        """Return the values of the name for which a pattern, such as a record with this name as a field, is in a set."""
+        """Return the values of the name for which a pattern, such as a record with the name in it, is in a set."""
         if _is_name(pattern, binder):
             return among
         element = ir.Binder(binder.name, pattern.type, among, binder.span)

@@ -6,11 +6,15 @@ another, and a key outside of the domain in a third.
 
 from __future__ import annotations
 
+from dataclasses import replace
 from itertools import chain, count
 
 from quorate.language import ir
 from quorate.language import types as ty
+from quorate.language.ir import build
+from quorate.language.traverse import binders, subterms
 from quorate.support.frozen import frozen
+from quorate.tla.proofs.module_terms import keyed_by
 from quorate.tla.translate.types import Indexed, Map, Record, SetOf, Tuple, Type, Types, find
 from quorate.tla.values import Atom, ModelValue
 from quorate.tla.write.names import field_name
@@ -58,10 +62,11 @@ def function_notation(keys: Notation, values: Notation, *, is_partial: bool = Fa
 
 
 class Notations:
-    """The notations of the variables and fields of one translation."""
+    """The notations of the expressions about one translation. `bound` has those of bound names, by uid."""
 
     def __init__(self, spec: ir.Spec, written: Written, types: Types) -> None:
         self._spec, self._written, self._ty = spec, written, types
+        self.bound: dict[int, Notation] = {}
 
     def atoms(self, enum: ty.Enum) -> list[Atom | bool]:
         """Return the values that the module has for those of an enum."""
@@ -74,7 +79,7 @@ class Notations:
             return all(isinstance(atom, ModelValue) for atom in self.atoms(type_))
         return isinstance(type_, ty.Sort)
 
-    def of_variable(self, name: str) -> Notation:
+    def _of_variable(self, name: str) -> Notation:
         """Return that of a variable of the spec. A constant is plain."""
         variables = self._written.variables
         return self._of_type(self._ty.variable(variables[name])) if name in variables else PLAIN
@@ -94,6 +99,69 @@ class Notations:
         words = (f"none{'_' * length}" for length in count())
         others = (atom for atom in chain(known.values(), words) if atom not in taken)
         return known.get(ty.show(option.item)) or next(others)
+
+    def of(self, expr: ir.Expr) -> Notation:
+        """Return the notation in which the expression needs no conversion."""
+        match expr:
+            case ir.Read(name):
+                return self._of_variable(name)
+            case ir.Local(uid=uid):
+                return self.bound.get(uid, PLAIN)
+            case ir.Lift(part) | ir.Unwrap(part):
+                return replace(self.of(part), sentinel=None)
+            case ir.Old(part) | ir.Prefix(part) | ir.Suffix(part) | ir.Append(part) | ir.WithAt(part):
+                return self.of(part)
+            case ir.At(whole):
+                return self.of(whole).values
+            case ir.FieldOf(whole) if ty.union(self._spec, whole.type):
+                return replace(self.of(whole), sentinel=None)
+            case ir.FieldOf(whole, field):
+                return self.of_field(whole.type, field)
+            case (
+                ir.If(_, left, right) | ir.Concat(left, right) | ir.Binary("union" | "intersect" | "minus", left, right)
+            ):
+                return self.common(left, right)
+            case ir.SetLiteral(items):
+                return set_notation(self.common(*items))
+            case ir.SeqLiteral(items):
+                return function_notation(PLAIN, self.common(*items))
+            case ir.SetOf() if (whole := keyed_by(expr)) is not None:
+                return set_notation(self.of(whole).keys)
+            case ir.SetOf(item=item):
+                self.note_binders(expr)
+                return set_notation(self.of(item))
+            case ir.MapOf(key, body):
+                self.note_binders(expr)
+                is_partial = key.sparse and isinstance(body.type, ty.Option)
+                return function_notation(self.bound[key.uid], self.of(body), is_partial=is_partial)
+            case ir.Subsets(whole):
+                return set_notation(self.of(whole))
+            case ir.First(whole):
+                return self.of(whole).elements
+            case ir.Extreme(binder=binder):
+                self.note_binders(expr)
+                return self.bound[binder.uid]
+        return PLAIN
+
+    def common(self, *values: ir.Expr) -> Notation:
+        """Return the first notation of these values that is not plain."""
+        return next(filter(None, map(self.of, values)), PLAIN)
+
+    def note_binders(self, expr: ir.Expr) -> None:
+        """Choose the notations of the names that the expression binds."""
+        for binder in binders(expr):
+            if binder.domain is not None:
+                self.bound[binder.uid] = self.of(binder.domain).elements
+            elif isinstance(binder.type, ty.Option):
+                sentinel = self.sentinel(binder.type, self._notation_of_use(binder, expr))
+                self.bound[binder.uid] = Notation(sentinel)
+            else:
+                self.bound[binder.uid] = PLAIN
+
+    def _notation_of_use(self, binder: ir.Binder, scope: ir.Expr) -> Notation:
+        """Return the notation of the first function that the name is a key of. It spares a conversion there."""
+        lookups = (part for part in subterms(scope) if isinstance(part, ir.At) and isinstance(part.key, ir.Local))
+        return next((self.of(x.operand).keys for x in lookups if x.key == build.use(binder)), PLAIN)
 
     def _of_type(self, type_: Type) -> Notation:
         sentinel, set_, function = self._ty.sentinel(type_), find(type_, SetOf), find(type_, Indexed)

@@ -5,7 +5,6 @@ The text has only the operators of the standard modules, and TLC can evaluate it
 
 from __future__ import annotations
 
-import re
 from collections.abc import Sequence
 from dataclasses import replace
 from functools import reduce
@@ -16,12 +15,15 @@ from quorate.export.names import Names
 from quorate.export.terms import AND, OPEN, OR, Row, Tla, call, headed, infix, listed, of_rows
 from quorate.language import ir
 from quorate.language import types as ty
+from quorate.language.analyses.expressions import conjuncts
 from quorate.language.analyses.unbounded import bounds_in
 from quorate.language.ir import build
 from quorate.language.load import as_written
+from quorate.tla.proofs.expansion import expand
 from quorate.tla.proofs.finite_domains import FiniteDomains
+from quorate.tla.proofs.module_terms import Domain, Field, IsMember, Sentinel
 from quorate.tla.proofs.notations import PLAIN, Notation, Notations, field_key
-from quorate.tla.proofs.options import Domain, Field, IsMember, OptionRemover, Sentinel, expand
+from quorate.tla.proofs.options import OptionRemover
 from quorate.tla.resolve.expressions import Definition
 from quorate.tla.translate.translation import Translation
 from quorate.tla.translate.types import Record, Tuple
@@ -30,13 +32,6 @@ from quorate.tla.write.names import field_name
 from quorate.tla.write.spec import Written
 
 _TOP, _TRUE, _FALSE = TlaScope(), Tla("TRUE"), Tla("FALSE")
-_STANDARD_OPERATORS = {
-    "Integers": r"\bInt\b|-\d",
-    "Naturals": r"\bNat\b|[+*%]|\.\.| [<>-] | [<>]= ",
-    "Sequences": r"\b(?:Seq|Len|Append|Tail|SubSeq)\(",
-    "FiniteSets": r"\bCardinality\(",
-}
-"""For each standard module, a pattern for its operators as they are printed."""
 
 
 class ModulePrinter(TlaExpressions):
@@ -57,17 +52,9 @@ class ModulePrinter(TlaExpressions):
 
     def conjunction(self, formulas: Sequence[ir.Expr]) -> list[str]:
         """Return the lines of a list of the formulas, without those that are trivially true."""
-        printed = dict.fromkeys(map(self._formula, formulas))
+        wholes = map(self._formula, formulas)
+        printed = dict.fromkeys(part for whole in wholes for part in _operands(AND, whole))
         return terms.bullets(AND, (each.lines() for each in printed if each != _TRUE))
-
-    def missing_modules(self, text: str) -> list[str]:
-        """Return the standard modules that a printed text needs, and that the user's modules do not mention."""
-        own = " ".join(each.text.code for each in self._model.modules.by_name.values() if not each.in_library)
-        needed = [name for name, pattern in _STANDARD_OPERATORS.items() if re.search(pattern, text)]
-        known = {*re.findall(r"\w+", own)}
-        if "Integers" in (*known, *needed):
-            known.add("Naturals")
-        return [name for name in needed if name not in known]
 
     def _formula(self, formula: ir.Expr) -> Tla:
         finite = FiniteDomains(self.analysis).restrict(expand(formula, self.analysis, self._is_in_module))
@@ -138,6 +125,10 @@ class ModulePrinter(TlaExpressions):
                 return self._member_test(test, scope, is_wanted=False)
             case ir.And(items) | ir.Or(items):
                 return _junction(AND if isinstance(expr, ir.And) else OR, [self.term(each, scope) for each in items])
+            case ir.Binary("=>", left, right) if self.term(right, scope) == _FALSE:
+                *others, last = conjuncts(left)
+                denial = self.term(build.negated(last), scope)
+                return _implication(_junction(AND, [self.term(each, scope) for each in others]), denial)
             case ir.Binary("=>", left, right):
                 return _implication(self.term(left, scope), self.term(right, scope))
             case ir.Quantified("forall", where=None):
@@ -209,7 +200,7 @@ class ModulePrinter(TlaExpressions):
     def _fold(self, expr: ir.Fold, scope: TlaScope) -> Tla:
         """Return a recursion over a set. It takes the greatest number last, and other elements in any order."""
         (element, total), is_sum = expr.binders, expr.kind == "sum"
-        again, outer = self._named("Sum" if is_sum else "Folded", scope)
+        again, outer = self._named("Total" if is_sum else "Folded", scope)
         rest, inner = self._named("rest", outer)
         last, inner = self.bind(element, inner)
         other, _ = self._named("other", inner)
@@ -277,12 +268,14 @@ def _union(sets: Sequence[Tla]) -> Tla:
     return reduce(lambda left, right: infix(left, "\\union", right), sets)
 
 
+def _operands(operator: str, formula: Tla) -> list[Tla]:
+    return [row.part for row in formula.rows] if formula.operator == operator else [formula]
+
+
 def _junction(operator: str, items: Sequence[Tla]) -> Tla:
     """Return a conjunction or disjunction without repeated items: the tests for a member and for its tag look alike."""
     neutral, decisive = (_TRUE, _FALSE) if operator == AND else (_FALSE, _TRUE)
-    flat = (
-        part for item in items for part in ([row.part for row in item.rows] if item.operator == operator else [item])
-    )
+    flat = (part for item in items for part in _operands(operator, item))
     kept = [each for each in dict.fromkeys(flat) if each != neutral]
     return decisive if decisive in kept else terms.junction(operator, kept or [neutral])
 
@@ -290,9 +283,7 @@ def _junction(operator: str, items: Sequence[Tla]) -> Tla:
 def _implication(premise: Tla, conclusion: Tla) -> Tla:
     if conclusion in (premise, _TRUE) or premise == _FALSE:
         return _TRUE
-    if premise == _TRUE:
-        return conclusion
-    return terms.negation(premise) if conclusion == _FALSE else infix(premise, "=>", conclusion)
+    return conclusion if premise == _TRUE else infix(premise, "=>", conclusion)
 
 
 def _product(product: Record | Tuple, values: Sequence[Tla]) -> Tla:
