@@ -28,7 +28,7 @@ class AssumedQuorums:
 def find_assumed_quorums(spec: ir.Spec) -> list[AssumedQuorums]:
     """Return the sets of sets that an assumption is about.
 
-    That quorums intersect can be said in many ways, and another assumption only adds some useless candidates.
+    A spec can say in many ways that quorums intersect, and any other assumption only adds useless candidates.
     """
     assumptions = tuple(clause for each in spec.properties if each.kind == "assume" for clause in each.clauses)
     read = {part.name for part in reached(spec, assumptions) if isinstance(part, ir.Read)}

@@ -188,7 +188,7 @@ def _declarations(spec: ir.Spec, sizes: Mapping[str, int], proportions: Proporti
     numbers = product(*([ir.Const(least[x] + n, type=ty.Int(), span=spec.span) for n in (3, 1, 9)] for x in names))
     guesses = (tuple(zip(names, each, strict=True)) for each in islice(numbers, MOST_NUMBERS))
     for constants in sorted(given, key=distance)[:MOST_CHOICES] or guesses:
-        for families in _quorums([each.of for each in (*spec.quorums, *assumed)], sizes, proportions.lopsided):
+        for families in _quorums(_members_of_quorums(spec), sizes, proportions.lopsided):
             quorums = tuple(
                 (each.name, ir.Listed(family)) for each, family in zip(spec.quorums, families, strict=False)
             )
@@ -198,12 +198,17 @@ def _declarations(spec: ir.Spec, sizes: Mapping[str, int], proportions: Proporti
 
 
 def _sizes(spec: ir.Spec, proportions: Proportions) -> Iterator[tuple[str, int]]:
-    nodes = [role.type for role in spec.roles] + [quorum.of for quorum in (*spec.quorums, *find_assumed_quorums(spec))]
+    nodes = [role.type for role in spec.roles] + _members_of_quorums(spec)
     nodes += [action.parameters[0].type for action in spec.actions if action.parameters and not spec.roles]
     for sort in (each for each in spec.sorts if not each.single):
         yield sort.name, proportions.nodes if ty.Sort(sort.name) in nodes else proportions.sorts
     for order in spec.orders:
         yield order.name, proportions.nodes if names_nodes(spec, order.name) else proportions.orders
+
+
+def _members_of_quorums(spec: ir.Spec) -> list[ty.Type]:
+    """Return the type of the members for each kind of quorums, first for the declared kinds."""
+    return [*(each.of for each in spec.quorums), *(each.of for each in find_assumed_quorums(spec))]
 
 
 def _quorums(kinds: Sequence[ty.Type], sizes: Mapping[str, int], lopsided: bool) -> Iterator[list[_Family]]:

@@ -90,8 +90,8 @@ class Tables:
         bound = (part for part in reached(spec, claims) if isinstance(part, ir.Binder) and part.domain is None)
         self.quantified = [*dict.fromkeys(each.type for each in bound if isinstance(each.type, ty.Range))]
         """The ranges over which the properties quantify."""
-        for type_ in self.quantified:
-            self._add_domain(type_)
+        for numbers in self.quantified:
+            self._add_domain(numbers)
 
     def of_variable(self, name: str) -> list[Tabulated]:
         """The values that a variable of the spec is unpacked to."""

@@ -32,7 +32,7 @@ def expand(formula: ir.Expr, analysis: Analysis, is_kept: Callable[[str], bool])
                 return ir.If(build.compare(key, "==", changed), value, other, type=part.type, span=part.span)
             case ir.Unwrap(ir.Lift(value)):
                 return value
-            case ir.FieldOf(ir.Construct(values, type=record), field):
+            case ir.FieldOf(ir.Construct(values, type=ty.Record() as record), field):
                 return values[[name for name, _ in ty.fields(analysis.spec, record)].index(field)]
             case ir.If(ir.Const(truth), then, otherwise):
                 return then if truth else otherwise

@@ -132,7 +132,7 @@ class FiniteDomains:
             exists = build.compare(value, "!=", ir.NoneValue(type=value.type, span=value.span))
             for tests, part in self._extract(binder, pattern.operand, build.unwrapped(value)):
                 yield [exists, *tests], part
-        elif isinstance(pattern, ir.Construct):
+        elif isinstance(pattern, ir.Construct) and isinstance(pattern.type, ty.Record):
             for (name, _), field in zip(ty.fields(self._spec, pattern.type), pattern.fields, strict=True):
                 yield from self._extract(binder, field, ir.FieldOf(value, name, type=field.type, span=value.span))
 

@@ -87,8 +87,9 @@ class Notations:
     def of_field(self, record: ty.Type, field: str) -> Notation:
         product = self._written.types.products[ty.show(record)]
         key = field_key(product, field)
-        is_record = isinstance(product, Record)
-        return self._of_type(self._ty.field(product, str(key)) if is_record else product.items[int(key) - 1])
+        if isinstance(product, Record):
+            return self._of_type(self._ty.field(product, str(key)))
+        return self._of_type(product.items[int(key) - 1])
 
     def sentinel(self, option: ty.Type, notation: Notation) -> Atom:
         """Return the value for none. If the notation has none, any value outside of the option's item type will do."""
@@ -125,8 +126,8 @@ class Notations:
                 return set_notation(self.common(*items))
             case ir.SeqLiteral(items):
                 return function_notation(PLAIN, self.common(*items))
-            case ir.SetOf() if (whole := keyed_by(expr)) is not None:
-                return set_notation(self.of(whole).keys)
+            case ir.SetOf() if (function := keyed_by(expr)) is not None:
+                return set_notation(self.of(function).keys)
             case ir.SetOf(item=item):
                 self.note_binders(expr)
                 return set_notation(self.of(item))

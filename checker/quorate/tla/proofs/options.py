@@ -88,11 +88,11 @@ class OptionRemover:
             case ir.WithField(whole, field, value):
                 item = self.rewrite(value, self._notations.of_field(expr.type, field))
                 return rebuild(expr, [self.rewrite(whole), item])
-            case ir.Construct(values):
-                fields = (self._notations.of_field(expr.type, name) for name, _ in ty.fields(self._spec, expr.type))
+            case ir.Construct(values, type=ty.Record() as record):
+                fields = (self._notations.of_field(record, name) for name, _ in ty.fields(self._spec, record))
                 return rebuild(expr, [*map(self.rewrite, values, fields)])
-            case ir.SetOf() if (whole := keyed_by(expr)) is not None:
-                return self._keys(whole)
+            case ir.SetOf() if (function := keyed_by(expr)) is not None:
+                return self._keys(function)
             case ir.Binary():
                 return self._binary(expr)
             case ir.Not(operand):
@@ -145,6 +145,7 @@ class OptionRemover:
         """Return the positions of a sequence, or the keys at which a map has a value."""
         key_type, value_type = ty.component_types(whole.type)
         keys, notation = ty.Set(key_type), self._notations.of(whole)
+        among: ir.Expr | None
         match whole:
             case ir.MapOf(key, ir.If(ir.Binary("in", ir.Local(uid=uid), among), ir.Lift(), ir.NoneValue())) if (
                 uid == key.uid
@@ -291,6 +292,7 @@ class OptionRemover:
         return choice(self._has_value(option), self.rewrite(some), self.rewrite(if_none))
 
     def _equal_by_fields(self, value: ir.Expr, record: ir.Construct) -> ir.Expr:
+        assert isinstance(record.type, ty.Record)
         pairs = zip(ty.fields(self._spec, record.type), record.fields, strict=True)
         is_union = ty.union(self._spec, record.type) is not None
         tests = []

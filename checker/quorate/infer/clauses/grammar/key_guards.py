@@ -52,7 +52,8 @@ class _KeyConditions(Preconditions):
             case ir.Local(uid=uid):
                 return self._types[uid]
             case ir.Read(name):
-                return next(each.type for each in (*self._spec.variables, *self._spec.constants) if each.name == name)
+                variables = {each.name: each.type for each in self._spec.variables}
+                return variables.get(name) or next(each.type for each in self._spec.constants if each.name == name)
             case ir.At(whole) | ir.Unwrap(whole):
                 return ty.component_types(self._declared_type(whole))[-1]
             case ir.FieldOf(ir.Node(type=ty.Record() | ty.Message() as record), field):
