@@ -113,5 +113,9 @@ class TooLarge(Refusal):
     code = "Q1106"
 
 
+class BegunWithTextOrder(Exception):
+    """A search on disk did not begin with TLC's order of values, so the module must be loaded again."""
+
+
 def false_assumption(span: Span | None) -> Undefined:
     return Undefined("this assumption is false", span, "change the constants of the configuration")

@@ -21,7 +21,7 @@ from quorate.tla.resolve.expressions import Definition
 from quorate.tla.resolve.limits import drop_limiting_settings, drop_search_sections
 from quorate.tla.resolve.model import Model, check_hidden_names
 from quorate.tla.resolve.scope_check import find_scope_mistakes
-from quorate.tla.values import Order
+from quorate.tla.word_order import text_order, tlc_order
 
 LAST_NUMBER = 3
 """Where `Nat` ends in the runs in which the translation for a proof is compared with its module."""
@@ -32,7 +32,7 @@ ADDED_ASSUMPTION = "<assumption>"
 class Doubt(Enum):
     """A reason why a result may differ from TLC's: the code, the message and the hint of its warning."""
 
-    TIE = "Q1108", "this result depends on the order of values, so TLC may get another", "make the choice unique"
+    TIE = "Q1108", "this result depends on values that TLC may take in another order", "make the choice unique"
     UNCHECKED = "Q1109", "this assumption cannot be evaluated, so it is not checked", "make sure that it is true"
     HIDING = "Q1110", "this replaces an operator of a library, so TLC may get another result", "use a name of your own"
     WEAKER = "Q1111", "the spec may have weaker fairness than this", "confirm a violation of liveness with the module"
@@ -58,7 +58,7 @@ class LoadedModule:
     ) -> None:
         modules, config = Modules(request.path, request.libraries), read_configuration(request)
         self.sources = sources_of(modules, config)
-        order = Order([config.code, *(each.text.code for each in modules.by_name.values())])
+        order = (text_order if request.has_text_order else tlc_order)(modules, config)
         self.dropped_checks = drop_search_sections(config) if request.for_proof else []
         is_unlimited = request.for_proof and not request.keeps_limits
         self.dropped = drop_limiting_settings(modules, config, order) if is_unlimited else []
