@@ -145,6 +145,16 @@ def test_a_saved_proof_follows_its_configuration_and_can_grow(quorate):
     assert "Price" not in Path("MainProved.tla").read_text()
 
 
+def test_prove_names_a_saved_proof_and_ci_takes_none_of_another_module(quorate):
+    assert quorate("infer Main.tla --write", SEATS)[0] == 0
+    code, said = quorate("prove Main.tla")
+    assert code == 1 and said.endswith("quorate prove MainProved.tla")
+    saved = Path("MainProved.tla")
+    saved.write_text(replaced(saved.read_text(), ("EXTENDS Main", "EXTENDS Integers")))
+    code, said = quorate("ci")
+    assert code == 2 and "does not extend `Main`" in said
+
+
 def test_only_a_saved_proof_is_replaced(quorate):
     Path("MainProved.tla").write_text("mine")
     code, said = quorate("infer Main.tla --write", SEATS)

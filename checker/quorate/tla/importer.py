@@ -72,10 +72,10 @@ class Import:
             self._choices = replace(choices, for_proof=request.for_proof, lemmas=self.module.lemmas)
             self._translation = translate(self._model, self._choices)  # its refusals need no samples
             self._samples.explore(request.without)
+            self._ranges = self._guessed()
             is_reported = bool(self._samples.reference.ambiguous)  # one warning is enough
             finds_ties = not (request.is_kept or is_reported or self._translation.ty.has_known_order())
             self._style = Style(request.unbounded, self._choices.symmetric is not None, finds_ties, request.for_proof)
-            self._ranges = self._guessed()
             self._settle()
 
     @property
