@@ -21,6 +21,7 @@ from quorate.tla.importer import Import
 from quorate.tla.request import Request
 from quorate.verdict import Assurance
 
+from tests.catalogue import SPECS
 from tests.edits import replaced
 from tests.infer.test_lemma_search import OPTIONS
 from tests.prove.proving import spec
@@ -96,6 +97,13 @@ invariant Allowed
     found = repair(spec(text), OPTIONS)
     assert found.proved and "stage[" in found.patch.lemmas[0].text
     assert not repair(spec(replaced(text, ("    require c in granted\n", ""))), OPTIONS).proved
+
+
+@pytest.mark.optimised
+def test_paxos_is_repaired_with_assumed_quorums():
+    text = next(each for each in SPECS if each.name == "paxos.spec").read_text().partition("\nlemma ")[0]
+    assumed = "constant Quorum: Set[Set[Acceptor]]\nassume forall p, q in Quorum: p intersect q != {}"
+    assert repair(spec(replaced(text, ("quorum Quorum of Acceptor", assumed))), OPTIONS).proved
 
 
 def test_assumed_quorums_are_chosen_and_not_listed(tmp_path):

@@ -191,8 +191,6 @@ class _Session:
             for number in range(_MOST_PROVER_ROUNDS):
                 self.stuck = failing[0].name
                 steps: list[Callable[[_Failing], None]] = [fallbacks.reopen, fallbacks.require, fallbacks.enlarge]
-                if number > 0 and patch is not None:
-                    steps.insert(0, partial(fallbacks.reject_undefined, names=patch.names))
                 if number > 0 and all(o.status is Status.UNKNOWN for o in failing):
                     undecided.append((len(failing), patch))
                     self.known, self.undecided = fallbacks.search.needed(), tuple(o.name for o in failing)

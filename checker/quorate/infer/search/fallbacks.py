@@ -130,12 +130,6 @@ class Fallbacks:
         suspects = used or {goal.origin for goal in hard if isinstance(goal.origin, Conjecture)}
         search.reject(search.pools.by_cost(suspects)[-1:])
 
-    def reject_undefined(self, failing: Sequence[ObligationResult], names: Sequence[str]) -> None:
-        """Reject the clauses with partial operations in each new lemma that can be undefined."""
-        undefined = {o.property for o in failing if o.kind == "defined" and o.status is Status.VIOLATED}
-        clauses = (clause for clause, name in zip(self.search.needed(), names, strict=True) if name in undefined)
-        self.search.reject([clause for clause in clauses if not self.plan.evaluator.analysis.total(clause.formula)])
-
     def _goals(self, results: Sequence[ObligationResult], names: Sequence[str]) -> list[InductionGoal]:
         labels = {(o.property, o.action) for o in results}
         lemmas = dict(zip(self.search.needed(), names, strict=True))

@@ -68,15 +68,12 @@ class Operators:
         own = self._names | {case for enum in self.spec.enums for case in enum.values}
         self._hidden = tuple(operation for word, operation in _WORDS.items() if word in own)
         keys = {domain for keys in tables.keys for domain in keys}
-        keys = (
-            keys
-            if any(isinstance(each, ty.Range) and n in keys for each, n in tables.domains.items())
-            else {*keys, *map(tables.domain, tables.quantified)}
-        )
+        ranges = [each for each, domain in tables.domains.items() if isinstance(each, ty.Range) and domain in keys]
+        numbers = ranges or tables.quantified
         self.variables: list[ty.Type] = [
             each
-            for each, domain in tables.domains.items()
-            if isinstance(each, ty.Sort | ty.Order | ty.Quorum) or (isinstance(each, ty.Range) and domain in keys)
+            for each in tables.domains
+            if isinstance(each, ty.Sort | ty.Order | ty.Quorum) or (isinstance(each, ty.Range) and each in numbers)
         ]
         self.quorums: dict[ty.Type, ir.ConstantDecl] = {}
         for each in find_assumed_quorums(self.spec):
