@@ -40,6 +40,11 @@ Next == x < 3000 /\ x' = x + 1 /\ y' = y
 Step == IF x = 2900 THEN x' = x + 1 ELSE Next
 Inv == x < 3000 => ENABLED <<Step>>_<<x, y>>
 -- INVARIANT Inv"""
+PRINTS = r"""VARIABLE x
+Init == x = 0
+Next == x < 3000 /\ PrintT(1 \div (2900 - x)) /\ x' = x + 1
+Inv == x >= 0
+-- INVARIANT Inv"""
 PAIR = "CONSTANTS A, B\nVARIABLE x\nInit == x = 0\nNext == x' = x\n-- INVARIANT Inv\n"
 
 
@@ -55,8 +60,9 @@ PAIR = "CONSTANTS A, B\nVARIABLE x\nInit == x = 0\nNext == x' = x\n-- INVARIANT 
         (ONCE + "Zero", ["--without=Zero"], "Zero"),
         (ONCE + "CONSTRAINT Bound\nBound == 1 \\div (1 - x) > 0", [], "errors in Bound"),
         (OMITS, [], "whether `Step` gives `y` a value"),
+        (PRINTS, [], "errors in printed values"),
     ],
-    ids=["definition", "Nat", "value", "Seq", "deadlock", "without", "constraint", "omission"],
+    ids=["definition", "Nat", "value", "Seq", "deadlock", "without", "constraint", "omission", "print"],
 )
 def test_the_last_line_names_what_the_configuration_violates(text, options, uncovered, quorate):
     assert quorate("check", text)[0] == 1

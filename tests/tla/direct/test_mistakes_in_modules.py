@@ -90,6 +90,7 @@ def test_a_variable_may_be_left_out_where_tlc_does_not_need_it(fairness, tmp_pat
         ("Next", "WF_<<x, y>>(Step)"),
         ("Next", "WF_<<x, y>>(Step) => <>(x = 1)"),
         ("Next", r"[](\A i \in 1..2 : Can(i))"),
+        ("Next", r"[](CanNow(Next) \/ CanNow(Step))"),
     ],
 )
 @pytest.mark.parametrize(("last", "warns"), [("", True), (" /\\ UNCHANGED y", False)])
@@ -99,6 +100,8 @@ Step == IF x < 5000 THEN x' = x + 1 /\\ y' = y ELSE x' = 0{last}
 Next == x' = (x + 1) % 5001 /\\ y' = y
 Spec == x = 0 /\\ y = 0 /\\ [][Next]_<<x, y>> /\\ WF_<<x, y>>({fair})
 Can(i) == i > 0 /\\ ENABLED <<Step>>_<<x, y>>
+Able(A) == ENABLED <<A>>_<<x, y>>
+CanNow(B) == Able(y = 0 /\\ B)
 Low == x <= 5000
 P == {claim}
 -- SPECIFICATION Spec PROPERTY P CONSTRAINT Low"""

@@ -142,7 +142,7 @@ def _fold(m: Machine, t: Term, loose: bool) -> Code:
     def run(frame: Frame) -> Any:
         def differs() -> bool:
             with suppress(Undefined, Unsupported):
-                return bool(folded(frame, items[::-1]) != result)
+                return any(folded(frame, order) != result for order in (items[::-1], [*items[1:], items[0]]))
             return True
 
         result = folded(frame, items := m.sorted(members(frame)))

@@ -7,11 +7,12 @@ this test.
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
+from functools import cache
 from typing import NamedTuple, TypeAlias
 
 from quorate.source import Span
 from quorate.tla.resolve.closures import Closure
-from quorate.tla.resolve.expressions import Definition, Level, Op
+from quorate.tla.resolve.expressions import Definition, Expr, Level, Op
 
 _Mapped: TypeAlias = Mapping[Definition, str]
 """The variables of the instance whose `ENABLED` chooses their values, with their names."""
@@ -27,13 +28,26 @@ class Omission(NamedTuple):
     span: Span | None
 
 
+class _Visit(NamedTuple):
+    """`mapped` is None outside of `ENABLED`. Each of the calls of `recursions` on the way is entered only once."""
+
+    formula: Closure
+    mapped: _Mapped | None = None
+    recursions: frozenset[Expr] = frozenset()
+
+
 def find_omissions(formulas: Iterable[Closure]) -> Iterator[Omission]:
     """Yield an omission for each `<<A>>_v` under `ENABLED`, `WF` or `SF` in these formulas that may have one."""
-    todo: list[tuple[Closure, _Mapped | None]] = [(formula, None) for formula in formulas]
-    seen = set[object]()
-    for formula, mapped in todo:  # the list grows; `mapped` is None outside of `ENABLED`
-        key = formula.expr, mapped is None, *(argument.expr for argument in formula.arguments())
-        if key in seen or not formula.primes:
+    todo = [_Visit(formula) for formula in formulas]
+    numbers, seen = dict[object, int](), set[object]()
+
+    @cache
+    def identify(closure: Closure) -> int:
+        """Return the same number for the same expression with the same arguments."""
+        return numbers.setdefault((closure.expr, *map(identify, closure.arguments())), len(numbers))
+
+    for formula, mapped, recursions in todo:  # the list grows
+        if (key := (identify(formula), mapped is None)) in seen or not formula.primes:
             continue
         seen.add(key)
         if formula.op in _ENABLING:
@@ -41,13 +55,23 @@ def find_omissions(formulas: Iterable[Closure]) -> Iterator[Omission]:
         if formula.op is Op.ANGLE and mapped is not None:
             action, unchanged = formula.parts
             if missing := _unassigned(action, unchanged.parts[0].variables(mapped, primed=False), mapped):
-                called = action.expr.data
-                subject = f"`{called.name}`" if isinstance(called, Definition) else "this action"
-                yield Omission(subject, min(missing), formula.expr.span)
-        inner = _behind(formula)
-        todo += ((part, mapped) for part in ([inner] if inner else formula.parts))
-        if formula.op is Op.LAMBDA and isinstance(formula.expr.data, Definition):
-            todo.append((Closure(formula.expr.data.body, formula.env), mapped))
+                yield Omission(_subject(action), min(missing), formula.expr.span)
+        inner = None if formula.expr in recursions else _behind(formula)
+        if formula.op is Op.LAMBDA and isinstance(formula.expr.data, Definition) and formula.expr not in recursions:
+            inner = Closure(formula.expr.data.body, formula.env)
+        if inner and formula.expr.facts.recursions:
+            recursions |= {formula.expr}
+        todo += (_Visit(part, mapped, recursions) for part in ([inner] if inner else formula.parts))
+
+
+def _subject(action: Closure) -> str:
+    """Return the name of an action for a message. That of a conjunction is that of its only action."""
+    if action.op is Op.BOUND and (argument := action.behind()):
+        return _subject(argument)
+    actions = [part for part in action.parts if part.level is Level.ACTION] if action.op is Op.AND else []
+    if len(actions) == 1:
+        return _subject(actions[0])
+    return f"`{action.expr.data.name}`" if isinstance(action.expr.data, Definition) else "this action"
 
 
 def _behind(closure: Closure) -> Closure | None:

@@ -12,7 +12,7 @@ from quorate.support.frozen import frozen
 from quorate.tla.configuration import Word
 from quorate.tla.errors import BadConfiguration, Refusal, TooLarge, Unsupported, UnsupportedProperty
 from quorate.tla.resolve.closures import Closure, is_liveness
-from quorate.tla.resolve.expressions import Level, Op
+from quorate.tla.resolve.expressions import Definition, Expr, Level, Op, reachable_from
 from quorate.tla.resolve.model import Model, conjuncts
 from quorate.tla.resolve.omissions import Omission, find_omissions
 from quorate.tla.translate import logic, properties
@@ -28,7 +28,7 @@ from quorate.tla.translate.schedule import scheduled
 from quorate.tla.translate.statements import Statement, Verb, nested
 from quorate.tla.translate.terms import TRUE, Term
 from quorate.tla.translate.types import Types
-from quorate.tla.values import Value
+from quorate.tla.values import PRINTING, Value
 
 _MOST_PASSES = 60
 
@@ -79,12 +79,21 @@ class Translation:
     """The properties whose liveness a translation for a proof lacks."""
 
     def find_omissions(self) -> list[Omission]:
-        """Return the actions that may leave out a variable of a subscript, in the formulas that are translated."""
+        """Return the actions that may leave out a variable of a subscript."""
+        return [*dict.fromkeys(find_omissions(self._translated_formulas()))]
+
+    def drops_printed_values(self) -> bool:
+        """Whether a `Print` or a `PrintT` shows more than a literal. TLC evaluates that, and the spec does not."""
+        parts = reachable_from([formula.expr for formula in self._translated_formulas()])
+        calls = (x for x in parts if isinstance(x, Expr) and isinstance(x.data, Definition) and not x.data.span)
+        return any(x.data.name in PRINTING and not (x.args and x.args[0].op is Op.LITERAL) for x in calls)
+
+    def _translated_formulas(self) -> list[Closure]:
         model, config, behaviour = self.model, self.model.config, self.model.behaviour()
         words = (*config.invariants, *config.properties, *config.constraints, *config.action_constraints)
         named = [model.named(word) for word in words if word.text not in self.left_out]
         assumed = behaviour.others if self.fairness or self.has_temporal_assumptions else []
-        return [*dict.fromkeys(find_omissions([*behaviour.inits, behaviour.next, *assumed, *named]))]
+        return [*behaviour.inits, behaviour.next, *assumed, *named]
 
 
 def translate(model: Model, choices: Choices) -> Translation:

@@ -124,12 +124,15 @@ BINDER(choose)
 }
 
 /* The parts are the names of an element and of the result so far, the first result, the set, and the body. */
-HOT Value fold_elements(Machine *m, const Node *n, bool is_backwards)
+/* ROTATED begins with the second element, so each has another position, also the middle one. */
+typedef enum { FORWARDS, BACKWARDS, ROTATED } Direction;
+
+HOT Value fold_elements(Machine *m, const Node *n, Direction direction)
 {
     Value *item = &m->registers[n->a->reg], *so_far = &m->registers[n->b->reg], outer[] = {*item, *so_far};
     Value set = evaluate_set(m, n->parts[3]), v = evaluate(m, n->parts[2]);
     for (uint32_t i = 0, count = length_of(set); i < count; i++) {
-        *item = items_of(set)[is_backwards ? count - 1 - i : i];
+        *item = items_of(set)[direction == FORWARDS ? i : direction == BACKWARDS ? count - 1 - i : (i + 1) % count];
         *so_far = v;
         spend(m, 2);
         v = evaluate(m, n->parts[4]);
@@ -139,17 +142,20 @@ HOT Value fold_elements(Machine *m, const Node *n, bool is_backwards)
     return v;
 }
 
-static Value fold_backwards(Machine *m, const Node *n) { return fold_elements(m, n, true); }
+static Value fold_backwards(Machine *m, const Node *n) { return fold_elements(m, n, BACKWARDS); }
+static Value fold_rotated(Machine *m, const Node *n) { return fold_elements(m, n, ROTATED); }
 
 /* TLC sorts the set of a fold with `detail`. For the others it lists products and their unions in an order of its own. */
 OPERATION(fold)
 {
-    Value v = fold_elements(m, n, false), set = evaluate(m, n->parts[3]);
+    Value v = fold_elements(m, n, FORWARDS), set = evaluate(m, n->parts[3]);
     if (!length_of(set)) return v;
     bool is_sorted = n->detail || !(known_order.has_lazy_unions || kind_of(items_of(set)[length_of(set) - 1]) >= SET_KIND);
     if (!seeks_tie(m, n, set, is_sorted)) return v;
     if (!has_remark(n, ORDER)) remark(n, ORDER);
-    if (attempt(m, fold_backwards, n) != v) remark(n, is_sorted && has_known_order(m, set) ? TIE : TIE | AMBIGUOUS);
+    bool is_known = is_sorted && has_known_order(m, set);
+    if (attempt(m, fold_backwards, n) != v || (!is_known && length_of(set) > 2 && attempt(m, fold_rotated, n) != v))
+        remark(n, is_known ? TIE : TIE | AMBIGUOUS);
     return v;
 }
 
