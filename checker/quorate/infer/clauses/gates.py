@@ -7,6 +7,7 @@ from enum import IntEnum
 from functools import partial, reduce
 from typing import Any, TypeAlias
 
+from quorate.infer.clauses.large_numbers import encode_number
 from quorate.infer.clauses.tables import Subsets, Tables, Tabulated, Untabulated, is_scalar
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis
@@ -83,6 +84,17 @@ class CopyWires(tuple[Wires, ...]):
         return copy
 
 
+class FilteredWires(tuple[Wires, ...]):
+    """A record from a set comprehension, with the gates that are true because it has passed the filter."""
+
+    known: frozenset[int]
+
+    def __new__(cls, fields: Iterable[Wires], known: frozenset[int]) -> FilteredWires:
+        record = super().__new__(cls, fields)
+        record.known = known
+        return record
+
+
 class GateList:
     """A growing circuit. A gate is its position in `listed`, and equal gates are made only once."""
 
@@ -103,9 +115,9 @@ class GateList:
         return number
 
     def constant(self, number: int) -> int:
-        if not -128 <= number < 128:
+        if (cell := encode_number(int(number), self.tables.landmarks)) is None:
             raise Untabulated
-        return self.gate(Gate.CONSTANT, int(number))
+        return self.gate(Gate.CONSTANT, cell)
 
     # --- truth values
 
@@ -213,30 +225,41 @@ class GateList:
             return self._read_set(stored, type_.item, keys)
 
         def at(key: Wires) -> Wires:
-            if isinstance(type_, ty.Map) and isinstance(type_.key, ty.Record):
-                union = ty.union(self.spec, type_.key)
-                key = self._position(union, key) if union else self._record_position(type_.key, key)
+            if isinstance(type_, ty.Map) and not is_scalar(type_.key):
+                key = self._position(type_.key, key)
             return self.read(stored.parts[0], (*keys, key))
 
         return SequenceWires(self._load(stored, keys), at) if isinstance(type_, ty.Seq) else at
+
+    def _position(self, type_: ty.Type, value: Wires) -> int:
+        """The number of values of a type that come before this one."""
+        if isinstance(type_, ty.Option):
+            if value.item is None:
+                return FALSE
+            return int(
+                self.select(value.present, self.gate(Gate.ADD, TRUE, self._position(type_.item, value.item)), FALSE)
+            )
+        if isinstance(type_, ty.Record):
+            union = ty.union(self.spec, type_)
+            return self._union_position(union, value) if union else self._record_position(type_, value)
+        return self.gate(Gate.SUBTRACT, value, self.gate(Gate.LEAST, self.tables.domain(type_)))
 
     def _record_position(self, record: ty.Record, value: Wires) -> int:
         """The number of values of a record of scalars that come before this one."""
         found = FALSE
         for (_, part), item in zip(ty.fields(self.spec, record), value, strict=True):
-            domain = self.tables.domain(part)
-            own = self.gate(Gate.SUBTRACT, item, self.gate(Gate.LEAST, domain))
-            found = self.gate(Gate.ADD, self.gate(Gate.MULTIPLY, found, self.gate(Gate.ELEMENTS, domain)), own)
+            count = self.gate(Gate.ELEMENTS, self.tables.domain(part))
+            found = self.gate(Gate.ADD, self.gate(Gate.MULTIPLY, found, count), self._position(part, item))
         return found
 
-    def _position(self, union: UnionDecl, value: Wires) -> int:
+    def _union_position(self, union: UnionDecl, value: Wires) -> int:
         """The number of values of a union of scalars that come before this one."""
         found: Wires = None
         before = FALSE
         for member, part in zip(union.members.values(), value[1:], strict=True):
             domain = self.tables.domain(member)
             if part.item is not None:
-                own = self.gate(Gate.SUBTRACT, part.item, self.gate(Gate.LEAST, domain))
+                own = self._position(member, part.item)
                 found = self.select(part.present, self.gate(Gate.ADD, before, own), found)
             before = self.gate(Gate.ADD, before, self.gate(Gate.ELEMENTS, domain))
         return int(found)

@@ -12,9 +12,11 @@ from collections.abc import Iterable
 from dataclasses import replace
 from typing import assert_never
 
+from quorate.infer.clauses.large_numbers import find_landmarks
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.transit import stores
+from quorate.language.traverse import reached
 from quorate.support.frozen import frozen
 
 MOST_KEYS = 6  # as in circuit.h
@@ -58,6 +60,7 @@ class Tables:
 
     def __init__(self, spec: ir.Spec) -> None:
         self.spec = spec
+        self.landmarks = find_landmarks(spec)
         self.keys: list[tuple[int, ...]] = []
         """For each table, the domains of its keys."""
         self.values: list[int] = []
@@ -83,6 +86,12 @@ class Tables:
         """The number of tables after those of the variables, and after those of the constants."""
         self.members = {q.name: self._tabulate(ty.Map(ty.Quorum(q.name), ty.Set(q.of)), ()) for q in spec.quorums}
         """For each kind of quorums, the members of each quorum."""
+        claims = tuple(p for p in spec.properties if p.kind in ("invariant", "lemma", "step"))
+        bound = (part for part in reached(spec, claims) if isinstance(part, ir.Binder) and part.domain is None)
+        self.quantified = [*dict.fromkeys(each.type for each in bound if isinstance(each.type, ty.Range))]
+        """The ranges over which the properties quantify."""
+        for numbers in self.quantified:
+            self._add_domain(numbers)
 
     def of_variable(self, name: str) -> list[Tabulated]:
         """The values that a variable of the spec is unpacked to."""
@@ -91,7 +100,7 @@ class Tables:
 
     def domain(self, type_: ty.Type | Subsets) -> int:
         """The domain of the values of a type. Raises Untabulated if it has none."""
-        if type_ not in self.domains or isinstance(type_, ty.Record):
+        if type_ not in self.domains or isinstance(type_, ty.Record | ty.Option):
             raise Untabulated
         return self.domains[type_]
 
@@ -104,17 +113,24 @@ class Tables:
         return len(self.keys)
 
     def _by_parts(self, type_: ty.Type) -> Tabulated | None:
-        """A map whose keys are a union or a record of scalars. Its domain numbers these keys in their order."""
-        if not isinstance(type_, ty.Map) or not isinstance(type_.key, ty.Record):
+        """Return a map whose keys are a union or a record of scalars, or None for another type."""
+        if not isinstance(type_, ty.Map):
             return None
-        union = ty.union(self.spec, type_.key)
-        parts = (union.members if union and union.untagged else dict(ty.fields(self.spec, type_.key))).values()
+        key = type_.key.item if isinstance(type_.key, ty.Option) else type_.key
+        if not isinstance(key, ty.Record):
+            return None
+        union = ty.union(self.spec, key)
+        parts = (union.members if union and union.untagged else dict(ty.fields(self.spec, key))).values()
         if not union and (len(parts) > _MOST_FIELDS or any(isinstance(part, ty.Range) for part in parts)):
             return None
         for part in parts:
             self._add_domain(part)
+        return self._numbered(type_, ())
+
+    def _numbered(self, type_: ty.Map, keys: tuple[int, ...]) -> Tabulated:
+        """Return a map whose keys are not scalars. Its domain numbers these keys in their order."""
         domain = self.domains.setdefault(type_.key, len(self.domains))
-        return Tabulated(type_, 0, domain, (self._tabulate(type_.value, (domain,)),))
+        return Tabulated(type_, 0, domain, (self._tabulate(type_.value, (*keys, domain)),))
 
     def _add_domain(self, domain: ty.Type | Slots) -> int:
         if not isinstance(domain, Slots) and (not is_scalar(domain) or isinstance(domain, ty.Int)):
@@ -140,6 +156,9 @@ class Tables:
                 return Tabulated(
                     type_, parts=tuple(self._tabulate(part, keys) for _, part in ty.fields(self.spec, type_))
                 )
+            case ty.Map(ty.Option(item)):
+                self._add_domain(item)
+                return self._numbered(type_, keys)
             case ty.Map(key, value):
                 domain = self._add_domain(key)
                 return Tabulated(type_, 0, domain, (self._tabulate(value, (*keys, domain)),))

@@ -6,6 +6,7 @@ import itertools
 from collections.abc import Iterator
 from dataclasses import replace
 
+from quorate.infer.clauses.assumed_quorums import find_assumed_quorums
 from quorate.infer.clauses.grammar.phrases import ExpressionMaker, Operator
 from quorate.infer.clauses.grammar.usage import Usage, is_alias
 from quorate.infer.clauses.tables import Tables, is_scalar
@@ -24,6 +25,8 @@ GUARD = 1
 """The extra cost of an option that must have a value."""
 ZERO = 2
 """The cost of a number, or of the least element of an order."""
+SOME_ENTRY = 3
+"""The extra cost of the test that some entry of a sequence has a value in one field."""
 IN_TRANSIT = 4
 """The cost of an atom about the copies or the order of messages."""
 
@@ -40,6 +43,7 @@ class Operators:
     """The operators of one spec. `variables` has the types over which clauses quantify.
 
     `messages` has the set over which a variable for a message or a record ranges. For a record, it is the first one.
+    `quorums` has the same for a variable for an assumed quorum, and `sets` has both.
     """
 
     def __init__(self, tables: Tables, make: ExpressionMaker, usage: Usage) -> None:
@@ -64,12 +68,18 @@ class Operators:
         own = self._names | {case for enum in self.spec.enums for case in enum.values}
         self._hidden = tuple(operation for word, operation in _WORDS.items() if word in own)
         keys = {domain for keys in tables.keys for domain in keys}
+        ranges = [each for each, domain in tables.domains.items() if isinstance(each, ty.Range) and domain in keys]
+        numbers = ranges or tables.quantified
         self.variables: list[ty.Type] = [
             each
-            for each, domain in tables.domains.items()
-            if isinstance(each, ty.Sort | ty.Order | ty.Quorum) or (isinstance(each, ty.Range) and domain in keys)
+            for each in tables.domains
+            if isinstance(each, ty.Sort | ty.Order | ty.Quorum) or (isinstance(each, ty.Range) and each in numbers)
         ]
-        self.variables += self.messages
+        self.quorums: dict[ty.Type, ir.ConstantDecl] = {}
+        for each in find_assumed_quorums(self.spec):
+            self.quorums.setdefault(ty.Set(each.of), each.constant)
+        self.sets: dict[ty.Type, ir.VariableDecl | ir.ConstantDecl] = {**self.messages, **self.quorums}
+        self.variables += self.sets
 
     def all(self) -> Iterator[Operator]:
         make = self._make
@@ -77,7 +87,7 @@ class Operators:
         for path in self._definitions():
             yield from self._parts(path)
         declared: list[ir.VariableDecl | ir.ConstantDecl] = [v for v in self._stored if not v.holds_messages]
-        declared += self._given
+        declared += (each for each in self._given if each not in self.quorums.values())
         for each in declared:
             if each.name in self._tables.roots and not any(isinstance(t, ty.Message) for t in ty.types_in(each.type)):
                 yield from self._parts(Operator((), make.read(each), each.type, READ))
@@ -86,6 +96,10 @@ class Operators:
             yield from self._fields(Operator((message,), make.local(message), kind, FIELD))
         for quorum in self.spec.quorums:
             item, whole = make.binder(quorum.of), make.binder(ty.Quorum(quorum.name))
+            inside = build.compare(make.local(item), "in", make.local(whole))
+            yield self._with_heads(Operator((item, whole), inside, ty.Bool(), 1))
+        for type_ in self.quorums:
+            item, whole = make.binder(ty.component_types(type_)[0]), make.binder(type_)
             inside = build.compare(make.local(item), "in", make.local(whole))
             yield self._with_heads(Operator((item, whole), inside, ty.Bool(), 1))
         for record in self.spec.records:
@@ -128,6 +142,11 @@ class Operators:
         is_computed = bool(keys) and all(isinstance(each, ir.Divide | ir.Call) for each in keys)
         return [ty.Int() if is_computed and isinstance(each, ty.Range) else each for each in types]
 
+    def is_message(self, type_: ty.Type) -> bool:
+        """Whether it is a kind of messages, or the union of records that a module of TLA+ has in their place."""
+        union = ty.union(self.spec, type_)
+        return isinstance(type_, ty.Message) or (type_ in self.messages and union is not None and union.untagged)
+
     def _is_long(self, kind: ty.Message | ty.Record) -> bool:
         """Whether one variable for an item is better than one for each field."""
         if union := ty.union(self.spec, kind):
@@ -148,8 +167,12 @@ class Operators:
         values += [(ty.Enum(enum.name), i, 0) for enum in spec.enums for i in range(len(enum.values))]
         values += [(ty.Sort(name), 0, 0) for name in spec.fixed_sizes]
         written = everything((spec.actions, spec.procedures, spec.definitions, spec.variables))
-        numbers = {0, *(int(e.value) for e in written if isinstance(e, ir.Const) and isinstance(e.type, ty.Int))}
-        values += [(ty.Int(), number, ZERO) for number in sorted(numbers) if abs(number) < 100]
+        numbers = {
+            0,
+            *self._tables.landmarks,
+            *(int(e.value) for e in written if isinstance(e, ir.Const) and isinstance(e.type, ty.Int)),
+        }
+        values += [(ty.Int(), number, ZERO) for number in sorted(numbers)]
         return (Operator((), self._make.constant(type_, value), type_, cost) for type_, value, cost in values)
 
     def _definitions(self) -> Iterator[Operator]:
@@ -187,7 +210,7 @@ class Operators:
             if isinstance(type_, ty.Seq):
                 length = ir.Length(path.expr, type=ty.erased(key_type), span=span)
                 yield self._with_heads(replace(path, expr=length, type=key_type))
-                yield from [self._in_queue(path, length, item_type)] if isinstance(key_type, ty.Range) else []
+                yield from self._in_queue(path, length, item_type) if isinstance(key_type, ty.Range) else ()
             entry = ir.At(path.expr, make.local(key), type=ty.erased(item_type), span=span)
             guards = (*path.guards, *make.guards(entry))
             yield from self._parts(Operator((*path.parameters, key), entry, item_type, path.cost, guards))
@@ -220,13 +243,19 @@ class Operators:
                     some = build.quantified("exists", (item,), build.all_of((*each.guards, test)))
                     yield self._with_heads(Operator(each.parameters, some, ty.Bool(), each.cost, path.guards))
 
-    def _in_queue(self, path: Operator, length: ir.Expr, type_: ty.Type) -> Operator:
-        """`x in s` for a sequence, in the form that the elaborator gives it."""
+    def _in_queue(self, path: Operator, length: ir.Expr, type_: ty.Type) -> Iterator[Operator]:
+        """Yield `x in s` for a sequence, in the form that the elaborator gives it, and the same for each field."""
         make, span = self._make, self._make.span
         place = make.binder(ty.Int(), ir.Interval(make.constant(ty.Int(), 1), length, type=ty.Set(ty.Int()), span=span))
-        item, entry = make.binder(type_), ir.At(path.expr, make.local(place), type=ty.erased(type_), span=span)
-        test = build.quantified("exists", (place,), build.compare(entry, "==", make.local(item)))
-        return self._with_heads(Operator((*path.parameters, item), test, ty.Bool(), path.cost, path.guards))
+        entry = ir.At(path.expr, make.local(place), type=ty.erased(type_), span=span)
+        parts: list[tuple[ir.Expr, ty.Type, int]] = [(entry, type_, path.cost)]
+        if isinstance(type_, ty.Record) and not ty.union(self.spec, type_):
+            for name, part in ty.fields(self.spec, type_):
+                parts.append((ir.FieldOf(entry, name, type=ty.erased(part), span=span), part, path.cost + SOME_ENTRY))
+        for stored, part, cost in parts:
+            value = make.binder(part)
+            test = build.quantified("exists", (place,), build.compare(stored, "==", make.local(value)))
+            yield self._with_heads(Operator((*path.parameters, value), test, ty.Bool(), cost, path.guards))
 
     def _fields(self, path: Operator) -> Iterator[Operator]:
         assert isinstance(path.type, ty.Record | ty.Message)
@@ -236,12 +265,15 @@ class Operators:
             for name, part in fields:
                 yield from self._parts(replace(path, expr=parts[name], type=part))
             return
+        is_message = self.is_message(path.type) and isinstance(path.expr, ir.Local)
+        cost = path.cost + (0 if is_message else GUARD)
         for number, case in enumerate(union.cases):
             test = build.compare(parts[ty.CASE], "==", make.constant(fields[0][1], number))
             yield self._with_heads(replace(path, expr=test, type=ty.Bool()))
             for name, part in case:
                 value = parts[name] if isinstance(part, ty.Option) else build.unwrapped(parts[name])
-                yield from self._parts(Operator(path.parameters, value, part, path.cost + GUARD, (*path.guards, test)))
+                inner = Operator(path.parameters, value, part, cost, (*path.guards, test))
+                yield from self._fields(inner) if is_message and isinstance(part, ty.Record) else self._parts(inner)
 
     def _patterns(self, variable: ir.VariableDecl, kind: ty.Message) -> Iterator[Operator]:
         """`sent M(x, _) from y` and its like. Those that leave out fields of long messages cost more."""
