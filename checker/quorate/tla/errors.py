@@ -47,6 +47,12 @@ class MissingModule(BadModule):
         self.name = name
 
 
+class BadAlgorithm(Refusal):
+    """The algorithm in a comment is not valid PlusCal."""
+
+    code = "Q1130"
+
+
 class BadConfiguration(Refusal):
     """The configuration is missing or invalid, or does not fit the module."""
 

@@ -1,0 +1,130 @@
+"""The rules for where a label is required. A missing one is added or reported."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+from itertools import count
+
+from quorate.source import did_you_mean
+from quorate.tla.errors import BadAlgorithm
+from quorate.tla.pluscal import syntax as s
+from quorate.tla.pluscal.macros import check_argument_count
+from quorate.tla.pluscal.options import Options
+from quorate.tla.pluscal.tokens import Token
+
+
+def add_labels(algorithm: s.Algorithm, options: Options) -> s.Algorithm:
+    """Return the algorithm with all required labels, and each call joined with the jump after it.
+
+    Labels are added if an option says so, or if there are neither processes nor labels. Raises BadAlgorithm.
+    """
+    taken = {label.name.text for routine in algorithm.routines for label in routine.labels}
+    names = (name for number in count(1) if (name := f"{options.label_root}{number}") not in taken)
+    may_add = options.adds_labels or not (taken or algorithm.processes)
+
+    def label_routine(routine: s.Routine) -> s.Body:
+        labeller = _Labeller(algorithm, routine, names if may_add else None)
+        return labeller.label(routine.body, frozenset(), "it is the first statement", is_in_with=False)[0]
+
+    return algorithm.with_bodies(label_routine)
+
+
+def _join_calls(body: s.Body) -> s.Body:
+    statements = list[s.Statement]()
+    for statement in body:
+        previous = statements[-1] if statements else None
+        is_jump = isinstance(statement, s.Return | s.Goto) and not statement.label
+        if is_jump and isinstance(previous, s.Call) and not previous.then:
+            assert isinstance(statement, s.Return | s.Goto)
+            statements[-1] = replace(previous, then=statement)
+        else:
+            statements.append(statement)
+    return tuple(statements)
+
+
+class _Labeller:
+    def __init__(self, algorithm: s.Algorithm, routine: s.Routine, new_names: Iterator[str] | None) -> None:
+        self._procedures = {procedure.name.text: procedure for procedure in algorithm.procedures}
+        self._routine, self._new_names = routine, new_names
+
+    def label(
+        self, body: s.Body, assigned: frozenset[str], reason: str | None, *, is_in_with: bool
+    ) -> tuple[s.Body, frozenset[str]]:
+        """Return the labelled body, and the variables that its last step may have assigned.
+
+        The step has `assigned` some variables before the body. `reason` says why the first statement needs a label.
+        """
+        statements = list[s.Statement]()
+        for statement in _join_calls(body):
+            targets = self._targets(statement)
+            if isinstance(statement, s.While):
+                reason = "it is a loop"
+            elif not reason and (repeated := assigned & targets):
+                reason = f"its step has already assigned `{min(repeated)}`"
+            if is_in_with:
+                self._refuse_label(statement, reason)
+            elif reason and not statement.label:
+                statement = replace(statement, label=self._new_label(statement, reason))
+            if statement.label:
+                assigned = frozenset()
+            if isinstance(statement, s.Compound):
+                is_inside = is_in_with or isinstance(statement, s.With)
+                branches = [self.label(inner, assigned, None, is_in_with=is_inside) for inner in statement.bodies]
+                statement = replace(statement, bodies=tuple(inner for inner, _ in branches))
+                if not isinstance(statement, s.While):
+                    assigned = assigned.union(*(variables for _, variables in branches))
+            else:
+                assigned |= targets
+            reason = _reason_after(statement)
+            statements.append(statement)
+        return tuple(statements), assigned
+
+    def _new_label(self, statement: s.Statement, reason: str) -> s.Label:
+        if self._new_names is None:
+            hint = "put one before it, such as `Step:`, or have all added with the comment `PlusCal options (label)`"
+            raise BadAlgorithm(f"this statement needs a label, because {reason}", statement.span, hint)
+        return s.Label(Token(next(self._new_names), statement.span))
+
+    @staticmethod
+    def _refuse_label(statement: s.Statement, reason: str | None) -> None:
+        hint = "move the statement out of the `with`"
+        if statement.label:
+            raise BadAlgorithm("`with` cannot contain a label", statement.label.name.span, hint)
+        if reason:
+            message = f"this statement needs a label, because {reason}, but `with` cannot contain one"
+            raise BadAlgorithm(message, statement.span, hint)
+
+    def _targets(self, statement: s.Statement) -> frozenset[str]:
+        """Return the variables that a statement assigns at a point where no label can be put before them."""
+        match statement:
+            case s.Assign(assignments=assignments):
+                return frozenset(assignment.variable.text for assignment in assignments)
+            case s.With(bodies=bodies):
+                inner = (each for each in s.walk(bodies[0]) if not isinstance(each, s.Compound))
+                return frozenset[str]().union(*map(self._targets, inner))
+            case s.Return():
+                if not isinstance(self._routine, s.Procedure):
+                    hint = "to end a process or the algorithm, write `goto Done`"
+                    raise BadAlgorithm("`return` is outside of a procedure", statement.span, hint)
+                return frozenset(binding.name.text for binding in self._routine.declarations)
+            case s.Call(procedure=name, then=then):
+                if (procedure := self._procedures.get(name.text)) is None:
+                    hint = did_you_mean(name.text, self._procedures) or "define it, or call a macro without `call`"
+                    raise BadAlgorithm(f"there is no procedure `{name.text}`", name.span, hint)
+                check_argument_count(name, len(procedure.parameters), len(statement.arguments))
+                if isinstance(then, s.Return):
+                    return self._targets(then)
+                if procedure is self._routine:
+                    return frozenset(binding.name.text for binding in procedure.declarations)
+        return frozenset()
+
+
+def _reason_after(statement: s.Statement) -> str | None:
+    """Return why the next statement needs a label, if it does."""
+    if isinstance(statement, s.While) or not s.may_end_step(statement):
+        return None
+    keyword = f"`{type(statement).__name__.lower()}`"
+    if isinstance(statement, s.Compound):
+        return f"the {keyword} before it contains a label, `goto`, `call` or `return`"
+    return f"it follows {keyword}"

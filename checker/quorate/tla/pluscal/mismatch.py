@@ -1,0 +1,38 @@
+"""The warning about a translation that is not known to be that of its algorithm."""
+
+from __future__ import annotations
+
+import shlex
+
+from quorate.source import Diagnostic, Severity, Span
+from quorate.support.frozen import frozen
+from quorate.tla.pluscal.options import FairnessOption
+
+
+@frozen
+class Mismatch:
+    """At most one of the details is given.
+
+    `name` is the first definition or variable that differs. If only the `fairness` differs, and is that of this option,
+    `pcal` may have had the option on its command line. `error` says why the algorithm cannot be translated.
+    """
+
+    span: Span
+    name: str = ""
+    fairness: FairnessOption | None = None
+    error: str = ""
+
+    @property
+    def warning(self) -> Diagnostic:
+        command = shlex.join(["quorate", "pluscal", self.span.source.name])
+        hint = f"run `{command}`, or check the algorithm with `--retranslate`"
+        message = "the translation differs from its algorithm" + (f" in `{self.name}`" if self.name else "")
+        if self.fairness:
+            message = (
+                f"the translation has the fairness of `pcal -{self.fairness.value}`, and not that of its algorithm"
+            )
+            hint = f"if you want that fairness, add the comment `PlusCal options ({self.fairness.value})`; or {hint}"
+        elif self.error:
+            message = f"the translation cannot be compared with its algorithm: {self.error}"
+            hint = f"correct the algorithm, and run `{command}`"
+        return Diagnostic("Q1131", message, self.span, hint, severity=Severity.WARNING)

@@ -1,0 +1,165 @@
+"""Renames the labels, routines and local variables whose names are ambiguous, since a module has only one scope."""
+
+from __future__ import annotations
+
+from collections import Counter
+from dataclasses import replace
+from enum import IntEnum
+from typing import TypeVar
+
+from quorate.source import did_you_mean
+from quorate.support.frozen import frozen
+from quorate.tla.errors import BadAlgorithm
+from quorate.tla.pluscal import syntax as s
+from quorate.tla.pluscal.expressions import Expression
+from quorate.tla.pluscal.tokens import Token
+
+_AnyRoutine = TypeVar("_AnyRoutine", bound=s.Routine)
+_RESERVED = ("pc", "stack", "self")
+
+
+class _Kind(IntEnum):
+    """Names are changed in this order. The value is a suffix of last resort."""
+
+    GLOBAL = 0
+    LABEL = 1
+    PROCEDURE = 2
+    PROCESS = 3
+    PROCESS_VARIABLE = 4
+    PROCEDURE_VARIABLE = 5
+    PARAMETER = 6
+
+    @property
+    def noun(self) -> str:
+        return "variable" if self is _Kind.GLOBAL else self.name.lower().replace("_", " ")
+
+
+@frozen
+class _Symbol:
+    """`owner` is the name of the routine that declares it, or is empty."""
+
+    kind: _Kind
+    name: Token
+    owner: str
+
+
+def rename(algorithm: s.Algorithm) -> tuple[s.Algorithm, list[str]]:
+    """Return the algorithm with unique names, and a sentence for each change. Raises BadAlgorithm."""
+    symbols = _list_symbols(algorithm)
+    _check_declarations(symbols)
+    uses = Counter(symbol.name.text for symbol in symbols)
+    new_names, notes = dict[_Symbol, str](), list[str]()
+    for symbol in sorted(symbols, key=lambda symbol: symbol.kind):
+        name, suffix = symbol.name.text, iter(f"_{symbol.owner}")
+        uses[name] -= 1
+        while uses[name] and symbol.kind is not _Kind.GLOBAL:
+            name += next(suffix, str(symbol.kind.value))
+        uses[name] += 1
+        new_names[symbol] = name
+        if name != symbol.name.text:
+            owner = f" of {symbol.owner}" if symbol.owner else ""
+            notes.append(f"The {symbol.kind.noun} {symbol.name.text}{owner} is named {name}.")
+
+    def rename_routine(routine: _AnyRoutine) -> _AnyRoutine:
+        return _Renamer(algorithm, routine, new_names).rename_routine(routine)
+
+    renamed = replace(
+        algorithm,
+        main=algorithm.main and rename_routine(algorithm.main),
+        procedures=tuple(map(rename_routine, algorithm.procedures)),
+        processes=tuple(map(rename_routine, algorithm.processes)),
+    )
+    return renamed, notes
+
+
+def _list_symbols(algorithm: s.Algorithm) -> list[_Symbol]:
+    symbols = [_Symbol(_Kind.GLOBAL, binding.name, "") for binding in algorithm.variables]
+    for routine in algorithm.routines:
+        owner = "" if routine is algorithm.main else routine.name.text
+        if isinstance(routine, s.Procedure):
+            symbols.append(_Symbol(_Kind.PROCEDURE, routine.name, ""))
+            symbols += (_Symbol(_Kind.PROCEDURE_VARIABLE, binding.name, owner) for binding in routine.variables)
+            symbols += (_Symbol(_Kind.PARAMETER, binding.name, owner) for binding in routine.parameters)
+        elif isinstance(routine, s.Process):
+            symbols.append(_Symbol(_Kind.PROCESS, routine.name, ""))
+            symbols += (_Symbol(_Kind.PROCESS_VARIABLE, binding.name, owner) for binding in routine.variables)
+        symbols += (_Symbol(_Kind.LABEL, label.name, owner) for label in routine.labels)
+    return symbols
+
+
+def _is_variable(symbol: _Symbol) -> bool:
+    return symbol.kind not in (_Kind.LABEL, _Kind.PROCEDURE, _Kind.PROCESS)
+
+
+def _check_declarations(symbols: list[_Symbol]) -> None:
+    declared = set[tuple[str, str, _Kind]]()
+    for symbol in symbols:
+        name, kind = symbol.name.text, _Kind.GLOBAL if _is_variable(symbol) else symbol.kind
+        if name in (_RESERVED if _is_variable(symbol) else (s.DONE, s.ERROR)):
+            raise BadAlgorithm(f"the translation needs the name `{name}`", symbol.name.span, "rename this")
+        if (name, symbol.owner, kind) in declared or (_is_variable(symbol) and (name, "", kind) in declared):
+            raise BadAlgorithm(f"there is already a {kind.noun} `{name}`", symbol.name.span, "rename one of them")
+        declared.add((name, symbol.owner, kind))
+
+
+class _Renamer:
+    """Applies the new names that one routine sees."""
+
+    def __init__(self, algorithm: s.Algorithm, routine: s.Routine, new_names: dict[_Symbol, str]) -> None:
+        self._declared = {symbol.name: name for symbol, name in new_names.items() if symbol.kind is not _Kind.LABEL}
+        self._variables = {binding.name.text: self._declared[binding.name] for binding in routine.declarations}
+        self._assignable = {name for symbol, name in new_names.items() if _is_variable(symbol)}
+        self._assignable.update(["stack"] if algorithm.procedures else [])
+        self._procedures = {each.name.text: self._declared[each.name] for each in algorithm.procedures}
+        labels = {label.name for label in routine.labels}
+        self._labels = {s.DONE: s.DONE, s.ERROR: s.ERROR}
+        self._labels.update((symbol.name.text, name) for symbol, name in new_names.items() if symbol.name in labels)
+
+    def rename_routine(self, routine: _AnyRoutine) -> _AnyRoutine:
+        name = Token(self._declared.get(routine.name, routine.name.text), routine.name.span)
+        routine = replace(
+            routine, name=name, variables=self._bindings(routine.variables), body=self._body(routine.body)
+        )
+        if isinstance(routine, s.Procedure):
+            return replace(routine, parameters=self._bindings(routine.parameters))
+        return routine
+
+    def _variable(self, name: Token) -> Token:
+        return Token(self._variables[name.text], name.span) if name.text in self._variables else name
+
+    def _expression(self, expression: Expression) -> Expression:
+        return expression.substitute(self._variable)
+
+    def _bindings(self, bindings: tuple[s.Binding, ...]) -> tuple[s.Binding, ...]:
+        return tuple(replace(b, name=self._variable(b.name)) for b in s.map_bindings(bindings, self._expression))
+
+    def _label(self, name: Token) -> Token:
+        if name.text not in self._labels:
+            hint = did_you_mean(name.text, self._labels) or "`goto` cannot leave its process or procedure"
+            raise BadAlgorithm(f"there is no label `{name.text}` here", name.span, hint)
+        return Token(self._labels[name.text], name.span)
+
+    def _target(self, name: Token) -> Token:
+        if (variable := self._variable(name)).text not in self._assignable:
+            hint = did_you_mean(name.text, {*self._variables, *self._assignable}) or "declare it after `variables`"
+            raise BadAlgorithm(f"`{name.text}` is not a variable of the algorithm", name.span, hint)
+        return variable
+
+    def _body(self, body: s.Body) -> s.Body:
+        return tuple(map(self._statement, body))
+
+    def _statement(self, statement: s.Statement) -> s.Statement:
+        label = statement.label and replace(statement.label, name=self._label(statement.label.name))
+        statement = replace(s.map_expressions(statement, self._expression), label=label)
+        match statement:
+            case s.Compound(bodies=bodies):
+                return replace(statement, bodies=tuple(map(self._body, bodies)))
+            case s.Assign(assignments=assignments):
+                renamed = (replace(each, variable=self._target(each.variable)) for each in assignments)
+                return replace(statement, assignments=tuple(renamed))
+            case s.Goto(target=target):
+                return replace(statement, target=self._label(target))
+            case s.Call(procedure=name, then=then):
+                then = replace(then, target=self._label(then.target)) if isinstance(then, s.Goto) else then
+                return replace(statement, procedure=Token(self._procedures[name.text], name.span), then=then)
+        return statement

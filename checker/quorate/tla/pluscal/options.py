@@ -1,0 +1,70 @@
+"""The options of a translation, which a file gives as `PlusCal options (wf, label)`."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import replace
+from enum import Enum
+
+from quorate.source import Source, did_you_mean
+from quorate.support.frozen import frozen
+from quorate.tla.errors import BadAlgorithm
+from quorate.tla.lexical import Places
+
+_STATEMENT = re.compile(r"PlusCal\s+options\s*\(([^()]*)\)")
+_WITHOUT_EFFECT = ("nocfg", "unixEOL", "debug")
+_WITH_VALUE = ("labelRoot", "lineWidth", "version")
+_OTHERS = ("termination", "label", "reportLabels", "noDoneDisjunct")
+
+
+class FairnessOption(Enum):
+    WEAK = "wf"
+    STRONG = "sf"
+    NEXT = "wfNext"
+    NONE = "nof"
+
+
+@frozen
+class Options:
+    """Unless it `keeps_pc`, the translation of endless loops has no `pc`. By default, `has_done_step` is derived."""
+
+    fairness: FairnessOption | None = None
+    termination: bool = False
+    adds_labels: bool = False
+    label_root: str = "Lbl_"
+    keeps_pc: bool = False
+    has_done_step: bool | None = None
+
+
+def read_options(source: Source) -> Options:
+    """Return the options in a file. Raises BadAlgorithm."""
+    options, statement = Options(), _STATEMENT.search(source.text)
+    if statement is None:
+        return options
+    words = re.compile(r"[^\s,]+").finditer(source.text, *statement.span(1))
+    fairness_options = {option.value: option for option in FairnessOption}
+    for match in words:
+        name, span, value = match[0].removeprefix("-"), Places(source).span(*match.span()), ""
+        if name in _WITH_VALUE:
+            value = argument[0] if (argument := next(words, None)) else ""
+            if not re.fullmatch(r"[A-Za-z_]\w*" if name == "labelRoot" else r"\d{1,9}(\.\d{1,9})?", value):
+                what = "a name" if name == "labelRoot" else "a number"
+                raise BadAlgorithm(f"the option `{name}` needs {what}", span, "write it after the option")
+        if name in fairness_options:
+            if options.fairness not in (None, fairness_options[name]):
+                raise BadAlgorithm(f"`{name}` is a second option for fairness", span, "delete one of them")
+            options = replace(options, fairness=fairness_options[name])
+        elif name == "termination":
+            options = replace(options, termination=True)
+        elif name in ("label", "reportLabels"):
+            options = replace(options, adds_labels=True)
+        elif name == "labelRoot":
+            options = replace(options, label_root=value)
+        elif name == "noDoneDisjunct":
+            options = replace(options, has_done_step=False)
+        elif name == "version":
+            options = replace(options, keeps_pc=float(value) < 1.5 and not re.fullmatch(r"1\.1\d", value))
+        elif name not in (*_WITHOUT_EFFECT, *_WITH_VALUE):
+            hint = did_you_mean(name, (*fairness_options, *_WITH_VALUE, *_OTHERS)) or "delete it"
+            raise BadAlgorithm(f"`{name}` is not an option of PlusCal that a file can have", span, hint)
+    return options

@@ -1,0 +1,57 @@
+"""Maps places in the code of a module to places in its file, where those of a translation are in the algorithm."""
+
+from __future__ import annotations
+
+from bisect import bisect_left
+from dataclasses import field
+from typing import TypeAlias
+
+from quorate.source import Span
+from quorate.support.frozen import frozen, frozen_by_identity
+
+Position: TypeAlias = tuple[int, int]
+"""A line and a column, from 1."""
+
+
+@frozen
+class MappedSpan(Span):
+    """A place in a file, with the place `in_code` that it is shown for.
+
+    Several expressions can have one place in an algorithm. Their spans still differ, so a span identifies a definition.
+    """
+
+    in_code: Span = field(repr=False)
+
+
+def span_in_code(span: Span) -> Span:
+    return span.in_code if isinstance(span, MappedSpan) else span
+
+
+@frozen_by_identity
+class Origins:
+    """The `spans` in an algorithm of the tokens at some sorted `positions` of its translation.
+
+    A translation that is not in the file has the `inserted` lines of the code, which is `extra_lines` longer than the
+    file. Where it has no token with an origin, it is shown at the algorithm's `header`.
+    """
+
+    positions: tuple[Position, ...]
+    spans: tuple[Span, ...]
+    header: Span
+    inserted: range = range(0)
+    extra_lines: int = 0
+
+    def locate(self, span: Span) -> MappedSpan:
+        start, end = (span.line, span.column), (span.end_line, span.end_column)
+        spans = self.spans[bisect_left(self.positions, start) : bisect_left(self.positions, end)]
+        if spans and len(spans) < len(self.spans):
+            first, last = spans[0], spans[-1]
+            shown = first.to(last) if (last.line, last.column) >= (first.line, first.column) else first
+        elif span.line in self.inserted or span.end_line in self.inserted:
+            shown = self.header
+        else:
+            shown = Span(span.source, self._line(span.line), span.column, self._line(span.end_line), span.end_column)
+        return MappedSpan(span.source, shown.line, shown.column, shown.end_line, shown.end_column, span)
+
+    def _line(self, line_of_code: int) -> int:
+        return line_of_code - self.extra_lines * (line_of_code >= self.inserted.stop)

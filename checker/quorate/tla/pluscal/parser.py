@@ -1,0 +1,280 @@
+"""A recursive descent parser for the P-syntax (`begin … end`) and the C-syntax (braces)."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable
+from dataclasses import replace
+from typing import TypeVar
+
+from quorate.tla.errors import BadAlgorithm, TooLarge
+from quorate.tla.pluscal import syntax as s
+from quorate.tla.pluscal.cursor import Cursor
+from quorate.tla.pluscal.expressions import Expression
+from quorate.tla.pluscal.tokens import Token
+
+MAX_DEPTH = 100
+
+_Item = TypeVar("_Item")
+_MEMBER = ("\\in", "∈")
+_LABEL_FAIRNESS = {"+": s.Fairness.STRONG, "-": s.Fairness.NONE}
+
+
+def parse_algorithm(tokens: Iterable[Token]) -> s.Algorithm:
+    """Parse the tokens that begin after the `--` of an algorithm. Raises a Refusal."""
+    return _Parser(tokens).read_algorithm()
+
+
+class _Parser(Cursor):
+    _has_braces = False
+    _depth = 0
+
+    def read_algorithm(self) -> s.Algorithm:
+        is_fair = bool(self.accept("fair"))
+        self.expect("algorithm")
+        name = self.read_name("the name of the algorithm")
+        self._has_braces = bool(self.accept("{"))
+        self.accept(";")
+        variables, definitions = self._variables(), self._definitions()
+        macros, procedures, processes = list[s.Macro](), list[s.Procedure](), list[s.Process]()
+        while self.is_at("macro", "procedure"):
+            if self.is_at("macro"):
+                macros.append(self._macro())
+            else:
+                procedures.append(self._procedure())
+        if self.is_at("fair") and self.peek(1).text in ("{", "begin"):
+            is_fair = bool(self.take())
+        while self.is_at("fair", "process"):
+            processes.append(self._process())
+        if self.is_at("variable", "variables", "define", "macro", "procedure"):
+            hint = "the order is: variables, `define`, macros, procedures, and then the processes or the body"
+            raise BadAlgorithm(f"`{self.peek().text}` comes too late", self.peek().span, hint)
+        main = None if processes else s.Routine(name, (), self._routine_body())
+        if main and self._has_braces:
+            self.accept(";")
+        self._end("algorithm", is_closed=False)
+        parts = tuple(macros), tuple(procedures), tuple(processes)
+        return s.Algorithm(name, is_fair, variables, definitions, *parts, main, self.peek(-1).span)
+
+    def _end(self, keyword: str, *, is_closed: bool = True) -> None:
+        """Read `end keyword`, or else a brace unless the construct `is_closed` by that of its body."""
+        if self._has_braces:
+            if not is_closed:
+                self.expect("}")
+            return
+        for text in ("end", keyword):
+            if not self.accept(text):
+                raise self.unexpected(f"`end {keyword}`")
+
+    # --- declarations -------------------------------------------------------------------------------
+
+    def _variables(self, *, allows_choice: bool = True) -> tuple[s.Binding, ...]:
+        bindings = list[s.Binding]()
+        while self.accept("variable", "variables"):
+            bindings.append(self._binding(allows_choice=allows_choice))
+            while self.accept(",", ";") and self.is_at_name:
+                bindings.append(self._binding(allows_choice=allows_choice))
+        return tuple(bindings)
+
+    def _binding(self, *, allows_choice: bool = True, needs_value: bool = False) -> s.Binding:
+        name = self.read_name("a name")
+        if self.is_at(":=") or (self.is_at(*_MEMBER) and not allows_choice):
+            raise self.unexpected("`=`", None if self.is_at(":=") else "choose the value in the body, with `with`")
+        sign = self.expect("=", *_MEMBER) if needs_value else self.accept("=", *_MEMBER)
+        return s.Binding(name, self.read_expression(), sign.text in _MEMBER) if sign else s.Binding(name)
+
+    def _definitions(self) -> Expression | None:
+        if not self.accept("define"):
+            return None
+        if self._has_braces:
+            self.expect("{")
+        definitions = self.read_definitions()
+        self.accept(";")
+        self._end("define", is_closed=False)
+        self.accept(";")
+        return definitions
+
+    def _macro(self) -> s.Macro:
+        self.take()
+        name = self.read_name("the name of the macro")
+        parameters = self._parenthesised(lambda: self.read_name("a parameter"))
+        return s.Macro(name, parameters, self._closed_body("macro"))
+
+    def _procedure(self) -> s.Procedure:
+        self.take()
+        name = self.read_name("the name of the procedure")
+        parameters = self._parenthesised(lambda: self._binding(allows_choice=False))
+        self.accept(";")
+        variables = self._variables(allows_choice=False)
+        return s.Procedure(name, variables, self._closed_body("procedure"), parameters)
+
+    def _process(self) -> s.Process:
+        fairness = s.Fairness.NONE
+        if self.accept("fair"):
+            fairness = s.Fairness.STRONG if self.accept("+") else s.Fairness.WEAK
+        self.expect("process")
+        is_parenthesised = self.expect("(") if self._has_braces else self.accept("(")
+        head = self._binding(needs_value=True)
+        if is_parenthesised:
+            self.expect(")")
+        self.accept(";")
+        assert head.value is not None
+        return s.Process(
+            head.name, self._variables(), self._closed_body("process"), head.value, head.is_choice, fairness
+        )
+
+    def _parenthesised(self, read_item: Callable[[], _Item]) -> tuple[_Item, ...]:
+        self.expect("(")
+        items = [] if self.is_at(")") else [read_item()]
+        while self.expect(",", ")").text == ",":
+            items.append(read_item())
+        return tuple(items)
+
+    # --- bodies -------------------------------------------------------------------------------------
+
+    def _closed_body(self, keyword: str) -> s.Body:
+        self.accept(";")
+        body = self._routine_body()
+        self._end(keyword)
+        self.accept(";")
+        return body
+
+    def _routine_body(self) -> s.Body:
+        if not self.is_at(opening := "{" if self._has_braces else "begin"):
+            raise self.unexpected(f"`{opening}`")
+        return self._body("begin")
+
+    def _body(self, keyword: str = "") -> s.Body:
+        """Read the statements after a keyword, which only the P-syntax has."""
+        if self._has_braces:
+            return self._labelled()
+        if keyword:
+            self.expect(keyword)
+        return self._sequence("end", "else", "elsif", "or")
+
+    def _sequence(self, *ends: str) -> s.Body:
+        statements = list[s.Statement]()
+        while True:
+            statements += self._labelled()
+            is_separated = self.accept(";") or (self._has_braces and self.peek(-1).text in ("}", ";"))
+            if self.is_at(*ends):
+                return tuple(statements)
+            if not is_separated:
+                raise self.unexpected("`;`", "put it after the statement before this")
+
+    def _labelled(self) -> s.Body:
+        """Read one statement, or those in a pair of braces."""
+        label = None
+        if self.is_at_name and self.peek(1).text == ":":
+            name = self.take()
+            self.take()
+            sign = self.accept(*_LABEL_FAIRNESS)
+            label = s.Label(name, sign and _LABEL_FAIRNESS[sign.text])
+        self._descend()
+        if self._has_braces and self.accept("{"):
+            first, *rest = self._sequence("}")
+            self.take()
+        else:
+            first, rest = self._statement(), []
+        self._depth -= 1
+        if label and first.label:
+            raise BadAlgorithm("this statement has two labels", first.label.name.span, "delete one of them")
+        return replace(first, label=label or first.label), *rest
+
+    def _descend(self) -> None:
+        self._depth += 1
+        if self._depth > MAX_DEPTH:
+            message = f"these statements are nested more than {MAX_DEPTH} levels deep"
+            raise TooLarge(message, self.peek().span, "move a part of them to a procedure")
+
+    # --- statements ---------------------------------------------------------------------------------
+
+    def _statement(self) -> s.Statement:
+        span = self.peek().span
+        if self.is_at_name:
+            if self.peek(1).text == "(":
+                return s.MacroCall(span, self.take(), self._parenthesised(self.read_expression))
+            assignments = [self._assignment()]
+            while self.accept("||"):
+                assignments.append(self._assignment())
+            return s.Assign(span, tuple(assignments))
+        if self.accept("await", "when"):
+            return s.Await(span, self.read_expression())
+        if self.accept("assert"):
+            return s.Assert(span, self.read_expression())
+        if self.accept("print"):
+            return s.Print(span, self.read_expression())
+        if self.accept("skip"):
+            return s.Skip(span)
+        if self.accept("return"):
+            return s.Return(span)
+        if self.accept("goto"):
+            return s.Goto(span, self._target())
+        if self.accept("call"):
+            return s.Call(span, self.read_name("a procedure"), self._parenthesised(self.read_expression))
+        read_compound = {"if": self._if, "while": self._while, "either": self._either, "with": self._with}
+        if (keyword := self.peek().text) not in read_compound:
+            is_empty = keyword in ("}", "end", "else", "or")
+            raise self.unexpected("a statement", "write `skip` to do nothing" if is_empty else None)
+        statement = read_compound[keyword]()
+        self._end(keyword)
+        return statement
+
+    def _target(self) -> Token:
+        token = self.peek()
+        if len(token.text) > 2 and token.text.startswith('"'):
+            return Token(self.take().text[1:-1], token.span)
+        return self.read_name("a label")
+
+    def _assignment(self) -> s.Assignment:
+        variable, selectors = self.read_name("a variable"), list[Expression]()
+        while self.is_at(".", "["):
+            selectors.append(self.read_selector())
+        if not self.accept(":=", "≔"):
+            raise self.unexpected("`:=`", "an assignment is `x := 1`, and a condition is `await x = 1`")
+        return s.Assignment(variable, tuple(selectors), self.read_expression())
+
+    def _condition(self) -> Expression:
+        if not self._has_braces:
+            return self.read_expression()
+        self.expect("(")
+        condition = self.read_expression()
+        self.expect(")")
+        return condition
+
+    def _accept_branch(self, keyword: str) -> bool:
+        if self.is_at(";") and self.peek(1).text == keyword:
+            self.take()
+        return bool(self.accept(keyword))
+
+    def _if(self) -> s.If:
+        span, condition = self.take().span, self._condition()
+        then, otherwise = self._body("then"), s.Body()
+        if self.is_at("elsif") and not self._has_braces:
+            self._descend()
+            otherwise = (self._if(),)
+            self._depth -= 1
+        elif self._accept_branch("else"):
+            otherwise = self._body()
+        return s.If(span, (then, otherwise), condition)
+
+    def _while(self) -> s.While:
+        span, condition = self.take().span, self._condition()
+        return s.While(span, (self._body("do"),), condition)
+
+    def _either(self) -> s.Either:
+        span, bodies = self.take().span, [self._body()]
+        while self._accept_branch("or"):
+            bodies.append(self._body())
+        if len(bodies) == 1:
+            raise self.unexpected("`or`", "`either` needs at least two branches")
+        return s.Either(span, tuple(bodies))
+
+    def _with(self) -> s.With:
+        span = self.take().span
+        is_parenthesised = self.expect("(") if self._has_braces else self.accept("(")
+        bindings = [self._binding(needs_value=True)]
+        while self.accept(",", ";") and self.is_at_name:
+            bindings.append(self._binding(needs_value=True))
+        if is_parenthesised:
+            self.expect(")")
+        return s.With(span, (self._body("do"),), tuple(bindings))

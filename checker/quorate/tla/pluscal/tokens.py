@@ -1,0 +1,58 @@
+"""The tokens of an algorithm. Operators of TLA+ can be split, because the translation keeps adjacent tokens together."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+
+from quorate.source import Source, Span
+from quorate.support.frozen import frozen
+from quorate.tla.lexical import STRING, Places
+
+_BACKSLASH_OPERATORS = """
+    A AA E EE X approx asymp bigcirc bullet cap cdot circ cong cup div doteq equiv exists forall geq gg in intersect land
+    leq ll lnot lor neg notin o odot ominus oplus oslash otimes prec preceq propto sim simeq sqcap sqcup sqsubset
+    sqsubseteq sqsupset sqsupseteq star subset subseteq succ succeq supset supseteq times union uplus wr
+"""
+_TOKEN = re.compile(
+    r"(?P<skipped>\s+|\\\*.*)|(?P<comment>\(\*)|(?P<end>\*+\))"
+    rf"|{STRING}|\w+|\\[bBoO][0-7]+|\\[hH][0-9a-fA-F]+"
+    rf"|\\(?:{'|'.join(sorted(_BACKSLASH_OPERATORS.split(), key=len, reverse=True))})"
+    r"|/\\|\\/|<=>|<<|>>|\|->|\|\||::=|::|:=|:>|<:|\.{2,3}|==|=>|=<|<=|>=|/=|->|<-|\S"
+)
+_COMMENT_MARKS = re.compile(r"\(\*|\*\)")
+_NAME = re.compile(r"[0-9_]*[^\W\d_]\w*")
+
+
+@frozen
+class Token:
+    """A token at its `span`. The text is empty at the end of the comment or the file."""
+
+    text: str
+    span: Span
+
+    @property
+    def is_name(self) -> bool:
+        return bool(_NAME.fullmatch(self.text))
+
+
+def read_tokens(source: Source, start: int) -> Iterator[Token]:
+    """Yield the tokens from an offset to the end of the comment around it, and then an empty one."""
+    places, position = Places(source), start
+    while (match := _TOKEN.match(source.text, position)) and not match["end"]:
+        position = match.end()
+        if match["comment"]:
+            position = end_of_comment(source.text, position)
+        elif not match["skipped"]:
+            yield Token(match[0], places.span(*match.span()))
+    yield Token("", places.span(position, match.end() if match else position))
+
+
+def end_of_comment(text: str, position: int) -> int:
+    """Return the offset after the comment that is open at a position, or else the end of the text."""
+    depth = 1
+    for mark in _COMMENT_MARKS.finditer(text, position):
+        depth += 1 if mark[0] == "(*" else -1
+        if depth == 0:
+            return mark.end()
+    return len(text)

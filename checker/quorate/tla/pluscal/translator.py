@@ -1,0 +1,171 @@
+"""Writes the translation of an algorithm: its variables, `Init`, the actions, `Next` and `Spec`."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+
+from quorate.tla.pluscal import syntax as s
+from quorate.tla.pluscal.actions import DEFAULT_VALUE, ActionWriter, Scope, first_label, quoted
+from quorate.tla.pluscal.fairness import write_fairness
+from quorate.tla.pluscal.labels import add_labels
+from quorate.tla.pluscal.layout import Block, above, beside, bulleted, conjunction, listed, word
+from quorate.tla.pluscal.macros import expand_macros
+from quorate.tla.pluscal.names import rename
+from quorate.tla.pluscal.options import Options
+from quorate.tla.pluscal.steps import split_steps
+from quorate.tla.pluscal.tokens import Token
+
+
+def translate(algorithm: s.Algorithm, options: Options) -> Block:
+    """Return the declarations and definitions. Raises a Refusal."""
+    algorithm, renamings = rename(add_labels(expand_macros(algorithm), options))
+    units = _Translator(algorithm, options).write_units()
+    return above(*(f"\\* {note}" for note in renamings), *(part for unit in units for part in (unit, "")))
+
+
+def _is_endless_loop(routine: s.Routine) -> bool:
+    first = routine.body[0]
+    return len(routine.body) == 1 and isinstance(first, s.While) and first.condition.is_true
+
+
+def _names(bindings: Iterable[s.Binding]) -> list[Token]:
+    return [binding.name for binding in bindings]
+
+
+class _Translator:
+    def __init__(self, algorithm: s.Algorithm, options: Options) -> None:
+        self._algorithm, self._options, self._span = algorithm, options, algorithm.name.span
+        statements = [statement for routine in algorithm.routines for statement in s.walk(routine.body)]
+        targets = {statement.target.text for statement in statements if isinstance(statement, s.Goto)}
+        self._has_pc = bool(options.keeps_pc or targets or algorithm.procedures) or not all(
+            _is_endless_loop(thread) and [label.fairness for label in thread.labels] == [None]
+            for thread in algorithm.threads
+        )
+        self._may_end = options.keeps_pc or s.DONE in targets or not any(map(_is_endless_loop, algorithm.threads))
+        self._has_done_step = self._may_end if options.has_done_step is None else options.has_done_step and self._has_pc
+        self._globals = [Token("pc", self._span)] if self._has_pc else []
+        self._globals += _names(algorithm.variables)
+        self._globals += [Token("stack", self._span)] if algorithm.procedures else []
+        self._locals = [name for routine in algorithm.routines for name in _names(routine.declarations)]
+        shared = (routine for routine in algorithm.routines if not isinstance(routine, s.Process) or routine.is_set)
+        per_process = {"pc", "stack", *(name.text for routine in shared for name in _names(routine.declarations))}
+        self._per_process = frozenset(per_process if algorithm.processes else ())
+
+    def _scope(self, identity: Block | None) -> Scope:
+        return Scope(tuple(name.text for name in self._globals + self._locals), self._per_process, identity)
+
+    def _scope_of(self, routine: s.Routine) -> Scope:
+        if isinstance(routine, s.Process) and not routine.is_set:
+            return self._scope(routine.identity.lay_out())
+        return self._scope(word("self") if self._algorithm.processes else None)
+
+    def _define(self, name: str, body: Block | str) -> Block:
+        return beside(word(name, self._span), " == ", body)
+
+    def write_units(self) -> Iterator[Block]:
+        algorithm = self._algorithm
+        bindings = [*algorithm.variables, *(b for routine in algorithm.routines for b in routine.declarations)]
+        if unset := [binding.name for binding in bindings if binding.value is None]:
+            yield beside("CONSTANT ", word(DEFAULT_VALUE, unset[0].span))
+        if algorithm.definitions:
+            yield from self._declare(self._globals)
+            yield algorithm.definitions.lay_out()
+            yield from self._declare(self._locals)
+        else:
+            yield from self._declare(self._globals + self._locals)
+        yield self._define("vars", beside("<< ", listed(self._scope(None).variables or [""]), " >>"))
+        if algorithm.processes:
+            brackets = [("()" if process.is_set else "{}", process.identity) for process in algorithm.processes]
+            sets = [beside(pair[0], identity.lay_out(), pair[1]) for pair, identity in brackets]
+            yield self._define("ProcSet", listed(sets, " \\cup"))
+        yield self._define("Init", bulleted("/\\", [*self._initial_conditions()] or ["TRUE"]))
+        for routine in algorithm.routines:
+            yield from self._actions(routine)
+        is_done = '\\A self \\in ProcSet: pc[self] = "Done"' if algorithm.processes else 'pc = "Done"'
+        if self._has_done_step:
+            yield self._define("Terminating", bulleted("/\\", [is_done, "UNCHANGED vars"]))
+        if self._has_pc or algorithm.processes:
+            yield self._define("Next", bulleted("\\/", self._next_disjuncts()))
+        fairness = write_fairness(algorithm, self._options, self._scope_of)
+        yield self._define("Spec", conjunction([word("Init /\\ [][Next]_vars", self._span), *fairness]))
+        if self._may_end:
+            yield self._define("Termination", f"<>({is_done})")
+
+    @staticmethod
+    def _declare(names: list[Token]) -> Iterator[Block]:
+        if names:
+            yield beside("VARIABLES ", listed([word(name.text, name.span) for name in names]))
+
+    # --- the initial predicate ----------------------------------------------------------------------
+
+    def _initial_conditions(self) -> Iterator[Block]:
+        algorithm = self._algorithm
+        yield from (self._initialise(binding, None) for binding in algorithm.variables)
+        for routine in algorithm.routines:
+            domain = word("ProcSet") if algorithm.processes else None
+            if isinstance(routine, s.Process):
+                domain = routine.identity.lay_out() if routine.is_set else None
+            yield from (self._initialise(binding, domain) for binding in routine.declarations)
+        if algorithm.procedures:
+            yield self._for_all_processes("stack", word("<< >>"))
+        if self._has_pc and len(algorithm.threads) == 1:
+            yield self._for_all_processes("pc", quoted(first_label(algorithm.threads[0])))
+        elif self._has_pc:
+            first, *others = (
+                beside("self \\in " if p.is_set else "self = ", p.identity.lay_out(), " -> ", quoted(first_label(p)))
+                for p in algorithm.processes
+            )
+            yield self._for_all_processes("pc", above(beside("CASE ", first), *(beside("  [] ", x) for x in others)))
+
+    def _for_all_processes(self, variable: str, value: Block) -> Block:
+        value = beside("[self \\in ProcSet |-> ", value, "]") if self._algorithm.processes else value
+        return beside(word(variable, self._span), " = ", value)
+
+    def _initialise(self, binding: s.Binding, domain: Block | None) -> Block:
+        """Return the condition on a variable, which is a function if it has a domain of processes."""
+        name = word(binding.name.text, binding.name.span)
+        if domain is None:
+            return beside(
+                name, " \\in " if binding.is_choice else " = ", self._scope(None).write_initial_value(binding)
+            )
+        if binding.is_choice:
+            any_process = beside("CHOOSE self \\in ", domain, " : TRUE")
+            return beside(name, " \\in [", domain, " -> ", self._scope(any_process).write_initial_value(binding), "]")
+        value = self._scope(word("self")).write_initial_value(binding)
+        return beside(name, " = [self \\in ", domain, " |-> ", value, "]")
+
+    # --- the next-state relation --------------------------------------------------------------------
+
+    def _applied(self, name: Token, routine: s.Routine) -> Block:
+        """Return the name of an action of a routine, with its parameter if it has one."""
+        has_self = routine.is_set if isinstance(routine, s.Process) else bool(self._algorithm.processes)
+        return word(name.text + "(self)" * has_self, name.span)
+
+    def _actions(self, routine: s.Routine) -> Iterator[Block]:
+        writer = ActionWriter(self._algorithm, routine, self._scope_of(routine))
+        steps = list(split_steps(routine.body, s.ERROR if isinstance(routine, s.Procedure) else s.DONE))
+        is_main = routine is self._algorithm.main
+        if not self._has_pc:
+            name = Token("Next", steps[0].label.span) if is_main else routine.name
+            yield beside(self._applied(name, routine), " == ", writer.write_action(steps[0]))
+            return
+        for step in steps:
+            yield beside(self._applied(step.label, routine), " == ", writer.write_action(step))
+        if not is_main:
+            actions = listed([self._applied(step.label, routine) for step in steps], " \\/")
+            yield beside(self._applied(routine.name, routine), " == ", actions)
+
+    def _next_disjuncts(self) -> Iterator[Block]:
+        algorithm = self._algorithm
+        procedures = [self._applied(procedure.name, procedure) for procedure in algorithm.procedures]
+        if algorithm.main:
+            labels = [self._applied(label.name, algorithm.main) for label in algorithm.main.labels]
+            yield listed(procedures + labels, " \\/")
+        yield from (self._applied(process.name, process) for process in algorithm.processes if not process.is_set)
+        if procedures and algorithm.processes:
+            yield beside("\\E self \\in ProcSet: ", listed(procedures, " \\/"))
+        for process in algorithm.processes:
+            if process.is_set:
+                yield beside("\\E self \\in ", process.identity.lay_out(), ": ", self._applied(process.name, process))
+        if self._has_done_step:
+            yield word("Terminating", self._span)
