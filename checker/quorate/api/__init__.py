@@ -24,15 +24,19 @@ def load(
     *,
     configs: Sequence[str | os.PathLike[str]] = (),
     libraries: Sequence[str | os.PathLike[str]] = (),
+    retranslate: bool = False,
 ) -> Spec:
     """Reads a spec file, or a module of TLA+. Raises SpecError with all diagnostics if it has errors.
 
-    For a module, `configs` and `libraries` are like `--config` and `--library`.
+    For a module, `configs`, `libraries` and `retranslate` are like `--config`, `--library` and `--retranslate`.
     """
     if is_module(path):
         from quorate.api.modules import Module
 
-        return Module.read(os.fspath(path), [os.fspath(x) for x in configs], [os.fspath(x) for x in libraries])
+        files = [os.fspath(x) for x in configs], [os.fspath(x) for x in libraries]
+        return Module.read(os.fspath(path), *files, retranslate=retranslate)
+    if retranslate:
+        raise ValueError("`retranslate` is for modules of TLA+")
     if configs or libraries:
         raise ValueError("`configs` and `libraries` are for modules of TLA+")
     return spec_of(load_file(Path(path)))

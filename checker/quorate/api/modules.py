@@ -37,8 +37,8 @@ class Module(Spec):
         self._note([*warnings, *(warning for each in loaded for warning in each.warnings)])
 
     @staticmethod
-    def read(path: str, configs: Sequence[str], libraries: Sequence[str]) -> Module:
-        requests, warnings = chosen_requests(path, ModuleChoice(configs, libraries))
+    def read(path: str, configs: Sequence[str], libraries: Sequence[str], *, retranslate: bool = False) -> Module:
+        requests, warnings = chosen_requests(path, ModuleChoice(configs, libraries, retranslate=retranslate))
         return Module([*map(ModuleInstance, requests)], warnings)
 
     def __eq__(self, other: object) -> bool:

@@ -204,7 +204,7 @@ class ModuleInstance:
         options = replace(options, known=options.known | self._expectations.names)
         if isinstance(checker := self._checker, DirectCheck):
             try:
-                return self._watcher.verdict(directly(checker, options))
+                return self._complete(directly(checker, options))
             except (Unavailable, Unsupported, TooLarge) as reason:
                 if direct_option:
                     raise self._not_direct(direct_option, reason) from None
@@ -217,7 +217,10 @@ class ModuleInstance:
             verdict = translated(spec, decl, replace(options, known=known))
             return self._spec_watcher.verdict(verdict) if self._spec_watcher else verdict
 
-        return self._watcher.verdict(replace(checker.checked(search), instance=self.request.instance))
+        return self._complete(replace(checker.checked(search), instance=self.request.instance))
+
+    def _complete(self, verdict: Verdict) -> Verdict:
+        return self._watcher.verdict(replace(verdict, stale_translations=self.module.stale_translations))
 
     # --- single steps -------------------------------------------------------------------------------
 

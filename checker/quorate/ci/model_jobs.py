@@ -100,11 +100,10 @@ def plan_models(
 
 def _sources(request: Request) -> tuple[tuple[str, str], ...]:
     """They are found anew in each run, because a new file can hide a module of a library."""
-    from quorate.tla.loading import deep_calls, read_configuration, sources_of
-    from quorate.tla.modules import Modules
+    from quorate.tla.loading import deep_calls, read_configuration, read_modules, sources_of
 
     with deep_calls(request.path):
-        return digests(sources_of(Modules(request.path, request.libraries), read_configuration(request)))
+        return digests(sources_of(read_modules(request), read_configuration(request)))
 
 
 def _may_differ(source: Path, changed: frozenset[Path]) -> bool:

@@ -32,7 +32,9 @@ def listed_models(settings: ProjectSettings) -> list[ProjectModel]:
         libraries = tuple(shown_path(settings.root / each) for each in table.libraries)
         for module, config in _pairs(settings, table):
             request = Request(module, config, libraries, table.without, deadlock=table.deadlock)
-            request = replace(request, expected=table.expect_violated, lemmas=table.lemmas)
+            request = replace(
+                request, expected=table.expect_violated, lemmas=table.lemmas, retranslate=table.retranslate
+            )
             found[module, config] = ProjectModel(request, table.limits)
     modules = dict.fromkeys(module for module, _ in found)
     return [each for module in modules for each in _named([x for x in found.values() if x.request.path == module])]
@@ -113,7 +115,7 @@ def chosen_requests(path: str, choice: ModuleChoice) -> tuple[list[Request], lis
 
 def _with_configs(known: Sequence[Request], configs: Sequence[str]) -> list[Request]:
     """A single configuration that the settings lack is the instance `model`."""
-    plain = Request(known[0].path, libraries=known[0].libraries)
+    plain = Request(known[0].path, libraries=known[0].libraries, retranslate=known[0].retranslate)
     found = [
         next((x for x in known if x.config and _is_same_file(x.config, config)), replace(plain, config=config))
         for config in {os.path.realpath(each): each for each in configs}.values()
@@ -127,7 +129,9 @@ def _instances(name: str, known: Sequence[Request], *, may_add: bool) -> list[Re
     if own := [x for x in known if x.instance == name] or [x for x in known if x.config_path.stem == name]:
         return own
     if may_add and os.path.isfile(config := module.parent / f"{name}.cfg"):
-        return [Request(known[0].path, str(config), known[0].libraries, instance=name)]
+        return [
+            Request(known[0].path, str(config), known[0].libraries, instance=name, retranslate=known[0].retranslate)
+        ]
     names = [each.instance for each in known]
     hint = did_you_mean(name, names) or f"the instances are {', '.join(names)}; `--config` names another"
     raise SpecError([Diagnostic("Q0501", f"`{module.stem}` has no instance `{name}`", hint=hint)])

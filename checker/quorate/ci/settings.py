@@ -60,6 +60,7 @@ class ModuleTable:
     deadlock: bool = True
     expect_violated: tuple[str, ...] = ()
     lemmas: tuple[str, ...] = ()
+    retranslate: bool = False
     limits: Mapping[str, Any] = field(default_factory=dict)
 
 
@@ -172,7 +173,7 @@ def read_settings(path: Path, table: Mapping[str, Any]) -> ProjectSettings:
 
 def _module_table(path: Path, table: Mapping[str, Any], problems: list[Diagnostic]) -> ModuleTable:
     lists = dict.fromkeys(("configs", "libraries", "without", "expect-violated", "lemmas"), _texts)
-    given = _read(path, table, {"path": _text, **lists, "deadlock": _flag, **_LIMITS}, problems)
+    given = _read(path, table, {"path": _text, **lists, "deadlock": _flag, "retranslate": _flag, **_LIMITS}, problems)
     if not is_module(module := given.pop("path", "")):
         problems.append(_problem(path, 'each `module` needs the `path` of a module, such as `path = "tla/Raft.tla"`'))
     for each in (each for each in given.get("configs", ()) if not is_configuration(each)):

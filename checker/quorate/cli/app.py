@@ -54,6 +54,7 @@ _BY_TASK = {
         "lsp": Verb("Run the language server, for editors.", "editors"),
         "import": Verb("Translate a TLA+ module to a spec.", "from-tla"),
         "export": Verb("Translate a spec to TLA+.", "from-tla"),
+        "pluscal": Verb("Write the translation of a module's PlusCal into it.", "from-tla"),
     },
     "Replaced, but still accepted": {
         "simulate": Verb("Use `quorate hunt`.", "finding-bugs"),

@@ -68,6 +68,7 @@ class Exploration:
     configs: tuple[str, ...] = ()
     libraries: tuple[str, ...] = ()
     without: tuple[str, ...] = ()
+    retranslate: bool = False
 
     @property
     def arguments(self) -> tuple[str, ...]:
@@ -98,7 +99,13 @@ class Exploration:
         limit the loading of files and each exploration.
         """
         choice = ModuleChoice(
-            self.configs, self.libraries, self.without, self.instances, self.overrides, self.invariants
+            self.configs,
+            self.libraries,
+            self.without,
+            self.instances,
+            self.overrides,
+            self.invariants,
+            retranslate=self.retranslate,
         )
         with ResourceGuard(timeout, memory):
             found = read_with_modules(self.files, choice, self.console, self.watches, takes_modules=not self.route)

@@ -130,6 +130,8 @@ def require_module(choice: ModuleChoice, paths: Iterable[str]) -> None:
     hint = "delete the option, or name a `.tla` file"
     if choice.lemmas and not any(map(is_module, paths)):
         raise usage("Q0713", "`--lemma` is for modules of TLA+", "declare a `lemma` in the spec, or use `--invariant`")
+    if choice.retranslate and not any(map(is_module, paths)):
+        raise usage("Q0713", "`--retranslate` is for modules of TLA+", hint)
     if (choice.configs or choice.libraries or choice.without) and not any(map(is_module, paths)):
         raise usage("Q0713", "`--config`, `--library` and `--without` are for modules of TLA+", hint)
 

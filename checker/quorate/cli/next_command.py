@@ -244,7 +244,11 @@ def _of_module(file: str, verdict: Verdict, context: click.Context) -> list[str]
     pairs += (("--library", each) for each in given.get("libraries", ()))
     pairs += (("--without", each) for each in given.get("without", ()))
     pairs += (("--set", "=".join(each)) for each in given.get("overrides", {}).items())
-    return [file, *(word for pair in pairs for word in pair), *_expressions(context)]
+    return [file, *(word for pair in pairs for word in pair), *_retranslate(context), *_expressions(context)]
+
+
+def _retranslate(context: click.Context) -> list[str]:
+    return ["--retranslate"] if context.params.get("retranslate") else []
 
 
 def _after_proof(verdict: Verdict, file: str, context: click.Context) -> Next | None:
@@ -255,7 +259,7 @@ def _after_proof(verdict: Verdict, file: str, context: click.Context) -> Next | 
     if context.params.get("recheck") and not any(o.failure or o.diagnosis for o in verdict.obligations):
         return None  # no lemma or ranking helps the second solver
     has_searched = context.info_name == "infer" or context.params.get("repair")
-    infer = ["infer", file, *expression_options(context.params.get("invariants", ()), ())]
+    infer = ["infer", file, *_retranslate(context), *expression_options(context.params.get("invariants", ()), ())]
     options = {"configs": "--config", "libraries": "--library", "without": "--without", "lemmas": "--lemma"}
     infer += (
         word for name, option in options.items() for each in context.params.get(name, ()) for word in (option, each)

@@ -194,6 +194,7 @@ module_options = together(
     click.option(
         "--without", multiple=True, metavar="NAME", help="Leave out this property or fairness of a module; repeatable."
     ),
+    click.option("--retranslate", is_flag=True, help="Use a module's PlusCal, and not its stale translation."),
 )
 
 SET_IN_ALL = "Set a size, constant or limit in all instances; repeatable."

@@ -16,6 +16,7 @@ from quorate.tla.lexical import read
 from quorate.tla.modules import Modules
 from quorate.tla.reference import Evaluator
 from quorate.tla.request import Request
+from quorate.tla.resolve.algorithms import relevant_mismatches, set_default_value
 from quorate.tla.resolve.limits import drop_limiting_settings, drop_search_sections
 from quorate.tla.resolve.model import Model, check_hidden_names
 from quorate.tla.values import Order
@@ -52,7 +53,10 @@ class LoadedModule:
     def __init__(
         self, request: Request, *, is_exact: bool = False, work: int = sys.maxsize, last_number: int = LAST_NUMBER
     ) -> None:
-        modules, config = Modules(request.path, request.libraries), read_configuration(request)
+        modules, config = read_modules(request), read_configuration(request)
+        set_default_value(modules, config)
+        self._mismatches = relevant_mismatches(modules, config)
+        self.stale_translations = tuple(mismatch.summary for mismatch in self._mismatches)
         self.sources = sources_of(modules, config)
         order = Order([config.code, *(each.text.code for each in modules.by_name.values())])
         if request.for_proof:
@@ -96,7 +100,8 @@ class LoadedModule:
         return bool(self.model.config.specification or self.model.config.init)
 
     def warnings(self) -> list[Diagnostic]:
-        found = Doubt.UNCHECKED.at(self.unchecked) + Doubt.HIDING.at(self.model.hiding)
+        found = [mismatch.warning for mismatch in self._mismatches]
+        found += Doubt.UNCHECKED.at(self.unchecked) + Doubt.HIDING.at(self.model.hiding)
         if self.has_behaviour and (subscript := self.model.behaviour().subscript) and (span := subscript.expr.span):
             for name in self.model.outside_subscript():
                 message = (
@@ -121,10 +126,14 @@ def deep_calls(path: str) -> Iterator[None]:
         sys.setrecursionlimit(limit)
 
 
+def read_modules(request: Request) -> Modules:
+    return Modules(request.path, request.libraries, retranslate=request.retranslate)
+
+
 def check_syntax(request: Request) -> None:
     """Raises a Refusal for the errors that need no configuration."""
     with deep_calls(request.path):
-        check_hidden_names(Modules(request.path, request.libraries))
+        check_hidden_names(read_modules(request))
 
 
 def sources_of(modules: Modules, config: Configuration) -> tuple[Source, ...]:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-import warnings
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import cache
@@ -11,14 +10,16 @@ from importlib.resources import files
 from importlib.resources.abc import Traversable
 from pathlib import Path
 
-import tree_sitter_tlaplus
-from tree_sitter import Language, Node, Parser
+from tree_sitter import Node
 
 from quorate.source import Source, Span
 from quorate.support.frozen import frozen_by_identity
 from quorate.tla.errors import BadModule, MissingModule, TooLarge, Unsupported
 from quorate.tla.lexical import Text, module_starts, read, separated
 from quorate.tla.nesting import DEEPEST, check_nesting
+from quorate.tla.parsing import parse_code
+from quorate.tla.pluscal.embedding import Reading, read_module
+from quorate.tla.pluscal.origins import Origins, span_in_code
 from quorate.tla.precedence import conflict, misread_prefix
 
 _STANDARD = frozenset({"Naturals", "Integers", "Sequences", "FiniteSets", "TLC", "TLAPS"})
@@ -46,25 +47,27 @@ _WITHOUT_OPERATORS = {
 
 PROOFS = frozenset({"terminal_proof", "non_terminal_proof", "use_or_hide"})
 
-_MISREAD = re.compile(r"\[\s*(?:Nat|Int|Real)(?=\s*(?:\|->|↦|:|\\in\b|∈))|\b(?:Nat|Int|Real)(?=\s*\()")
-"""Fields, bound names and operators that the grammar takes for sets of numbers."""
-
 
 @frozen_by_identity
 class Module:
-    """The syntax tree of a module, without comments. Its code begins with `added_lines` that its source lacks."""
+    """The syntax tree of a module, without comments. Its code begins with `added_lines` that its source lacks.
+
+    With `origins`, the spans of its translation of PlusCal are in the algorithm.
+    """
 
     name: str
     text: Text
     node: Node
     in_library: bool
     added_lines: int = 0
+    origins: Origins | None = None
 
     @property
     def is_nested(self) -> bool:
         return self.node.parent is not None and self.node.parent.type == "module"
 
     def contains(self, span: Span) -> bool:
+        span = span_in_code(span)
         is_within = self.node.start_point[0] < span.line + self.added_lines <= self.node.end_point[0] + 1
         return is_within and span.source is self.text.source
 
@@ -78,13 +81,19 @@ class Module:
             start, end = (
                 min(max(each, (1, 1)), (len(source.lines), len(source.lines[-1]) + 1)) for each in (start, end)
             )
-        return Span(source, *start, *end)
+        span = Span(source, *start, *end)
+        return self.origins.locate(span) if self.origins else span
 
 
 class Modules:
-    """The `root` module, and all that it uses, by name. Raises SpecError if one is missing or invalid."""
+    """The `root` module, and all that it uses, by name. Raises SpecError if one is missing or invalid.
 
-    def __init__(self, path: str, directories: Sequence[str] = ()) -> None:
+    An algorithm of PlusCal is translated if it has no translation, or one that differs and `retranslate` is set.
+    """
+
+    def __init__(self, path: str, directories: Sequence[str] = (), *, retranslate: bool = False) -> None:
+        self._retranslate = retranslate
+        self.readings: dict[Module, Reading] = {}
         self._directories = [Path(path).parent, *map(Path, directories)]
         self.by_name: dict[str, Module] = {}
         self._added: list[Module] = []
@@ -121,6 +130,7 @@ class Modules:
     def code(self, span: Span) -> str:
         """The text of a span on one line, without comments."""
         module = next(each for each in (*self.by_name.values(), *self._added) if each.contains(span))
+        span = span_in_code(span)
         rows = module.text.code.split("\n")[module.added_lines :][span.line - 1 : span.end_line]
         rows[-1] = rows[-1][: span.end_column - 1]
         return " ".join(" ".join(rows)[span.column - 1 :].split())
@@ -130,7 +140,7 @@ class Modules:
         text = separated(expression)
         check_nesting(text)
         text = replace(text, code=f"---- MODULE {name} ----\n{name} ==\n{text.code}\n====")
-        _check(whole := Module(name, text, _parsed(text.code), False, 2))
+        _check(whole := Module(name, text, parse_code(text.code), False, 2))
         module, *others = (replace(whole, node=each) for each in whole.node.named_children)
         units = [each.type for each in module.node.named_children[3:]]
         if others or units != ["operator_definition", "double_line"] or any(_outside_proofs(module.node, "instance")):
@@ -144,10 +154,11 @@ class Modules:
             raise BadModule(f"`{source.name}` has no module", Span(source, 1, 1, 1, 1), hint)
         text = separated(source, starts[0])
         check_nesting(text)
-        tree = _parsed(text.code)
-        _check(Module(source.name, text, tree, in_library))
-        nodes = _outside_proofs(tree, "module")
-        found = [Module(text_of(each.children_by_field_name("name")[0]), text, each, in_library) for each in nodes]
+        reading = read_module(text, retranslate=self._retranslate)
+        whole = replace(parse_file(reading), in_library=in_library)
+        nodes = _outside_proofs(whole.node, "module")
+        found = [replace(whole, name=text_of(each.children_by_field_name("name")[0]), node=each) for each in nodes]
+        self.readings[found[0]] = reading
         self.by_name.update((each.name, each) for each in found)
         return found[0]
 
@@ -184,6 +195,13 @@ class Modules:
         raise MissingModule(name, span)
 
 
+def parse_file(reading: Reading) -> Module:
+    """Return the syntax tree of a whole file. Raises a Refusal."""
+    text = reading.text
+    _check(whole := Module(text.source.name, text, parse_code(text.code), False, origins=reading.origins))
+    return whole
+
+
 def _in_library(name: str) -> Traversable:
     return files(__package__) / "library" / f"{name}.tla"
 
@@ -194,21 +212,6 @@ def _extended(module: Module) -> list[Node]:
 
 def text_of(node: Node) -> str:
     return (node.text or b"").decode()
-
-
-def _parsed(code: str) -> Node:
-    """The parser gets another word for each misread name. Nodes take their text from the buffer, which is restored."""
-    buffer = bytearray(_MISREAD.sub(lambda found: found[0].lower(), code).encode())
-    tree = _parser().parse(buffer)
-    buffer[:] = code.encode()
-    return tree.root_node
-
-
-@cache
-def _parser() -> Parser:
-    with warnings.catch_warnings():
-        warnings.simplefilter("ignore", DeprecationWarning)  # some versions of the grammar are an integer
-        return Parser(Language(tree_sitter_tlaplus.language()))
 
 
 @cache

@@ -18,6 +18,7 @@ class Request:
     configuration in reports, and `expected` has the properties that it must violate.
     A spec that `is_kept` is for the user to edit and prove. Otherwise it has TLC's states, also under symmetry.
     One `for_proof` is only proved, with the `lemmas` in TLA+. Unless it `keeps_limits`, `Nat <- Small` is ignored.
+    With `retranslate`, an algorithm of PlusCal is checked in place of a translation that differs from it.
     """
 
     path: str
@@ -35,6 +36,7 @@ class Request:
     for_proof: bool = False
     lemmas: Sequence[str] = ()
     keeps_limits: bool = False
+    retranslate: bool = False
 
     @property
     def config_path(self) -> Path:
@@ -51,7 +53,7 @@ class Request:
         pairs = [("--config", each) for each in filter(None, [self.config])]
         pairs += (("--library", each) for each in self.libraries)
         pairs += (("--without", each) for each in self.without)
-        return [self.path, *(word for pair in pairs for word in pair)]
+        return [self.path, *(word for pair in pairs for word in pair), *["--retranslate"] * self.retranslate]
 
 
 @frozen
@@ -65,9 +67,11 @@ class ModuleChoice:
     overrides: Mapping[str, str] = field(default_factory=dict)
     invariants: Sequence[str] = ()
     lemmas: Sequence[str] = ()
+    retranslate: bool = False
 
     def added_to(self, request: Request) -> Request:
         request = replace(request, lemmas=(*request.lemmas, *self.lemmas))
+        request = replace(request, retranslate=request.retranslate or self.retranslate)
         libraries, without = (*self.libraries, *request.libraries), (*request.without, *self.without)
         return replace(
             request, libraries=libraries, without=without, overrides=self.overrides, invariants=self.invariants

@@ -17,6 +17,7 @@ from quorate.verdict.coverage import Coverage
 from quorate.verdict.outcome import Assurance, Cut, Outcome, Status
 from quorate.verdict.proof import ObligationResult, ProofGraph, ProofScope, Validation
 from quorate.verdict.trace import Clause, Place, Trace
+from quorate.verdict.translations import StaleTranslation
 
 ERROR_NAMES = {"undefined": "Undefined", "range": "Range"}
 """For each kind of operation that fails, the name of its result."""
@@ -128,6 +129,8 @@ class Verdict:
     error_free_but_liveness: bool = False
     is_safe_without_ranges: bool = False
     """Whether a proof without the `open_ranges` shows all of safety, including assertions and defined operations."""
+    stale_translations: tuple[StaleTranslation, ...] = ()
+    """The translations of PlusCal that were checked, and are not known to be those of their algorithms."""
 
     @property
     def assumption(self) -> str:

@@ -55,6 +55,7 @@ def command(
     configs: tuple[str, ...],
     libraries: tuple[str, ...],
     without: tuple[str, ...],
+    retranslate: bool,
 ) -> Exit:
     """Take steps of an instance by hand, and see why other steps are disabled.
 
@@ -68,7 +69,7 @@ def command(
 
     check_run_option(saved, about)
     run = None if saved is None else read_run(saved, about, [instance] if instance else [])
-    require_module(choice := ModuleChoice(configs, libraries, without), [spec])
+    require_module(choice := ModuleChoice(configs, libraries, without, retranslate=retranslate), [spec])
     commands = Commands(console, Setup(spec, instance, overrides, states, run, invariants, watches, choice))
     try:
         if not sys.stdin.isatty():

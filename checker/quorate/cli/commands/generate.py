@@ -54,6 +54,7 @@ def command(
     configs: tuple[str, ...],
     libraries: tuple[str, ...],
     without: tuple[str, ...],
+    retranslate: bool,
     out: str | None,
     console: Console,
 ) -> Exit:
@@ -65,7 +66,10 @@ def command(
     """
     from quorate.search.interpreted.simulate import Walks
 
-    require_module(choice := ModuleChoice(configs, libraries, without, instances, task.overrides), [task.path])
+    require_module(
+        choice := ModuleChoice(configs, libraries, without, instances, task.overrides, retranslate=retranslate),
+        [task.path],
+    )
     generated = _of_module if is_module(task.path) else _of_spec
     is_covered, cuts = generated(task, choice, Walks(walks, length, seed) if walks else None, out or "-", console)
     if "interrupted" in cuts:

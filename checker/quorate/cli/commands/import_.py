@@ -30,6 +30,7 @@ def command(
     configs: tuple[str, ...],
     libraries: tuple[str, ...],
     without: tuple[str, ...],
+    retranslate: bool,
     overrides: dict[str, str],
     unbounded: bool,
     console: Console,
@@ -44,7 +45,9 @@ def command(
     from quorate.tla.importer import Import
     from quorate.tla.request import ModuleChoice
 
-    requests, warnings = chosen_requests(module, ModuleChoice(configs, libraries, without, overrides=overrides))
+    requests, warnings = chosen_requests(
+        module, ModuleChoice(configs, libraries, without, overrides=overrides, retranslate=retranslate)
+    )
     console.diagnose(warnings)
     request, *others = requests
     if others:

@@ -86,6 +86,7 @@ def command(
     configs: tuple[str, ...],
     libraries: tuple[str, ...],
     without: tuple[str, ...],
+    retranslate: bool,
     formats: Formats,
     console: Console,
     **solver: Any,
@@ -104,7 +105,7 @@ def command(
         raise usage("Q0713", "`--write` cannot be used with `--invariant`", hint)
     refuse_for_modules(files, {"--write": write}, "paste the lemmas into the module, and name them with `--lemma`")
     refuse_for_modules(files, {"--guesses": guesses}, "name those that are true with `--lemma`")
-    choice = ModuleChoice(configs, libraries, without, invariants=invariants, lemmas=lemmas)
+    choice = ModuleChoice(configs, libraries, without, invariants=invariants, lemmas=lemmas, retranslate=retranslate)
     with ResourceGuard(total or time_to_load(files, solver["timeout"]), memory):
         found = read_with_modules(files, choice, console, for_proof=True)
     console.diagnose_specs(found.errors, found.warnings)

@@ -99,6 +99,7 @@ def command(
     configs: tuple[str, ...],
     libraries: tuple[str, ...],
     without: tuple[str, ...],
+    retranslate: bool,
     watches: tuple[str, ...],
     formats: Formats,
     console: Console,
@@ -115,7 +116,7 @@ def command(
 
     _check_repair_options(repair)
     refuse_for_modules(files, {"--finite": instance, "--write": write}, "write one with `quorate import`")
-    choice = ModuleChoice(configs, libraries, without, invariants=invariants, lemmas=lemmas)
+    choice = ModuleChoice(configs, libraries, without, invariants=invariants, lemmas=lemmas, retranslate=retranslate)
     with ResourceGuard(time_limit or time_to_load(files, solver["timeout"]), memory):
         found = read_with_modules(files, choice, console, watches, for_proof=True)
     console.diagnose_specs(found.errors, found.warnings)

@@ -14,8 +14,8 @@ _GROUPS = {
     "Everyday": "--instance --set --write --only --invariant --watch --coverage --continue --changed --fail-fast "
     "--lemma --guesses --trace --map --model --consistency --outline --variable --hide --witness --full --html",
     "Limits": "--time-limit --solver-limit --memory --jobs --depth --max-states --window --walks --length",
-    "Input": "--config --library --without --only-specs --format --ignore --follow --initial --negative-balances "
-    "--merge --concatenate",
+    "Input": "--config --library --without --retranslate --only-specs --format --ignore --follow --initial "
+    "--negative-balances --merge --concatenate",
     "Method": "--engine --deadlock --liveness --symmetry --hash-compact --assurance --finite --k --recheck --hunt "
     "--first --seed --cache",
     "Steering": "--from --run --via --waypoints",

@@ -119,6 +119,7 @@ def _scope(verdict: Verdict) -> JsonObject:
         assumptions=list(
             filter(None, (*(covers.assumptions if covers else ()), verdict.size_limit, verdict.assumption))
         ),
+        stale_translations=[each.sentence for each in verdict.stale_translations],
         left_out=[each.name for each in verdict.left_out],
     )
 

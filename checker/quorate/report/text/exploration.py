@@ -15,6 +15,7 @@ from quorate.report.text.state_changes import brief
 from quorate.report.text.story import story_blocks
 from quorate.report.text.style import TIED, Cell, Style, Tone, printable, seconds, sentence, table, wrap, wrap_advice
 from quorate.report.text.trace import DEFAULT_VIEW, View, forever, render_trace, state_lines
+from quorate.report.text.translations import name_stale_translations
 from quorate.report.text.unchecked import entry_names, not_checked
 from quorate.source import is_option
 from quorate.support.plurals import count
@@ -82,6 +83,10 @@ def instance(verdict: Verdict) -> str:
 
 def answer(verdict: Verdict) -> Cell:
     """The word of the verdict with its scope or reason on one line, and its tone."""
+    return name_stale_translations(_answer(verdict), verdict)
+
+
+def _answer(verdict: Verdict) -> Cell:
     word = word_of_verdict(verdict)
     rest, tone = _after(word, verdict)
     is_universal = any(p.status in (Status.HOLDS, Status.UNREACHED) for p in verdict.properties)

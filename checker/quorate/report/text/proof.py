@@ -15,6 +15,7 @@ from quorate.report.text.state_changes import brief
 from quorate.report.text.story import story_blocks
 from quorate.report.text.style import Cell, Style, printable, seconds, sentence, table
 from quorate.report.text.trace import DEFAULT_VIEW, View, message, render_trace
+from quorate.report.text.translations import name_stale_translations
 from quorate.support.plurals import count
 from quorate.verdict import (
     Assurance,
@@ -69,6 +70,10 @@ def report(verdict: Verdict, style: Style, view: View = DEFAULT_VIEW, *, names_o
 
 def answer(verdict: Verdict) -> Cell:
     """The word of the verdict with its scope or reason on one line, and its tone."""
+    return name_stale_translations(_answer(verdict), verdict)
+
+
+def _answer(verdict: Verdict) -> Cell:
     match word := word_of_verdict(verdict):
         case Word.PROVED:
             text, tone = how_proved(verdict)

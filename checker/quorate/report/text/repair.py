@@ -9,6 +9,7 @@ from quorate.report.text import proof
 from quorate.report.text.exploration import evidence, headline
 from quorate.report.text.style import Cell, Style, printable, seconds, sentence
 from quorate.report.text.trace import DEFAULT_VIEW, View
+from quorate.report.text.translations import name_stale_translations
 from quorate.support.plurals import count
 from quorate.verdict import Status, Verdict
 from quorate.verdict.repair import ProofRepair
@@ -55,6 +56,10 @@ def advice(found: ProofRepair) -> Iterator[str]:
 
 def answer(found: ProofRepair, written: str = "") -> Cell:
     """The result on one line, and its tone. Its word is about the file as it is, with a repair only if `written`."""
+    return name_stale_translations(_answer(found, written), found.verdict)
+
+
+def _answer(found: ProofRepair, written: str) -> Cell:
     verdict = found.repaired if written and found.repaired else found.verdict
     if (word := word_of_verdict(verdict)) is Word.PROVED and found.proved:
         proved, tone = proof.how_proved(verdict)

@@ -65,7 +65,7 @@ def first_label(routine: s.Routine) -> Token:
 
 def _placed(block: Block, origin: Span | None) -> Block:
     return Block(
-        tuple(tuple(p._replace(origin=p.text.strip() and origin or None) for p in line) for line in block.lines)
+        tuple(tuple(p._replace(origin=(p.text.strip() and origin) or None) for p in line) for line in block.lines)
     )
 
 

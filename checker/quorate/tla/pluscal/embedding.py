@@ -33,27 +33,25 @@ _OWN_BEHAVIOUR = re.compile(r"^\s*(?:Init|Next|Spec)\s*(?:==|≜)", re.MULTILINE
 
 @frozen
 class Reading:
-    """The text of a module as it is checked. It `is_translated` if the translation is not that of the file."""
+    """The text of a module as it is checked."""
 
     text: Text
     origins: Origins | None = None
     mismatch: Mismatch | None = None
-    is_translated: bool = False
 
 
 def read_module(text: Text, *, retranslate: bool = False) -> Reading:
-    """Translate the algorithm of a module if it has no translation or `retranslate` is set. Raises a Refusal.
+    """Translate the algorithm of a module if it has no translation, or one that differs and `retranslate` is set.
 
-    The text has passed `check_nesting`.
+    The text has passed `check_nesting`. Raises a Refusal.
     """
     if (embedded := find_algorithm(text)) is None:
         return Reading(text)
-    if not embedded.has_translation or (retranslate and embedded.markers):
-        return embedded.insert_translation()
-    reading = embedded.compare()
-    if retranslate and reading.mismatch:
-        raise embedded.missing_markers()
-    return reading
+    if embedded.has_translation:
+        reading = embedded.compare()
+        if not (retranslate and reading.mismatch):
+            return reading
+    return embedded.insert_translation()
 
 
 def find_algorithm(text: Text) -> EmbeddedAlgorithm | None:
@@ -111,12 +109,6 @@ class EmbeddedAlgorithm:
             return any(line.strip() for line in self._code_lines[self.markers[0] : self.markers[1] - 1])
         return bool(_OWN_BEHAVIOUR.search(self._text.code))
 
-    def missing_markers(self) -> BadAlgorithm:
-        hint = "put its translation between the lines `\\* BEGIN TRANSLATION` and `\\* END TRANSLATION`"
-        return BadAlgorithm(
-            "it is not clear which definitions are the translation of this algorithm", self.header, hint
-        )
-
     # --- a new translation --------------------------------------------------------------------------
 
     def translate(self) -> Block:
@@ -127,6 +119,10 @@ class EmbeddedAlgorithm:
         """Return the rows, from 0, that a new translation replaces. Raises BadAlgorithm if there is no place for it."""
         if self.markers:
             return range(self.markers[0], self.markers[1] - 1)
+        if self.has_translation:
+            message = "it is not clear which definitions are the translation of this algorithm"
+            hint = "put them between the lines `\\* BEGIN TRANSLATION` and `\\* END TRANSLATION`"
+            raise BadAlgorithm(message, self.header, hint)
         assert self._comment is not None
         end = self._comment.span
         line = end.end_line
@@ -151,7 +147,7 @@ class EmbeddedAlgorithm:
         origins = {(rows.start + row + 1, column + 1): span for row, column, span in block.origins()}
         inserted = range(rows.start + 1, rows.start + 1 + len(new_lines))
         located = Origins(tuple(origins), tuple(origins.values()), self.header, inserted, extra_lines)
-        return Reading(Text(self._text.source, code, tuple(comments)), located, is_translated=True)
+        return Reading(Text(self._text.source, code, tuple(comments)), located)
 
     def _check_nesting(self, block: Block) -> None:
         try:
@@ -187,7 +183,7 @@ class EmbeddedAlgorithm:
         if options.has_done_step is None:
             options = replace(options, has_done_step="Next" in written and '"Done"' in written["Next"].text)
         words = set(re.findall(r"\w+", self._comment.text if self._comment else ""))
-        if options.label_root == Options().label_root and self._comment:
+        if options.label_root == Options().label_root and self._comment and f"{options.label_root}1" not in written:
             added = (name for name in written if re.fullmatch(r"\w*\D1", name) and name not in words)
             options = replace(options, label_root=next(added, f"{options.label_root}1")[:-1])
         return replace(options, keeps_pc=options.keeps_pc or "variable_declaration pc" in written)

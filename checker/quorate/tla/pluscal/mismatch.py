@@ -7,6 +7,7 @@ import shlex
 from quorate.source import Diagnostic, Severity, Span
 from quorate.support.frozen import frozen
 from quorate.tla.pluscal.options import FairnessOption
+from quorate.verdict.translations import Staleness, StaleTranslation
 
 
 @frozen
@@ -21,6 +22,13 @@ class Mismatch:
     name: str = ""
     fairness: FairnessOption | None = None
     error: str = ""
+
+    @property
+    def summary(self) -> StaleTranslation:
+        kind = (
+            Staleness.OTHER_FAIRNESS if self.fairness else Staleness.NOT_COMPARED if self.error else Staleness.DIFFERS
+        )
+        return StaleTranslation(self.span.source.name, kind)
 
     @property
     def warning(self) -> Diagnostic:

@@ -1,4 +1,4 @@
-"""The tokens of an algorithm. Operators of TLA+ can be split, because the translation keeps adjacent tokens together."""
+"""The tokens of an algorithm. An operator of TLA+ can be split, because adjacent tokens stay together."""
 
 from __future__ import annotations
 
@@ -10,8 +10,8 @@ from quorate.support.frozen import frozen
 from quorate.tla.lexical import STRING, Places
 
 _BACKSLASH_OPERATORS = """
-    A AA E EE X approx asymp bigcirc bullet cap cdot circ cong cup div doteq equiv exists forall geq gg in intersect land
-    leq ll lnot lor neg notin o odot ominus oplus oslash otimes prec preceq propto sim simeq sqcap sqcup sqsubset
+    A AA E EE X approx asymp bigcirc bullet cap cdot circ cong cup div doteq equiv exists forall geq gg in intersect
+    land leq ll lnot lor neg notin o odot ominus oplus oslash otimes prec preceq propto sim simeq sqcap sqcup sqsubset
     sqsubseteq sqsupset sqsupseteq star subset subseteq succ succeq supset supseteq times union uplus wr
 """
 _TOKEN = re.compile(

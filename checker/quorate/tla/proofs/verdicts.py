@@ -40,6 +40,7 @@ class ModuleVerdicts:
     def __init__(self, request: Request, found: Import, watches: Sequence[str] = ()) -> None:
         self._request, self._spec, self._runs, self._watches = request, found.loaded.spec, found.runs, watches
         self._dropped = found.module.dropped
+        self._stale_translations = found.module.stale_translations
         self.printer = ModulePrinter(self._spec, found.runs.written, found.runs.translation)
         self._instances: dict[str, FoundInstance] = {}
 
@@ -71,6 +72,7 @@ class ModuleVerdicts:
             size_limit=size_limit(found.size_limit, self._spec, self._runs, self.printer),
             scope=found.scope and module_scope(self._spec, self._runs, self.printer, self._dropped),
             agenda=self._runs.renamed_part(tuple(map(self._runs.with_own_name, found.agenda))),
+            stale_translations=self._stale_translations,
         )
         if found.assurance is Assurance.VIOLATED and not real:
             reason = "the module does not confirm a run of its translation"

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import re
-import shlex
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import NamedTuple, TypeAlias
 
@@ -27,7 +25,6 @@ _Declare: TypeAlias = Callable[[Node, Scope, bool], Meaning]
 
 _REPLACEABLE = ("Nat", "Int", "Real", "Seq", "IOEnv", "TLCGet", "TLCSet")
 """The operators of the library that can have a setting. For others, TLC's result depends on its own Java code."""
-_PLUSCAL = re.compile(r"--(?:fair\s+)?algorithm\b")
 _ARITHMETIC = "plus minus mul pow div mod negative lt gt leq geq dots_2"
 _BUILT_IN_NAMES = {
     "Integers": ("Nat", "Int", *(f"\\{name}" for name in _ARITHMETIC.split())),
@@ -117,20 +114,11 @@ class Model(Reader):
         """A formula that the configuration names."""
         name = word.text
         if not isinstance(found := self._configured(word), Definition | Expr):
-            self._require_translated_pluscal()
             hint = did_you_mean(name, self.root.names) or "define it there, or delete it here"
             raise BadConfiguration(f"`{name}` is not defined in `{self.root.module.name}`", word.span, hint)
         if isinstance(found, Definition) and found.parameters:
             raise BadConfiguration(f"`{name}` has parameters", word.span, "name a definition without parameters")
         return Closure(self.use(name, (), self.root, found.span), {})
-
-    def _require_translated_pluscal(self) -> None:
-        """Each translation declares variables."""
-        for module in () if self.variables else self.modules.by_name.values():
-            for comment in (each for each in module.text.comments if _PLUSCAL.search(each.text)):
-                command = shlex.join(["java", "-cp", "tla2tools.jar", "pcal.trans", "-nocfg", module.text.source.name])
-                hint = f"run `{command}`, or the command to parse a module in your editor"
-                raise BadModule("this algorithm of PlusCal is not translated to TLA+", comment.span, hint)
 
     def behaviour(self) -> Behaviour:
         config = self.config

@@ -8,6 +8,7 @@ from collections.abc import Iterable
 
 from quorate.source import Source, Span, printable
 from quorate.tla.lexical import Comment, Text
+from quorate.tla.pluscal.origins import span_in_code
 from quorate.tla.write.layout import WIDTH
 
 _GENERATED = re.compile(r"--(fair\s+)?algorithm|(BEGIN|END) TRANSLATION|Modification History|^\W*@type")
@@ -27,6 +28,7 @@ class Comments:
 
     def take(self, span: Span | None, *, whole: bool = False) -> list[str]:
         """The comments of the first line of a span, or of all its lines, as those of a spec."""
+        span = span and span_in_code(span)
         numbers = range(span.line, (span.end_line if whole else span.line) + 1) if span else ()
         found = [each for number in numbers for each in self._at.pop((span.source, number), ())]  # type: ignore[union-attr]
         rows = [_DELIMITERS.sub("", row).rstrip() for each in found for row in each.text.split("\n")]

@@ -24,7 +24,12 @@ from quorate.tla.request import ModuleChoice
 @format_options
 @console_options
 def command(
-    files: tuple[str, ...], outline: bool, formats: Formats, console: Console, **of_modules: tuple[str, ...]
+    files: tuple[str, ...],
+    outline: bool,
+    retranslate: bool,
+    formats: Formats,
+    console: Console,
+    **of_modules: tuple[str, ...],
 ) -> Exit:
     """Report errors and warnings in specs and TLA+ modules, without exploring them.
 
@@ -33,7 +38,9 @@ def command(
     from quorate.cli.output.outline import module_outline_text, outline_document, outline_text
     from quorate.language.lint import advice
 
-    choice = ModuleChoice(of_modules["configs"], of_modules["libraries"], of_modules["without"])
+    choice = ModuleChoice(
+        of_modules["configs"], of_modules["libraries"], of_modules["without"], retranslate=retranslate
+    )
     found = read_with_modules(files, choice, console, needs_config=False)
     remarks = (*found.warnings, *(each for _, loaded in found.loaded for each in advice(loaded.written)))
     code = Exit.USAGE if found.errors else Exit.OK

@@ -1,0 +1,60 @@
+"""`quorate pluscal`: writes the translation of an algorithm into its module."""
+
+from __future__ import annotations
+
+import os
+from pathlib import Path
+
+import click
+
+from quorate.cli.errors import usage
+from quorate.cli.exit_codes import Exit
+from quorate.cli.next_command import recommend_page
+from quorate.cli.options import console_options
+from quorate.cli.output.console import Console
+from quorate.cli.output.output_files import save_bytes
+from quorate.source import Diagnostic, SpecError, printable
+
+
+@click.command("pluscal")
+@click.argument("files", nargs=-1, required=True, type=click.Path(), metavar="FILE...")
+@console_options
+def command(files: tuple[str, ...], console: Console) -> Exit:
+    """Translate the PlusCal in each FILE, and write the result between its BEGIN and END TRANSLATION lines.
+
+    The rest of the file stays as it is, and so does a translation that already agrees with its algorithm. Other
+    commands do not need this: they translate a module without a translation in memory.
+    """
+    errors = list[Diagnostic]()
+    for file in files:
+        try:
+            is_changed = _translate(file)
+        except SpecError as error:
+            console.diagnose(error.diagnostics)
+            errors += error.diagnostics
+        else:
+            if not console.quiet:
+                console.out(f"{printable(file)}: {'translated' if is_changed else 'the translation is current'}")
+    recommend_page(console, errors)
+    return Exit.USAGE if errors else Exit.OK
+
+
+def _translate(file: str) -> bool:
+    """Return whether the file has changed."""
+    from quorate.cli.output.spec_files import changed, require_editable
+    from quorate.tla.lexical import read
+    from quorate.tla.loading import deep_calls
+    from quorate.tla.pluscal.updating import update_translation
+
+    if not os.path.exists(file) and os.path.isfile(f"{file}.tla"):  # as for `pcal`
+        file += ".tla"
+    source = read(file)
+    with deep_calls(file):
+        changes = update_translation(source)
+    if changes:
+        require_editable(file)
+        before = Path(file).read_bytes()
+        if read(file).text != source.text:
+            raise usage("Q0715", f"`{file}` is not written, because it has just changed", "run the command again")
+        save_bytes(changed(before, changes), os.path.realpath(file))
+    return bool(changes)

@@ -1,0 +1,27 @@
+"""What the algorithms of PlusCal in a model mean for its configuration."""
+
+from __future__ import annotations
+
+from quorate.tla.configuration import Configuration, Setting, Word
+from quorate.tla.modules import Modules
+from quorate.tla.pluscal.actions import DEFAULT_VALUE
+from quorate.tla.pluscal.mismatch import Mismatch
+from quorate.tla.values import ModelValue
+
+
+def set_default_value(modules: Modules, config: Configuration) -> None:
+    """Add `defaultInitValue = defaultInitValue` if a translation declares the constant, as `pcal` does."""
+    if any(setting.name.text == DEFAULT_VALUE for setting in config.settings):
+        return
+    for module in modules.bases(modules.root):
+        reading = modules.readings.get(module)
+        if reading and reading.origins and f"CONSTANT {DEFAULT_VALUE}" in reading.text.code:
+            name = Word(DEFAULT_VALUE, reading.origins.header)
+            config.settings.append(Setting(name, None, ModelValue(DEFAULT_VALUE), None))
+            return
+
+
+def relevant_mismatches(modules: Modules, config: Configuration) -> list[Mismatch]:
+    """Return those that can change a result. Fairness can only do so for a `PROPERTY`."""
+    mismatches = (reading.mismatch for reading in modules.readings.values() if reading.mismatch)
+    return [mismatch for mismatch in mismatches if config.properties or not mismatch.fairness]
