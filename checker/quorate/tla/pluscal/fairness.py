@@ -15,11 +15,9 @@ _OF_OPTION = {FairnessOption.WEAK: s.Fairness.WEAK, FairnessOption.STRONG: s.Fai
 def write_fairness(algorithm: s.Algorithm, options: Options, scope_of: Callable[[s.Routine], Scope]) -> list[Block]:
     """Return the conjuncts. An option applies to the processes that are not declared `fair`."""
     option = options.fairness
-    if option is None and algorithm.is_fair:
-        option = FairnessOption.NEXT
-    elif option is None and options.termination:
+    if option is None and options.termination:
         option = FairnessOption.WEAK
-    if option is FairnessOption.NONE:
+    if option is FairnessOption.NONE and not (algorithm.is_fair and algorithm.main):
         return []
     conjuncts = list[Block]()
     if option is FairnessOption.NEXT or algorithm.is_fair or (option and algorithm.main):

@@ -218,14 +218,12 @@ class Algorithm:
 
 
 def walk(body: Body) -> Iterator[Statement]:
-    """Yield all statements at any depth, in the order of the text."""
+    """Yield all statements at any depth, in the order of the text, but not the `then` of a call."""
     for statement in body:
         yield statement
         if isinstance(statement, Compound):
             for inner in statement.bodies:
                 yield from walk(inner)
-        elif isinstance(statement, Call) and statement.then:
-            yield statement.then
 
 
 def may_end_step(statement: Statement) -> bool:

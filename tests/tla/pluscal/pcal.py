@@ -1,0 +1,73 @@
+"""Runs `pcal`, the translator of the TLA+ tools, without a network, and compares its translations with Quorate's."""
+
+from __future__ import annotations
+
+import subprocess
+from collections.abc import Sequence
+from pathlib import Path
+from tempfile import TemporaryDirectory
+
+from quorate.tla.lexical import Text, module_starts, read, separated
+from quorate.tla.parsing import parse_code
+from quorate.tla.pluscal.comparison import normal_units
+from quorate.tla.pluscal.embedding import find_algorithm
+
+from tests import loopback
+
+_DRIVER = """
+package pcal;
+import java.nio.file.*;
+import util.ToolIO;
+public class TranslateAll {
+    public static void main(String[] arguments) throws Exception {
+        for (String file : Files.readAllLines(Path.of(arguments[0]))) {
+            ToolIO.setMode(ToolIO.TOOL);
+            ToolIO.reset();
+            String messages;
+            try {
+                trans.runMe(new String[] {"-nocfg", file});
+                messages = String.join(" ", ToolIO.getAllMessages());
+            } catch (Throwable error) {
+                messages = "Unrecoverable error: " + error;
+            }
+            System.out.println("result: " + messages.replaceAll("\\\\s+", " "));
+        }
+    }
+}
+"""
+
+
+def run_pcal(jar: str, files: Sequence[Path]) -> list[str]:
+    """Translate the files in place, in one JVM. Return the error for each, or an empty text."""
+    with TemporaryDirectory() as directory:
+        Path(directory, "TranslateAll.java").write_text(_DRIVER)
+        Path(directory, "files").write_text("".join(f"{file.resolve()}\n" for file in files))
+        path = f"{Path(jar).resolve()}:."
+        for command in (
+            ["javac", "-cp", path, "-d", ".", "TranslateAll.java"],
+            ["java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", path, "pcal.TranslateAll", "files"],
+        ):
+            ran = subprocess.run(
+                [*loopback.unshare(), *command], cwd=directory, capture_output=True, text=True, check=True, timeout=900
+            )
+    results = [line for line in ran.stdout.splitlines() if line.startswith("result: ")]
+    assert len(results) == len(files), ran.stdout
+    return ["" if "Translation completed" in line else line.partition("error:")[2].strip() or line for line in results]
+
+
+def is_valid_tla(file: Path) -> bool:
+    return not parse_code(module_text(file).code).has_error
+
+
+def module_text(file: Path) -> Text:
+    source = read(str(file))
+    return separated(source, module_starts(source)[0])
+
+
+def different_definitions(file: Path) -> list[str]:
+    """Return the names in which the translation in a file differs from Quorate's. No option is inferred."""
+    algorithm = find_algorithm(text := module_text(file))
+    assert algorithm is not None
+    theirs, ours = (normal_units(parse_code(each.code)) for each in (text, algorithm.insert_translation().text))
+    texts = [{name: form.text for name, form in units.items()} for units in (theirs, ours)]
+    return [name for name in theirs | ours if texts[0].get(name) != texts[1].get(name)]
