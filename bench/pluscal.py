@@ -40,7 +40,9 @@ def _copy(file: Path, directory: Path) -> Path:
 
 
 def _search(copy: Path, original: Path, *, retranslate: bool) -> object:
-    model = quorate.load(copy, configs=[original.with_suffix(".cfg")], libraries=[original.parent], retranslate=retranslate)
+    model = quorate.load(
+        copy, configs=[original.with_suffix(".cfg")], libraries=[original.parent], retranslate=retranslate
+    )
     verdict = model.check(timeout=SECONDS)
     return None if verdict.cut else (verdict.census.states, [(each.name, each.status) for each in verdict.properties])
 

@@ -46,6 +46,7 @@ from quorate.verdict.agenda import NO_ERRORS
 from quorate.verdict.coverage import BranchCoverage, Coverage, Spread, VariableSpread
 from quorate.verdict.proof import ImpossibleStep, SpuriousRun
 from quorate.verdict.trace import ReadPart
+from quorate.verdict.translations import Staleness, StaleTranslation
 
 from tests.report.report_examples import disagreement, holding, violated, violated_as_expected
 
@@ -144,6 +145,7 @@ def everything() -> Verdict:
         left_out=(NO_ERRORS,),
         error_free_but_liveness=True,
         is_safe_without_ranges=True,
+        stale_translations=(StaleTranslation("M.tla", Staleness.DIFFERS),),
         agenda=(NO_ERRORS,),
         error_free=Assurance.BOUNDED,
         scope=ProofScope(("any number of Node",), ("fifo",), ("Node can stop forever",), ("f > 0",)),

@@ -142,12 +142,6 @@ def test_a_flag_of_tlc_gets_its_form(flag, form, quorate):
     assert code == 2 and "is a flag of TLC" in err and form in err
 
 
-@pytest.mark.parametrize("head", ["--algorithm", "--fair algorithm"])
-def test_pluscal_without_its_translation_says_what_to_run(head, quorate):
-    code, _, err = quorate("check", "", module=f"(* {head} A {{ variable x = 0; {{ skip }} }} *)\n")
-    assert code == 2 and "PlusCal is not translated" in err and "pcal.trans -nocfg Main.tla" in err
-
-
 # --- lanes ------------------------------------------------------------------------------------------
 
 QUEUE = r"""VARIABLES pc, inbox, got

@@ -11,6 +11,7 @@ from quorate.bundle import ROOT
 from quorate.support.frozen import frozen
 
 _SPECS = ROOT / "specs"
+_MODULES = Path(__file__).parent / "modules"
 _STARTERS = {
     "services/outbox": "Publish an event for each database write, even if the service crashes.",
     "services/saga": "Undo the steps of an order across services, even if a request arrives late.",
@@ -111,3 +112,14 @@ def find(name: str) -> Example | None:
     wanted = name.lower().replace("-", "_").removeprefix("specs/").removesuffix(".spec")
     found = [example for example in examples() if f"/{example.name}".endswith(f"/{wanted}")]
     return min(found, key=lambda example: len(example.name), default=None)
+
+
+def module_examples() -> dict[str, str]:
+    """The names of the examples in TLA+, each with the sentence that follows its header."""
+    modules = sorted(_MODULES.glob("*.tla"))
+    return {path.stem: path.read_text(encoding="utf-8").split("\n")[1].removeprefix("\\* ") for path in modules}
+
+
+def module_texts(name: str) -> dict[str, str]:
+    """An example in TLA+ and its configuration, by their file names."""
+    return {file: (_MODULES / file).read_text(encoding="utf-8") for file in (f"{name}.tla", f"{name}.cfg")}

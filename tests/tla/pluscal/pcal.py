@@ -55,10 +55,6 @@ def run_pcal(jar: str, files: Sequence[Path]) -> list[str]:
     return ["" if "Translation completed" in line else line.partition("error:")[2].strip() or line for line in results]
 
 
-def is_valid_tla(file: Path) -> bool:
-    return not parse_code(module_text(file).code).has_error
-
-
 def module_text(file: Path) -> Text:
     source = read(str(file))
     return separated(source, module_starts(source)[0])

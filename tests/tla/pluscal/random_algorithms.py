@@ -142,6 +142,8 @@ class RandomAlgorithm:
             return _block(kind, Both(f"{kind} {test}", f"{kind} ({test})"), "then" if kind == "if" else "do", first)
         second = self.body(depth, is_plain=is_plain)
         if kind == "either":
-            return Both(f"either\n{first.p}\nor\n{second.p}\nend either", f"either {{\n{first.c}\n}} or {{\n{second.c}\n}}")
+            return Both(
+                f"either\n{first.p}\nor\n{second.p}\nend either", f"either {{\n{first.c}\n}} or {{\n{second.c}\n}}"
+            )
         p = f"if {test} then\n{first.p}\nelse\n{second.p}\nend if"
         return Both(p, f"if ({test}) {{\n{first.c}\n}} else {{\n{second.c}\n}}")

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import click
 
-from quorate.bundle.gallery import Example, examples, find, starters
+from quorate.bundle.gallery import Example, examples, find, module_examples, module_texts, starters
 from quorate.cli.errors import usage
 from quorate.cli.exit_codes import Exit
 from quorate.cli.output.console import Console
@@ -19,7 +19,8 @@ from quorate.source import did_you_mean
 
 
 def _complete(_: click.Context, __: click.Parameter, incomplete: str) -> list[str]:
-    return [example.name for example in examples() if example.name.startswith(incomplete)]
+    names = (*(example.name for example in examples()), *module_examples())
+    return [name for name in names if name.startswith(incomplete)]
 
 
 @click.command("examples")
@@ -36,7 +37,12 @@ def command(names: tuple[str, ...], everything: bool, out: Path) -> Exit:
     comes with NAME_bug, which shows its bug.
     """
     console = Console()
-    named = [_example(name) for name in names]
+    spellings = {name.lower(): name for name in module_examples()}
+    modules = {name: spellings[key] for name in names if (key := name.lower().removesuffix(".tla")) in spellings}
+    named = [_example(name) for name in names if name not in modules]
+    for module in modules.values():
+        console.out(_create({out / file: text for file, text in module_texts(module).items()}, console.style))
+        console.out(f"\nNext:\n  quorate check {shlex.quote(str(out / f'{module}.tla'))}")
     if everything:
         console.out(_copy(examples(), out, console.style))
     elif named:
@@ -47,7 +53,7 @@ def command(names: tuple[str, ...], everything: bool, out: Path) -> Exit:
         bugs = [example.bug for example in named if example.bug]
         console.out(_copy([*named, *bugs, *bases], out, console.style))
         console.out(f"\nNext:\n{_commands(named[0], out)}")
-    else:
+    elif not modules:
         console.out(_overview(examples(), console.style))
     return Exit.OK
 
@@ -63,22 +69,26 @@ def _example(name: str) -> Example:
 def _overview(examples: list[Example], style: Style) -> str:
     width = max(len(example.name) for example in examples)
 
-    def section(title: str, rows: list[tuple[Example, str]]) -> str:
-        cells: list[list[Cell]] = [[(e.name.ljust(width), "name"), (text, "plain")] for e, text in rows]
+    def section(title: str, rows: list[tuple[str, str]]) -> str:
+        cells: list[list[Cell]] = [[(name.ljust(width), "name"), (text, "plain")] for name, text in rows]
         return f"{style.paint(title, 'strong')}\n{table(cells, style)}"
 
     groups = [
-        section(group, [(e, e.summary) for e in members])
+        section(group, [(e.name, e.summary) for e in members])
         for group, members in groupby(examples, key=lambda example: example.group)
     ]
     advice = "`quorate examples NAME` copies a spec. `quorate explain gallery` shows which are proved."
-    return "\n\n".join([section("Start here", starters()), *groups, advice])
+    first = section("Start here", [(example.name, reason) for example, reason in starters()])
+    return "\n\n".join([first, section("TLA+ and PlusCal", [*module_examples().items()]), *groups, advice])
 
 
 def _copy(examples: list[Example], directory: Path, style: Style) -> str:
+    return _create({directory / file: text for example in examples for file, text in example.texts.items()}, style)
+
+
+def _create(texts: dict[Path, str], style: Style) -> str:
     """Writes the files that are missing, and returns a table of all. Writes nothing if a name has another content."""
-    texts = {directory / file: text for example in examples for file, text in example.texts.items()}
-    if others := _in_the_way(examples, directory):
+    if others := [path for path, text in texts.items() if _has_other_content(path, text)]:
         hint = "rename your file, or copy to another directory with `--out DIR`"
         raise usage("Q0724", f"`{others[0]}` exists and differs from the example, so nothing was copied", hint)
     rows: list[list[Cell]] = [
@@ -91,7 +101,11 @@ def _copy(examples: list[Example], directory: Path, style: Style) -> str:
 def _in_the_way(examples: list[Example], directory: Path) -> list[Path]:
     """The files that have the name of an example, but another content."""
     texts = ((directory / file, text) for example in examples for file, text in example.texts.items())
-    return [path for path, text in texts if os.path.lexists(path) and not _contains(path, text)]
+    return [path for path, text in texts if _has_other_content(path, text)]
+
+
+def _has_other_content(path: Path, text: str) -> bool:
+    return os.path.lexists(path) and not _contains(path, text)
 
 
 def _contains(path: Path, text: str) -> bool:

@@ -1,12 +1,13 @@
 """Translates an algorithm of PlusCal to TLA+, and compares it with the translation that its module has.
 
-`embedding` finds both in a module, and is the entry point. The `parser` reads `tokens` into the `syntax` tree. Then
-`macros` are expanded, `labels` added and ambiguous `names` changed. The `translator` writes the module's definitions,
-with one of the `actions` for each label. Its `layout` keeps the `origins` of all tokens, so reports show the algorithm.
+The entry points are `reading`, for a check, and `updating`, for the file. `embedding` finds the algorithm and its
+translation. The `parser` reads `tokens` into the `syntax` tree. Then `macros` are expanded, `labels` added and
+ambiguous `names` changed. The `translator` writes the definitions, with one of the `actions` for each of the `steps`.
+Its `layout` keeps the `origins` of all tokens, so reports show the algorithm.
 
 **An expression is a run of tokens,** which is not parsed here. Translation only replaces names and keeps the alignment
-of bulleted lists, and the parser of modules reads the result. The PlusCal rules of tree-sitter-tlaplus reject about one
-in twenty published algorithms, and recover from an error without saying what they expected.
+of bulleted lists, and the parser of modules reads the result. The PlusCal rules of tree-sitter-tlaplus reject 24 of 260
+published algorithms, and recover from an error without saying what they expected.
 
 **The translation has the states of `pcal`'s,** and its names, since properties mention them. This includes its odd
 cases: a tail call leaves the caller's parameters as they are, and `self` is not defined in a single process.

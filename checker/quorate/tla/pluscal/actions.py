@@ -11,10 +11,9 @@ from quorate.tla.errors import BadAlgorithm
 from quorate.tla.pluscal import syntax as s
 from quorate.tla.pluscal.expressions import Expression
 from quorate.tla.pluscal.layout import Block, above, beside, bulleted, conjunction, listed, stacked, word
+from quorate.tla.pluscal.reading import DEFAULT_VALUE
 from quorate.tla.pluscal.steps import Step
 from quorate.tla.pluscal.tokens import Token
-
-DEFAULT_VALUE = "defaultInitValue"
 
 
 @frozen

@@ -1,12 +1,11 @@
 """A normal form of translations, which is the same for all layouts and for the versions of `pcal`.
 
-Each rule keeps the meaning, so translations with one normal form have the same states and the same fair runs.
+Each rule keeps the meaning. It also keeps the order of evaluation where a guard can prevent an error.
 """
 
 from __future__ import annotations
 
-import re
-from collections.abc import Container, Iterator, Sequence
+from collections.abc import Container, Iterable, Iterator, Sequence
 from typing import NamedTuple
 
 from tree_sitter import Node
@@ -15,10 +14,8 @@ _JUNCTIONS = {"conj_list": "and", "disj_list": "or", "land": "and", "lor": "or"}
 _TRANSPARENT = ("parentheses", "conj_item", "disj_item")
 _DECLARATIONS = ("variable_declaration", "constant_declaration")
 _NOT_UNITS = ("header_line", "single_line", "double_line", "identifier", "extends", "module")
-_LAYOUT = ("bullet_conj", "bullet_disj")
-_TERMINATION = ('Termination==<>pc="Done"', 'Termination==<>\\Aself\\inProcSet:pc[self]="Done"')
-_UNORDERED = ("Next", "Spec", "vars")
-"""The order of the operands in these definitions depends on the version of `pcal`."""
+_BULLETS = ("bullet_conj", "bullet_disj")
+_TERMINATION = ('Termination==<>(pc="Done")', 'Termination==<>(\\Aself\\inProcSet:pc[self]="Done")')
 
 
 class Form(NamedTuple):
@@ -38,14 +35,14 @@ def normal_units(tree: Node, rows: Container[int] | None = None) -> dict[str, Fo
             continue
         if node.type in _DECLARATIONS:
             units.update((f"{node.type} {_text(name)}", _normal_form(name)) for name in node.named_children)
-            continue
-        name = node.child_by_field_name("name") if node.type == "operator_definition" else None
-        form = _normal_form(node, is_unordered=name is not None and _text(name) in _UNORDERED)
-        key = form.text if name is None or _text(name) in units else _text(name)
-        units[key] = form
-    if "Termination" in units and re.sub(r"[\s()]", "", _text(units["Termination"].leaves[0].parent)) in _TERMINATION:
-        del units["Termination"]  # only some versions define it for an algorithm that cannot end
-    return _inline_done_step(units)
+        elif _without_blanks(node) not in _TERMINATION:  # only some versions define it for an endless algorithm
+            name = _text(node.child_by_field_name("name")) if node.type == "operator_definition" else ""
+            form = _normal_form(node, sorts_conjuncts=name == "Spec")
+            if name and name not in units and form.parts:
+                units[name] = _compose(form.kind, [*form.parts[:-1], _normal_body(name, form.parts[-1], units)])
+            else:
+                units[form.text] = form
+    return units
 
 
 def _units(tree: Node) -> Iterator[Node]:
@@ -59,81 +56,85 @@ def _text(node: Node | None) -> str:
     return (node.text or b"").decode() if node else ""
 
 
-def _inline_done_step(units: dict[str, Form]) -> dict[str, Form]:
-    """Earlier versions have the body of `Terminating` in `Next`."""
-    if "Terminating" in units and "Next" in units:
-        *head, body = units["Next"].parts
-        if body.kind == "or" and any(part.text == "Terminating" for part in body.parts):
-            done = units.pop("Terminating").parts[-1]
-            parts = [done if part.text == "Terminating" else part for part in body.parts]
-            units["Next"] = _compose(units["Next"].kind, [*head, _join("or", parts, is_unordered=True)])
-    return units
+def _without_blanks(node: Node | None) -> str:
+    return "".join(_text(node).split())
 
 
-def _normal_form(root: Node, *, is_unordered: bool = False) -> Form:
+def _normal_body(name: str, body: Form, units: dict[str, Form]) -> Form:
+    """Sort the variables of `vars`, and a disjunction of actions. `Terminating` moves from the units into `Next`."""
+    if name == "vars" and body.kind == "tuple_literal":
+        return _compose(body.kind, _sorted(body.parts))
+    if body.kind != "or":
+        return body
+    if name == "Next":  # earlier versions have no name for the last disjunct
+        parts = (units.pop(p.text).parts[-1] if p.text == "Terminating" and p.text in units else p for p in body.parts)
+        return _compose(body.kind, _sorted(parts))
+    names = (part.parts[0].text if part.kind == "bound_op" else part.text for part in body.parts)
+    is_action = all(name in units and "')" in units[name].text for name in names)
+    return _compose(body.kind, _sorted(body.parts)) if is_action else body
+
+
+def _normal_form(root: Node, *, sorts_conjuncts: bool = False) -> Form:
     nodes, child_counts = [root], list[int]()
     for node in nodes:
-        children = () if node.type == "string" else [c for c in node.children if c.is_named and c.type not in _LAYOUT]
+        children = [] if node.type == "string" else [x for x in node.named_children if x.type not in _BULLETS]
         nodes += children
         child_counts.append(len(children))
-    forms, end = list[Form | None]([None] * len(nodes)), len(nodes)
+    forms, end = [Form("", "")] * len(nodes), len(nodes)
     for index in reversed(range(len(nodes))):  # children first, without recursion
-        parts = [form for form in forms[end - child_counts[index] : end] if form]
-        end -= child_counts[index]
-        forms[index] = _simplify(nodes[index], parts, is_unordered=is_unordered)
-    assert forms[0] is not None
+        start = end - child_counts[index]
+        form = _simplify(nodes[index], forms[start:end])
+        forms[index] = _compose(form.kind, _sorted(form.parts)) if sorts_conjuncts and form.kind == "and" else form
+        end = start
     return forms[0]
 
 
-def _simplify(node: Node, parts: list[Form], *, is_unordered: bool) -> Form:
+def _simplify(node: Node, parts: list[Form]) -> Form:
     kind, texts = node.type, [part.text for part in parts]
     if not parts:
-        return Form(kind, _text(node) or kind, (), (node,))
-    if kind in _TRANSPARENT and len(parts) == 1:
+        return Form(kind, _text(node) if kind == "string" else _without_blanks(node), (), (node,))
+    if kind in _TRANSPARENT and len(parts) == 1 and not (_is_product(node.parent) and _is_product(node.named_child(0))):
         return parts[0]
     if kind in _JUNCTIONS:
-        return _join(_JUNCTIONS[kind], parts, is_unordered=is_unordered)
-    if kind == "bound_infix_op" and parts[1].kind in _JUNCTIONS:
-        return _join(_JUNCTIONS[parts[1].kind], [parts[0], parts[2]], is_unordered=is_unordered)
-    if kind == "bound_infix_op" and texts[:2] == [f"bound_postfix_op({texts[2]} ')", "="]:
-        return _unchanged([parts[2]])
+        return _join(_JUNCTIONS[kind], parts)
+    if kind == "bound_infix_op" and len(parts) == 3:
+        if parts[1].kind in _JUNCTIONS:
+            return _join(_JUNCTIONS[parts[1].kind], [parts[0], parts[2]])
+        if parts[2].kind == "identifier_ref" and texts[:2] == [f"bound_postfix_op({texts[2]} ')", "="]:
+            return _compose("UNCHANGED", [parts[2]])
     if kind == "bound_prefix_op" and parts[0].kind == "unchanged":
-        return _unchanged(parts[1].parts[1:-1] if parts[1].kind == "tuple_literal" else parts[1:])
+        return _compose("UNCHANGED", _sorted(parts[-1].parts[1:-1] if parts[-1].kind == "tuple_literal" else parts[1:]))
     if kind == "bound_op" and texts[0] == "Assert" and texts[-1].startswith('"Failure of assertion at '):
-        return _compose(kind, parts[:-1])
-    if kind == "if_then_else" and texts[0] == "TRUE":
+        return _compose("assertion", parts[1:-1])._replace(leaves=(*parts[0].leaves, *parts[1].leaves))
+    if kind == "if_then_else" and texts[0] == "TRUE" and len(parts) == 3:
         return parts[1]
     if kind == "case" and len(parts) == 1 and _is_start_of_only_process(node):
         return parts[0].parts[-1]
-    if kind == "tuple_literal" and is_unordered and node.parent and node.parent.type == "operator_definition":
-        parts = sorted(parts, key=lambda part: part.text)
-    return _compose(kind, parts)
+    return _compose(kind, parts, "".join(child.type for child in node.children if not child.is_named))
+
+
+def _is_product(node: Node | None) -> bool:
+    """Whether a node is `A \\X B`, which is not associative."""
+    return node is not None and any(child.type == "times" for child in node.named_children)
 
 
 def _is_start_of_only_process(case: Node) -> bool:
     """Whether a CASE is that of `pc = [self \\in ProcSet |-> CASE self \\in S -> "label"]`."""
-    equation = case.parent and case.parent.parent
-    return "".join(_text(equation).split()).startswith("pc=[self\\inProcSet|->CASEself")
+    return _without_blanks(case.parent and case.parent.parent).startswith("pc=[self\\inProcSet|->CASEself")
 
 
-def _compose(kind: str, parts: Sequence[Form]) -> Form:
-    text = f"{kind}({' '.join(part.text for part in parts)})"
+def _compose(kind: str, parts: Sequence[Form], keywords: str = "") -> Form:
+    text = f"{kind}{keywords}({' '.join(part.text for part in parts)})"
     return Form(kind, text, tuple(parts), tuple(leaf for part in parts for leaf in part.leaves))
 
 
-def _unchanged(variables: Sequence[Form]) -> Form:
-    return _compose("UNCHANGED", sorted(variables, key=lambda variable: variable.text))
+def _sorted(forms: Iterable[Form]) -> list[Form]:
+    return sorted(forms, key=lambda form: form.text)
 
 
-def _join(kind: str, operands: Sequence[Form], *, is_unordered: bool) -> Form:
+def _join(kind: str, operands: Sequence[Form]) -> Form:
     """Flatten a conjunction or a disjunction. A conjunction gets one `UNCHANGED`, at its end."""
     parts = [part for operand in operands for part in (operand.parts if operand.kind == kind else [operand])]
-    if is_unordered or (kind == "or" and all(map(_is_name_of_action, parts))):
-        parts.sort(key=lambda part: part.text)
     if kind == "and" and (unchanged := [name for part in parts if part.kind == "UNCHANGED" for name in part.parts]):
-        parts = [*(part for part in parts if part.kind != "UNCHANGED"), _unchanged(unchanged)]
+        parts = [*(part for part in parts if part.kind != "UNCHANGED"), _compose("UNCHANGED", _sorted(unchanged))]
     return parts[0] if len(parts) == 1 else _compose(kind, parts)
-
-
-def _is_name_of_action(form: Form) -> bool:
-    return form.kind == "identifier_ref" or (form.kind == "bound_op" and [p.text for p in form.parts[1:]] == ["self"])

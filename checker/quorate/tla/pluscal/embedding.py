@@ -9,7 +9,6 @@ from functools import cached_property
 from tree_sitter import Node
 
 from quorate.source import Source, Span
-from quorate.support.frozen import frozen
 from quorate.tla.errors import BadAlgorithm, Refusal, TooLarge
 from quorate.tla.lexical import Comment, Places, Text
 from quorate.tla.nesting import check_nesting
@@ -20,58 +19,37 @@ from quorate.tla.pluscal.mismatch import Mismatch
 from quorate.tla.pluscal.options import FairnessOption, Options, read_options
 from quorate.tla.pluscal.origins import Origins, Position
 from quorate.tla.pluscal.parser import parse_algorithm
+from quorate.tla.pluscal.reading import HEADER, Reading
 from quorate.tla.pluscal.syntax import Algorithm
 from quorate.tla.pluscal.tokens import read_tokens
 from quorate.tla.pluscal.translator import translate
 
-_HEADER = re.compile(r"--(?:fair\s+)?algorithm\b")
-_PLAIN_START = re.compile(r"\s+\w+\s*(?:[{;]|(?:variables?|define|macro|procedure|process|fair|begin)\b)")
+_PLAIN_START = re.compile(r"\s+\w+\s*(?:[{;]|\\\*|\(\*|(?:variables?|define|macro|procedure|process|fair|begin)\b)")
 _BEGIN = re.compile(r"\s*(?:\\\*|\(\*)[\s*]*BEGIN\s+TRANSLATION")
 _END = re.compile(r"\s*(?:\\\*|\(\*)[\s*]*END\s+TRANSLATION")
 _OWN_BEHAVIOUR = re.compile(r"^\s*(?:Init|Next|Spec)\s*(?:==|≜)", re.MULTILINE)
-
-
-@frozen
-class Reading:
-    """The text of a module as it is checked."""
-
-    text: Text
-    origins: Origins | None = None
-    mismatch: Mismatch | None = None
-
-
-def read_module(text: Text, *, retranslate: bool = False) -> Reading:
-    """Translate the algorithm of a module if it has no translation, or one that differs and `retranslate` is set.
-
-    The text has passed `check_nesting`. Raises a Refusal.
-    """
-    if (embedded := find_algorithm(text)) is None:
-        return Reading(text)
-    if embedded.has_translation:
-        reading = embedded.compare()
-        if not (retranslate and reading.mismatch):
-            return reading
-    return embedded.insert_translation()
+_VARIABLES = re.compile(r"\bVARIABLES?\s+(\w+(?:\s*,\s*\w+)*)")
 
 
 def find_algorithm(text: Text) -> EmbeddedAlgorithm | None:
-    """Return the first algorithm in a comment of the module, or else one around a module that has the markers."""
+    """Return the first algorithm in a comment of the module.
+
+    If the module has the markers of a translation, the algorithm can also be outside of it, or have an unusual start.
+    """
     source = text.source
-    if not _HEADER.search(source.text):
-        return None
     places, markers = Places(source), _find_markers(text)
     code_lines = [number for number, line in enumerate(text.code.split("\n"), 1) if line.strip()]
-    outside = None
-    for header in _HEADER.finditer(source.text):
+    candidates = list[tuple[tuple[bool, bool], EmbeddedAlgorithm]]()
+    for header in HEADER.finditer(source.text):
         span = places.span(*header.span())
         before = source.line(span.line)[: span.column - 1]
-        if "\\*" in before or not (re.fullmatch(r"[\s(*]*", before) or _PLAIN_START.match(source.text, header.end())):
-            continue  # a sentence that mentions it
-        if comment := next((comment for comment in text.comments if _contains(comment.span, span)), None):
-            return EmbeddedAlgorithm(text, span, header.start() + 2, comment, markers)
-        if markers and not outside and not code_lines[0] <= span.line <= code_lines[-1]:
-            outside = EmbeddedAlgorithm(text, span, header.start() + 2, None, markers)
-    return outside
+        is_in_sentence = not (re.fullmatch(r"[\s(*]*", before) or _PLAIN_START.match(source.text, header.end()))
+        comment = next((comment for comment in text.comments if _contains(comment.span, span)), None)
+        is_outside = not code_lines[0] <= span.line <= code_lines[-1]
+        if "\\*" not in before and ((comment and not is_in_sentence) or (markers and (comment or is_outside))):
+            algorithm = EmbeddedAlgorithm(text, span, header.start() + 2, comment, markers)
+            candidates.append(((is_in_sentence, is_outside), algorithm))
+    return min(candidates, key=lambda candidate: candidate[0])[1] if candidates else None
 
 
 def _contains(outer: Span, inner: Span) -> bool:
@@ -104,10 +82,16 @@ class EmbeddedAlgorithm:
 
     @property
     def has_translation(self) -> bool:
-        """Without markers, a module that defines its own behaviour is taken for a translation by hand."""
+        """Without markers, a module with its own behaviour, or with the algorithm's variables, is taken for one."""
         if self.markers:
             return any(line.strip() for line in self._code_lines[self.markers[0] : self.markers[1] - 1])
-        return bool(_OWN_BEHAVIOUR.search(self._text.code))
+        if _OWN_BEHAVIOUR.search(self._text.code):
+            return True
+        declared = set(re.findall(r"\w+", " ".join(_VARIABLES.findall(self._text.code))))
+        try:
+            return not declared.isdisjoint(["pc", *(binding.name.text for binding in self._algorithm.variables)])
+        except Refusal:
+            return bool(declared)
 
     # --- a new translation --------------------------------------------------------------------------
 
@@ -136,7 +120,9 @@ class EmbeddedAlgorithm:
     def insert_translation(self) -> Reading:
         block, rows = self.translate(), self.replaced_rows()
         self._check_nesting(block)
-        new_lines = ["" if line.startswith("\\*") else line for line in block.text.split("\n")]
+        if definitions := self._algorithm.definitions:  # an error at their end would be found in the next definition
+            _parse_block(definitions.lay_out(), definitions.items[-1].span)
+        new_lines = _code_of(block).split("\n")
         code = "\n".join([*self._code_lines[: rows.start], *new_lines, *self._code_lines[rows.stop :]])
         extra_lines = len(new_lines) - len(rows)
         comments = [comment for comment in self._text.comments if comment.span.line <= rows.start]
@@ -191,11 +177,7 @@ class EmbeddedAlgorithm:
     def _expected_units(self, options: Options) -> tuple[Block, dict[str, Form]]:
         block = translate(self._algorithm, options)
         self._check_nesting(block)
-        code = re.sub(r"(?m)^\\\*.*", "", block.text)
-        tree = parse_code(f"---- MODULE Translation ----\n{code}\n====")
-        if tree.has_error:
-            raise BadAlgorithm("an expression in it is not valid TLA+", _first_error(tree, block) or self.header)
-        return block, normal_units(tree)
+        return block, normal_units(_parse_block(block, self.header))
 
     def _differences(self, written: dict[str, Form], expected: dict[str, Form]) -> list[str]:
         names = {**expected, **written} if self.markers else expected
@@ -240,7 +222,17 @@ def _origin_by_point(block: Block) -> dict[tuple[int, int], Span]:
     return {(row + 1, len(lines[row][:column].encode())): span for row, column, span in block.origins()}
 
 
-def _first_error(tree: Node, block: Block) -> Span | None:
-    while inner := [child for child in tree.children if child.has_error]:
-        tree = inner[0]
-    return next((span for point, span in _origin_by_point(block).items() if point >= tree.start_point), None)
+def _code_of(block: Block) -> str:
+    return re.sub(r"(?m)^\\\*.*", "", block.text)
+
+
+def _parse_block(block: Block, end: Span) -> Node:
+    """Parse definitions. Raises BadAlgorithm at the origin of a syntax error, or else at the `end`."""
+    node = tree = parse_code(f"---- MODULE Translation ----\n{_code_of(block)}\n====")
+    if not tree.has_error:
+        return tree
+    while inner := [child for child in node.children if child.has_error]:
+        node = inner[0]
+    origins = _origin_by_point(block).items() if node.start_byte else ()
+    span = next((span for point, span in origins if point >= node.start_point), end)
+    raise BadAlgorithm("an expression is not valid TLA+", span, "look for a missing operand, bracket or `;`")

@@ -5,13 +5,14 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 
 from quorate.tla.pluscal import syntax as s
-from quorate.tla.pluscal.actions import DEFAULT_VALUE, ActionWriter, Scope, first_label, quoted
+from quorate.tla.pluscal.actions import ActionWriter, Scope, first_label, quoted
 from quorate.tla.pluscal.fairness import write_fairness
 from quorate.tla.pluscal.labels import add_labels
 from quorate.tla.pluscal.layout import Block, above, beside, bulleted, conjunction, listed, word
 from quorate.tla.pluscal.macros import expand_macros
 from quorate.tla.pluscal.names import rename
 from quorate.tla.pluscal.options import Options
+from quorate.tla.pluscal.reading import DEFAULT_VALUE
 from quorate.tla.pluscal.steps import split_steps
 from quorate.tla.pluscal.tokens import Token
 

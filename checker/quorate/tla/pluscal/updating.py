@@ -16,17 +16,14 @@ _CHECKSUMS = re.compile(r"\s*(?:\(chksum\(p\w*cal\).*\"\)|-\s*the hash of the .*
 
 
 def update_translation(source: Source) -> list[TextChange]:
-    """Return the changes in order, or none if each translation is current. Raises a Refusal."""
-    algorithms = dict[int, EmbeddedAlgorithm]()
+    """Return the changes in order, or none if the translation is current. Raises a Refusal."""
     for start in module_starts(source):
         check_nesting(text := separated(source, start))
         if algorithm := find_algorithm(text):
-            algorithms.setdefault(algorithm.header.line, algorithm)
-    if not algorithms:
-        hint = "begin one in a comment of the module, with `(* --algorithm Name`"
-        raise BadAlgorithm(f"`{source.name}` has no algorithm of PlusCal", Span(source, 1, 1, 1, 1), hint)
-    stale = (each for each in algorithms.values() if not each.has_translation or each.compare().mismatch)
-    return [change for algorithm in stale for change in _replace_translation(source, algorithm)]
+            is_current = algorithm.has_translation and not algorithm.compare().mismatch
+            return [] if is_current else _replace_translation(source, algorithm)
+    hint = "begin one in a comment of the module, with `(* --algorithm Name`"
+    raise BadAlgorithm(f"`{source.name}` has no algorithm of PlusCal", Span(source, 1, 1, 1, 1), hint)
 
 
 def _replace_translation(source: Source, algorithm: EmbeddedAlgorithm) -> list[TextChange]:

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from quorate.tla.configuration import Configuration, Setting, Word
 from quorate.tla.modules import Modules
-from quorate.tla.pluscal.actions import DEFAULT_VALUE
 from quorate.tla.pluscal.mismatch import Mismatch
+from quorate.tla.pluscal.reading import DEFAULT_VALUE
 from quorate.tla.values import ModelValue
 
 

@@ -1,0 +1,145 @@
+"""Modules with PlusCal in the commands and the API, and `quorate pluscal`."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+
+import pytest
+import quorate as api
+from quorate.cli import run
+from quorate.verdict.translations import Staleness, StaleTranslation
+
+from tests.edits import replaced
+
+WARNING = "warning: the translation in Seats.tla differs from its algorithm"
+BUG, REPAIR = "Take:   free", "        free"
+
+
+@pytest.fixture
+def quorate(tmp_path, monkeypatch, capsys):
+    """Runs a command in a directory with the example. It returns the exit code and the output on one line."""
+    monkeypatch.chdir(tmp_path)
+
+    def command(line):
+        code, output = run(line.split()), capsys.readouterr()
+        return code, " ".join((output.out + output.err).split())
+
+    assert command("examples seats --out .")[0] == 0
+    return command
+
+
+def edit(*changes, file="Seats.tla"):
+    Path(file).write_text(replaced(Path(file).read_text(), *changes))
+
+
+@pytest.fixture
+def stale(quorate):
+    """The translation is that of the repaired algorithm, and the algorithm has the bug again."""
+    edit((BUG, REPAIR))
+    assert quorate("pluscal Seats.tla") == (0, "Seats.tla: translated")
+    edit((f"\n{REPAIR} :=", f"\n{BUG} :="))
+
+
+def test_the_example_goes_from_a_counterexample_to_a_proof(quorate):
+    code, output = quorate("check Seats.tla")
+    assert code == 1 and "violated: NotOversold after 4 steps" in output and "Seats.tla:22" in output
+    edit((BUG, REPAIR))
+    code, output = quorate("prove Seats.tla")
+    assert code == 0 and "proved for every size" in output and "warning" not in output
+
+
+@pytest.mark.every_commit
+@pytest.mark.parametrize("command", ["check", "prove", "infer", "simulate --walks 3"])
+def test_the_answer_names_a_stale_translation(command, quorate, stale):
+    code, output = quorate(f"{command} Seats.tla --quiet")
+    assert code != 1 and f"; {WARNING}" in output
+    code, output = quorate(f"{command} Seats.tla --retranslate")
+    assert code in (1, 4) and "warning" not in output
+
+
+def test_json_and_the_api_name_a_stale_translation(quorate, stale):
+    quorate("check Seats.tla --json out.json")
+    (verdict,) = json.loads(Path("out.json").read_text())["verdicts"]
+    assert verdict["stale_translations"] == [{"file": "Seats.tla", "kind": "differs"}]
+    assert WARNING in quorate("show out.json")[1]
+    module = api.load("Seats.tla")
+    assert [each.code for each in module.warnings] == ["Q1131"]
+    assert module.check().stale_translations == (StaleTranslation("Seats.tla", Staleness.DIFFERS),)
+    assert api.load("Seats.tla", retranslate=True).check().violations
+
+
+@pytest.mark.every_commit
+def test_ci_fails_for_a_stale_translation_also_from_its_cache(quorate, stale):
+    settings = '[[module]]\npath = "Seats.tla"\n'
+    Path("quorate.toml").write_text(settings)
+    code, output = quorate("ci")
+    assert code == 0 and WARNING in output
+    Path("quorate.toml").write_text(f"deny-warnings = true\n{settings}")
+    code, output = quorate("ci")
+    assert code == 1 and WARNING in output and "from the cache" in output
+    Path("quorate.toml").write_text(f"{settings}retranslate = true\n")
+    code, output = quorate("ci")
+    assert code == 1 and "NotOversold is violated" in output and WARNING not in output
+
+
+@pytest.mark.parametrize("use", ["EXTENDS Seats", "CONSTANTS Buyer, Capacity VARIABLES pc, free INSTANCE Seats"])
+def test_the_algorithm_of_a_used_module_is_translated_or_compared(use, quorate):
+    Path("MC.tla").write_text(f"---- MODULE MC ----\n{use}\n====\n")
+    assert quorate("check MC.tla --config Seats.cfg")[0] == 1
+    quorate("pluscal Seats.tla")
+    edit((BUG, REPAIR))
+    assert WARNING in quorate("check MC.tla --config Seats.cfg")[1]
+
+
+def test_other_fairness_is_named_only_if_a_property_can_depend_on_it(quorate):
+    edit((BUG, REPAIR), ("process buyer", "fair process buyer"))
+    quorate("pluscal Seats.tla")
+    edit(("fair process", "process"))
+    assert "warning" not in quorate("check Seats.tla")[1]
+    edit(("INVARIANT", "PROPERTY Termination INVARIANT"), file="Seats.cfg")
+    assert "has other fairness than its algorithm" in quorate("check Seats.tla")[1]
+    assert quorate("check Seats.tla --retranslate")[0] == 1
+    edit(("EXTENDS", "\\* PlusCal options (wf)\nEXTENDS"))
+    code, output = quorate("check Seats.tla")
+    assert code == 0 and "warning" not in output
+
+
+@pytest.mark.parametrize("is_written", [False, True])
+@pytest.mark.parametrize("statement", ["assert free = 7", "print <<1>>[free + 5]"])
+def test_an_error_has_its_line_in_the_algorithm(statement, is_written, quorate):
+    edit(("free := free - 1", statement), ("Integers", "Integers, TLC"), ("Capacity;", "Capacity, unset;"))
+    if is_written:
+        quorate("pluscal Seats.tla")
+    code, output = quorate("check Seats.tla")
+    assert code == 1 and "Seats.tla:17" in output
+
+
+@pytest.mark.parametrize(
+    ("encoding", "line_end"), [("utf-8", "\n"), ("utf-8-sig", "\r\n"), ("latin-1", "\n"), ("utf-16", "\r\n")]
+)
+def test_writing_changes_only_the_translation(encoding, line_end, quorate):
+    file = Path("Seats.tla")
+    text = replaced(file.read_text(), ("A shop", "\tA café"))
+    file.write_text(text, encoding, newline=line_end)
+    before = file.read_bytes().decode(encoding)
+    assert quorate("pluscal Seats.tla")[0] == 0
+    head, _, rest = (after := file.read_bytes()).decode(encoding).partition("\\* BEGIN TRANSLATION")
+    translation, _, tail = rest.partition(f"\\* END TRANSLATION{line_end}")
+    assert head + tail == before and translation.count("\n") == translation.count(line_end) > 10
+    assert quorate("pluscal Seats.tla") == (0, "Seats.tla: the translation is current") and file.read_bytes() == after
+
+
+def test_writing_removes_the_checksums_of_the_earlier_translation(quorate, stale):
+    edit(("BEGIN TRANSLATION", 'BEGIN TRANSLATION (chksum(pcal) = "5ac5344b" /\\ chksum(tla) = "afba445c")'))
+    quorate("pluscal Seats.tla")
+    assert "\\* BEGIN TRANSLATION\n" in Path("Seats.tla").read_text()
+    code, output = quorate("check Seats.tla")
+    assert code == 1 and "warning" not in output
+
+
+def test_a_bad_algorithm_is_not_written(quorate):
+    edit(("free - 1", "free -"))
+    before = Path("Seats.tla").read_bytes()
+    code, output = quorate("pluscal Seats.tla")
+    assert code == 2 and "Seats.tla:17" in output and Path("Seats.tla").read_bytes() == before

@@ -1,0 +1,299 @@
+"""The translation of PlusCal: fixed cases with the output of `pcal`, errors, and laws of random algorithms."""
+
+from __future__ import annotations
+
+import re
+from random import Random
+
+import pytest
+from hypothesis import assume, given, settings
+from hypothesis import strategies as st
+from quorate.source import Source
+from quorate.tla.errors import Refusal, TooLarge
+from quorate.tla.lexical import separated
+from quorate.tla.modules import parse_file
+from quorate.tla.pluscal.comparison import normal_units
+from quorate.tla.pluscal.reading import read_module
+from quorate.tla.pluscal.updating import update_translation
+from quorate.verdict.translations import Staleness
+
+from tests.edits import replaced
+from tests.tla.pluscal.random_algorithms import RandomAlgorithm, module
+
+algorithms = st.integers(0, 2**32).map(lambda seed: RandomAlgorithm(Random(seed)).text())
+few = settings(max_examples=40, deadline=None)
+
+
+def reading(text):
+    return read_module(separated(Source("M.tla", text), 0))
+
+
+def forms(text):
+    return {name: form.text for name, form in normal_units(parse_file(reading(text)).node).items()}
+
+
+def forms_or_error(algorithm):
+    try:
+        return forms(module(algorithm))
+    except Refusal as error:
+        return error.message
+
+
+def with_translation(algorithm):
+    (change,) = update_translation(Source("M.tla", module(algorithm)))
+    return module(algorithm, rest=change.text)
+
+
+def staleness(text):
+    mismatch = reading(text).mismatch
+    return mismatch and mismatch.summary.kind
+
+
+def main(body, declarations=""):
+    return f"--algorithm A {{ variables x = 0, y = 0; {declarations} {{ {body} }} }}"
+
+
+# --- the output of pcal -----------------------------------------------------------------------------
+
+CALLS = r"""procedure P(p) variables l = p; { p1: call Q(l); return }
+procedure Q(r) { q1:+ x := r; q2:- return }
+fair process (W \in 1..2) variables i = self; { a: i := i + 1; call P(i) }
+process (S = 3) variables i = 0; { a: i := 1 }"""
+EXPECTED = {
+    "an assigned variable is primed": (
+        main("a: x := 1; y := x"),
+        "a == pc = \"a\" /\\ x' = 1 /\\ y' = x' /\\ pc' = \"Done\"",
+    ),
+    "parallel assignments read the old state": (
+        main("a: y := x || x[1] := y || x[2].f := @"),
+        'a == pc = "a" /\\ x\' = [x EXCEPT ![1] = y, ![2].f = @] /\\ y\' = x /\\ pc\' = "Done"',
+    ),
+    "a field is not a variable": (
+        main("a: x := 1; y := [x |-> x].x"),
+        "a == pc = \"a\" /\\ x' = 1 /\\ y' = [x |-> x'].x /\\ pc' = \"Done\"",
+    ),
+    "an argument of a macro keeps its grouping": (
+        main("a: M(x[1], y + 1)", "macro M(t, v) { t.f := v * 2 }"),
+        'a == pc = "a" /\\ x\' = [x EXCEPT ![1].f = (y + 1) * 2] /\\ pc\' = "Done" /\\ y\' = y',
+    ),
+    "a weak operator gets parentheses": (
+        main("a: x := y = 1 \\/ y = 2"),
+        'a == pc = "a" /\\ x\' = (y = 1 \\/ y = 2) /\\ pc\' = "Done" /\\ y\' = y',
+    ),
+    "labels are added": (
+        main("x := 1; x := 2"),
+        'Lbl_1 == pc = "Lbl_1" /\\ x\' = 1 /\\ pc\' = "Lbl_2" /\\ y\' = y',
+    ),
+    "an endless loop needs no pc": (main("a: while (TRUE) { x := 1 - x }"), "Next == x' = 1 - x /\\ y' = y"),
+    "the earlier of two equal names changes": (
+        f"--algorithm A {{ variables x = 0; {CALLS} }}",
+        "W(self) == a_(self)\nS == a\nvars == <<pc, x, stack, p, l, r, i_, i>>",
+    ),
+    "a tail call keeps the return label": (
+        f"--algorithm A {{ variables x = 0; {CALLS} }}",
+        r"""p1(self) == /\ pc[self] = "p1"
+            /\ l' = [l EXCEPT ![self] = Head(stack[self]).l]
+            /\ r' = [r EXCEPT ![self] = l[self]]
+            /\ stack' = [stack EXCEPT ![self] =
+                 <<[procedure |-> "Q", pc |-> Head(stack[self]).pc, r |-> r[self]]>> \o Tail(stack[self])]
+            /\ pc' = [pc EXCEPT ![self] = "q1"]
+            /\ UNCHANGED <<x, p, i_, i>>""",
+    ),
+    "fairness includes the called procedures": (
+        f"--algorithm A {{ variables x = 0; {CALLS} }}",
+        r"""Spec == Init /\ [][Next]_vars /\ \A self \in 1..2 :
+            WF_vars(W(self)) /\ WF_vars(P(self)) /\ WF_vars((pc[self] # "q2") /\ Q(self)) /\ SF_vars(q1(self))""",
+    ),
+}
+
+
+@pytest.mark.every_commit
+@pytest.mark.parametrize("case", EXPECTED)
+def test_the_translation_is_that_of_pcal(case):
+    algorithm, definitions = EXPECTED[case]
+    expected, translated = forms(module("", rest=definitions)), forms(module(algorithm))
+    assert expected and {name: translated[name] for name in expected} == expected
+
+
+# --- errors -----------------------------------------------------------------------------------------
+
+
+@pytest.mark.parametrize(
+    ("algorithm", "message"),
+    [
+        (main("a: x := 1; ^x := 2"), "needs a label, because its step has already assigned `x`"),
+        (main("a: skip; ^while (x) { skip }"), "because it is a loop"),
+        (main("a: if (x) { goto a }; ^skip"), "the `if` before it contains"),
+        (main("a: with (v = 1) { ^b: skip }"), "`with` cannot contain a label"),
+        (main("a: x := 1 || ^x := 2"), "assigned twice"),
+        (main("a: goto ^b"), "no label `b`"),
+        (main("a: skip; ^a: skip"), "already a label"),
+        (main("a: ^z := 1"), "not a variable"),
+        (main("a: ^return"), "outside of a procedure"),
+        (main("a: call ^P(1)", "procedure P() { p: return }"), "takes 0 arguments, but gets 1"),
+        (main("a: ^P()", "procedure P() { p: return }"), "no macro `P`"),
+        (main("a: M()", "macro M() { ^M() }"), "calls itself"),
+        (main("a: M(^x + 1)", "macro M(t) { t := 1 }"), "not a variable"),
+        (main("a: skip", "macro M() { ^b: skip }"), "cannot contain a label"),
+        (main("a: skip", "define { D == 1 ^+ }"), "not valid TLA+"),
+        (main("a: x := ^(1; skip"), "is not closed"),
+        (main("a: x := ^1\n y := 2"), "expected `;`"),
+        (main("a: x ^= 1"), "expected `:=`"),
+        (main("a: x := y ^+; b: skip"), "not valid TLA+"),
+        ("--algorithm A begin a: if TRUE then skip; end ^algorithm", "expected `end if`"),
+        ("PlusCal options (^fw) " + main("skip"), "not an option"),
+    ],
+)
+def test_bad_pluscal_gets_an_error_with_its_place(algorithm, message):
+    before = module(algorithm).partition("^")[0].split("\n")
+    with pytest.raises(Refusal, match=re.escape(message)) as error:
+        forms(module(algorithm.replace("^", "")))
+    assert (error.value.span.line, error.value.span.column) == (len(before), len(before[-1]) + 1)
+
+
+@pytest.mark.parametrize(
+    "algorithm",
+    [
+        main("if (x) " * 2000 + "skip"),
+        main("await " + "(" * 2000 + "x" + ")" * 2000),
+        main("M40(x)", "macro M0(v) { print v }" + "".join(f"macro M{n + 1}(v) {{ M{n}(v + v) }}" for n in range(40))),
+    ],
+    ids=["statements", "brackets", "macros"],
+)
+def test_a_huge_algorithm_is_refused(algorithm):
+    with pytest.raises(TooLarge):
+        forms(module(algorithm))
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        module("To use --algorithm here would be too slow."),
+        module("\\* --algorithm A { { skip } }"),
+        module("") + main("skip"),
+    ],
+)
+def test_a_mention_of_an_algorithm_is_not_translated(text):
+    assert not forms(text)
+
+
+# --- the comparison with a translation in the file --------------------------------------------------
+
+LOOP = r"""--algorithm A { variables x = 0;
+fair process (P \in 1..2) { a: await x < 2; assert x >= 0; x := x + 1; b: print (S \X S) \X S } }"""
+
+
+@pytest.mark.every_commit
+@pytest.mark.parametrize(
+    ("old", "new", "kind"),
+    [
+        ("await x < 2;", "", Staleness.DIFFERS),
+        ("await x < 2; assert x >= 0", "assert x >= 0; await x < 2", Staleness.DIFFERS),
+        ("x = 0;", "x = 0; define { D == 1 }", Staleness.DIFFERS),
+        ("fair process", "fair+ process", Staleness.DIFFERS),
+        ("a: await", "a:- await", Staleness.DIFFERS),
+        ("(S \\X S) \\X S }", "S \\X S \\X S }", Staleness.DIFFERS),
+        ("fair process", "process", Staleness.OTHER_FAIRNESS),
+        ("x := x + 1", "x := ", Staleness.NOT_COMPARED),
+        ("x := x + 1", "x := x +", Staleness.NOT_COMPARED),
+        ("--algorithm A {", "It is --algorithm A", Staleness.NOT_COMPARED),
+        ("x := x + 1", "\n\n x := (x\n + 1) (* more *)", None),
+        ('|-> "a"]', '|-> CASE self \\in 1..2 -> "a"]', None),
+        ("<< pc, x >>", "<<x, pc>>", None),
+        ("BEGIN TRANSLATION", 'BEGIN TRANSLATION (chksum(pcal) = "0" /\\ chksum(tla) = "0")', None),
+    ],
+)
+def test_only_an_edit_of_the_meaning_makes_a_translation_stale(old, new, kind):
+    assert staleness(replaced(with_translation(LOOP), (old, new))) is kind
+
+
+def test_the_order_of_statements_counts_in_a_loop_without_pc():
+    text = with_translation(main("a: while (TRUE) { await x = 1; assert x = 1 }"))
+    assert staleness(replaced(text, ("await x = 1; assert x = 1", "assert x = 1; await x = 1"))) is Staleness.DIFFERS
+
+
+def test_the_translation_of_an_early_version_is_current():
+    early = r"""\* BEGIN TRANSLATION
+VARIABLES x, y, pc
+vars == << x, y, pc >>
+Init == x = 0 /\ y = 0 /\ pc = "a"
+a == /\ pc = "a"
+     /\ IF TRUE THEN x' = 1 /\ pc' = "a" ELSE pc' = "Done" /\ UNCHANGED x
+     /\ UNCHANGED y
+Next == a \/ (pc = "Done" /\ UNCHANGED vars)
+Spec == Init /\ [][Next]_vars
+Termination == <>(pc = "Done")
+\* END TRANSLATION"""
+    assert staleness(module(main("a: while (TRUE) { x := 1 }"), rest=early)) is None
+
+
+@pytest.mark.parametrize("options", ["label", "label labelRoot Step", "label noDoneDisjunct"])
+def test_an_option_of_the_command_line_that_adds_no_run_is_recognised(options):
+    statement = f"PlusCal options ({options})"
+    assert staleness(replaced(with_translation(f"{statement} {main('a: x := 1; x := 2')}"), (statement, ""))) is None
+
+
+def test_a_translation_without_markers_is_compared_and_not_repeated():
+    text = re.sub(r".*TRANSLATION.*", "", with_translation(LOOP))
+    assert staleness(text) is None
+    assert staleness(replaced(text, ("await x < 2", "await x < 3"))) is Staleness.DIFFERS
+
+
+# --- laws -------------------------------------------------------------------------------------------
+
+
+@few
+@given(algorithms)
+def test_both_syntaxes_have_one_translation(algorithm):
+    assert forms_or_error(algorithm.p) == forms_or_error(algorithm.c)
+
+
+@few
+@given(algorithms, st.integers(0))
+def test_a_written_translation_is_current_until_an_initial_value_or_an_assignment_changes(algorithm, choice):
+    assume(isinstance(forms_or_error(algorithm.c), dict))
+    text = with_translation(algorithm.c)
+    assert staleness(text) is None and not update_translation(Source("M.tla", text))
+    body = max(text.rfind("process", 0, end := text.index("*)")), text.rfind("\n{\n", 0, end))
+    first_statement = re.compile(r"\{\n(?:\w+:\S? )?\w+ := ").match(text, text.index("{\n", body))
+    places = [text.index("x = 0,") + 4, *([first_statement.end()] if first_statement else [])]
+    place = places[choice % len(places)]
+    assert staleness(f"{text[:place]}7 + {text[place:]}") is Staleness.DIFFERS
+
+
+@st.composite
+def bulleted_lists(draw, depth=2):
+    """Return the lines of an expression, and the same expression with parentheses in place of alignment."""
+    if depth == 0 or draw(st.integers(0, 3)) == 0:
+        name = draw(st.sampled_from(["x", "y", "parameter", "v"]))
+        return [name], name
+    bullet, prefix = draw(st.sampled_from(["/\\", "\\/"])), draw(st.sampled_from(["", "x = ", "parameter = ", "v = "]))
+    items = draw(st.lists(bulleted_lists(depth - 1), min_size=2, max_size=3))
+    lines = [("   " if row else f"{bullet} ") + line for item, _ in items for row, line in enumerate(item)]
+    lines = [(" " * len(prefix) if row else prefix) + line for row, line in enumerate(lines)]
+    return lines, f"({prefix}({f' {bullet} '.join(flat for _, flat in items)}))"
+
+
+@few
+@given(bulleted_lists(), bulleted_lists(1))
+def test_substitution_keeps_the_meaning_of_bulleted_lists(condition, argument):
+    def translated(condition, argument):
+        macro = f"macro M(parameter, v) {{ await\n{condition}\n}}"
+        process = f"process (P \\in S) variables x = 0, y = 0; {{ a: x := 1; M(y,\n{argument}\n) }}"
+        return forms(module(f"--algorithm A {{ {macro} {process} }}"))["a"]
+
+    aligned = "\n".join(condition[0]), "\n".join(line.replace("parameter", "unrelated") for line in argument[0])
+    assert translated(*aligned) == translated(condition[1], argument[1].replace("parameter", "unrelated"))
+
+
+@few
+@given(algorithms, st.data())
+def test_a_damaged_algorithm_is_translated_or_refused_with_a_place(algorithm, data):
+    words = re.findall(r"\s*(?:\w+|\S)", data.draw(st.sampled_from(algorithm)))
+    for _ in range(data.draw(st.integers(1, 3))):
+        words[data.draw(st.integers(0, len(words) - 1))] = data.draw(st.sampled_from(["", '"', *sorted(set(words))]))
+    text = module("".join(words))
+    try:
+        parse_file(reading(text))
+    except Refusal as error:
+        assert error.span.source.name == "M.tla" and 1 <= error.span.line <= text.count("\n")
