@@ -47,6 +47,7 @@ FILES = {
     "idle.spec": f"{DOOR}\nfair unlock\n\nliveness Enters\n    eventually inside\n",
     "untidy.spec": replaced(DOOR, (" := ", ":=")),
     "Flip.tla": "---- MODULE Flip ----\nVARIABLE up\nInit == up = TRUE\nNext == up' = ~up\n====\n",
+    "Idle.tla": "---- MODULE Idle ----\n(* --algorithm Idle begin skip end algorithm *)\n====\n",
     "Flip.cfg": "INIT Init NEXT Next",
     "trace.ndjson": '{"action": "unlock"}\n{"action": "enter"}\n',
     "history.txt": "0 :invoke :write 1\n0 :ok :write 1\n1 :invoke :read nil\n1 :ok :read 2\n",
@@ -68,6 +69,7 @@ RUNS = {
     "fmt --check untidy.spec": (1, "untidy.spec"),
     "export --tla door.spec": (0, "Door"),
     "import Flip.tla": (0, "flip.spec"),
+    "pluscal Idle.tla": (0, "translated"),
     "parse door.spec": (0, "Safe"),
 }
 

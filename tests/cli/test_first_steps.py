@@ -68,7 +68,7 @@ def test_a_directory_that_cannot_be_created_is_an_error(quorate, tmp_path, argum
 def test_the_list_has_every_spec_with_a_sentence(quorate):
     code, printed = quorate("examples")
     specs = {path.removesuffix(".spec") for path in files(ROOT / "specs") if path.endswith(".spec")}
-    assert code == 0 and set(re.findall(r"^  (\S+) +[A-Z]", printed, re.MULTILINE)) == specs
+    assert code == 0 and set(re.findall(r"^  (\S+) +[A-Z]", printed, re.MULTILINE)) == specs | {"Seats"}
     assert [e.name for e in gallery.examples() if e.group == "Others" or not e.summary.endswith(".")] == []
 
 

@@ -18,8 +18,9 @@ from quorate.tla.errors import BadModule, MissingModule, TooLarge, Unsupported
 from quorate.tla.lexical import Text, module_starts, read, separated
 from quorate.tla.nesting import DEEPEST, check_nesting
 from quorate.tla.parsing import parse_code
+from quorate.tla.pluscal.loading import read_module
 from quorate.tla.pluscal.origins import Origins, span_in_code
-from quorate.tla.pluscal.reading import Reading, read_module
+from quorate.tla.pluscal.reading import Reading
 from quorate.tla.precedence import conflict, misread_prefix
 
 _STANDARD = frozenset({"Naturals", "Integers", "Sequences", "FiniteSets", "TLC", "TLAPS"})

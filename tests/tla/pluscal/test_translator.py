@@ -13,7 +13,7 @@ from quorate.tla.errors import Refusal, TooLarge
 from quorate.tla.lexical import separated
 from quorate.tla.modules import parse_file
 from quorate.tla.pluscal.comparison import normal_units
-from quorate.tla.pluscal.reading import read_module
+from quorate.tla.pluscal.loading import read_module
 from quorate.tla.pluscal.updating import update_translation
 from quorate.verdict.translations import Staleness
 

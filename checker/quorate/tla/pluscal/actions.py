@@ -114,7 +114,7 @@ class ActionWriter:
             case s.Assert(value=value, called_at=call):
                 place = f"line {span.line}, column {span.column}"
                 place += f" of macro called at line {call.line}, column {call.column}" if call else ""
-                arguments = [scope.write_expression(value, assigned), f'"Failure of assertion at {place}."']
+                arguments = [scope.write_expression(value, assigned), word(f'"Failure of assertion at {place}."', span)]
                 return [beside(word("Assert", span), "(", listed(arguments), ")")]
             case s.Skip():
                 return [word("TRUE", span)]

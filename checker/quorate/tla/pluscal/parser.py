@@ -168,7 +168,7 @@ class _Parser(Cursor):
             name = self.take()
             self.take()
             sign = self.accept(*_LABEL_FAIRNESS)
-            label = s.Label(name, sign and _LABEL_FAIRNESS[sign.text])
+            label = s.Label(name, _LABEL_FAIRNESS[sign.text] if sign else None)
         self._descend()
         if self._has_braces and self.accept("{"):
             first, *rest = self._sequence("}")

@@ -1,4 +1,4 @@
-"""The text of a module as it is checked. For a module without PlusCal, this imports no translator."""
+"""The text of a module as it is checked."""
 
 from __future__ import annotations
 
@@ -21,21 +21,3 @@ class Reading:
     text: Text
     origins: Origins | None = None
     mismatch: Mismatch | None = None
-
-
-def read_module(text: Text, *, retranslate: bool = False) -> Reading:
-    """Translate the algorithm of a module if it has no translation, or one that differs and `retranslate` is set.
-
-    The text has passed `check_nesting`. Raises a Refusal.
-    """
-    if not HEADER.search(text.source.text):
-        return Reading(text)
-    from quorate.tla.pluscal.embedding import find_algorithm
-
-    if (algorithm := find_algorithm(text)) is None:
-        return Reading(text)
-    if algorithm.has_translation:
-        reading = algorithm.compare()
-        if not (retranslate and reading.mismatch):
-            return reading
-    return algorithm.insert_translation()
