@@ -17,6 +17,7 @@ from quorate.support.frozen import frozen_by_identity
 from quorate.tla.errors import BadModule, MissingModule, TooLarge, Unsupported
 from quorate.tla.lexical import Text, module_starts, read, separated
 from quorate.tla.nesting import DEEPEST, check_nesting
+from quorate.tla.one_line import on_one_line
 from quorate.tla.parsing import parse_code
 from quorate.tla.pluscal.loading import read_module
 from quorate.tla.pluscal.origins import Origins, span_in_code
@@ -71,6 +72,11 @@ class Module:
         span = span_in_code(span)
         is_within = self.node.start_point[0] < span.line + self.added_lines <= self.node.end_point[0] + 1
         return is_within and span.source is self.text.source
+
+    def offset(self, line: int, column: int) -> int:
+        """The number of bytes in its code before a place of its source."""
+        *before, own = _encoded_lines(self.text.code)[: line + self.added_lines]
+        return sum(map(len, before)) + len(before) + len(own.decode()[: column - 1].encode())
 
     def span(self, node: Node) -> Span:
         (line, column), (end_line, end_column) = node.start_point, node.end_point
@@ -132,9 +138,8 @@ class Modules:
         """The text of a span on one line, without comments."""
         module = next(each for each in (*self.by_name.values(), *self._added) if each.contains(span))
         span = span_in_code(span)
-        rows = module.text.code.split("\n")[module.added_lines :][span.line - 1 : span.end_line]
-        rows[-1] = rows[-1][: span.end_column - 1]
-        return " ".join(" ".join(rows)[span.column - 1 :].split())
+        start, end = module.offset(span.line, span.column), module.offset(span.end_line, span.end_column)
+        return on_one_line(module.text.code.encode(), module.node, start, end)
 
     def add_definition(self, name: str, expression: Source) -> Module:
         """A module that only defines a name as an expression. Raises a Refusal."""
@@ -175,6 +180,12 @@ class Modules:
                 self._follow(found, (*path, name))
             if not self.by_name[name].in_library and any(self.by_name[each].in_library for each in path):
                 self.used_by_library.add(self.by_name[name])
+
+    @property
+    def has_unknown_operators(self) -> bool:
+        """Whether a module of the library has operators whose names Quorate does not know."""
+        names = (name for name, module in self.by_name.items() if module.in_library)
+        return any(name == "Apalache" or name.endswith(("Theorems", "Induction")) for name in names)
 
     def _find(self, name: str, span: Span) -> tuple[Source, bool]:
         for directory in () if name in _STANDARD else self._directories:

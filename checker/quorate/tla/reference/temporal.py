@@ -7,10 +7,11 @@ from enum import Enum, auto
 from typing import NamedTuple, TypeAlias
 
 from quorate.tla.errors import Unsupported
-from quorate.tla.reference.calls import arguments_in, unfolded
+from quorate.tla.reference.calls import arguments_in, unfolded, used_parts
 from quorate.tla.reference.machine import AFTER, NOW, Machine, Rule, placed, taking
 from quorate.tla.reference.scopes import Slot
 from quorate.tla.reference.sets import bindings
+from quorate.tla.reference.steps import is_constant
 from quorate.tla.reference.terms import Code, Frame, Term
 from quorate.tla.values import Value
 
@@ -46,7 +47,7 @@ def is_temporal(m: Machine, t: Term, seen: set[Term]) -> bool:
     if t.kind in RULES or (t.kind == "unsupported" and any(c.type.startswith("temporal") for c in t.node.children)):
         return True
     bodies = [m.body(t.detail, len(t.parts))] if t.kind == "definition" else []
-    return any(is_temporal(m, each, seen) for each in (*t.parts, *bodies))
+    return any(is_temporal(m, each, seen) for each in (*used_parts(m, t), *bodies))
 
 
 def _is_temporal_in(m: Machine, t: Term, frame: Frame) -> bool:
@@ -66,6 +67,15 @@ def form_of(m: Machine, t: Term, frame: Frame) -> Form:
     return Form.LATE if whole.kind != "\\always" or _is_temporal_in(m, whole.parts[0], inner) else Form.ALWAYS
 
 
+def is_false_for_step(m: Machine, t: Term, frame: Frame) -> bool:
+    """Whether a term is `[]A`, where A reads the next state and is false at the machine's position."""
+    if form_of(m, t, frame) is not Form.ALWAYS:
+        return False
+    always, inner = _bare_formula(m, t, frame)
+    m.reads = 0
+    return not m.test(always.parts[0])(inner) and bool(m.reads & AFTER)
+
+
 def bound_values(body: Term, frame: Frame) -> Witnesses:
     """The names of a binder with their values, from its body."""
     slots = [(name, each) for name, each in body.scope.entries.items() if isinstance(each, Slot)]
@@ -80,6 +90,25 @@ def conjuncts(m: Machine, t: Term, frame: Frame, witnesses: Witnesses = ()) -> l
         body, frames = whole.parts[-1], bindings(m, whole)(inner)
         return [part for each in frames for part in conjuncts(m, body, each, witnesses + bound_values(body, each))]
     return [Conjunct(form is Form.LATE, t, frame, witnesses)]
+
+
+def evaluate_parts(m: Machine, t: Term, frame: Frame) -> None:
+    """Evaluate each formula without time within a term, except those that a constant condition leaves out."""
+    t, frame = unfolded(m, t, frame)
+    if not _is_temporal_in(m, t, frame):
+        m.test(t)(frame)
+    elif t.kind == "fairness":
+        for part in _taken_and_enabled(t):
+            m.test(part)(frame)
+    elif t.kind in ("forall", "exists"):
+        for inner in bindings(m, t)(frame):
+            evaluate_parts(m, t.parts[-1], inner)
+    elif t.kind in ("\\implies", "if_then_else") and is_constant(m, t.parts[0], frame):
+        for arm in t.parts[1:2] if m.test(t.parts[0])(frame) else t.parts[2:]:
+            evaluate_parts(m, arm, frame)
+    else:
+        for part in t.parts:
+            evaluate_parts(m, part, frame)
 
 
 def _values(m: Machine, t: Term, test: Code, frame: Frame, start: int) -> Iterator[bool]:
@@ -122,9 +151,14 @@ def _leads_to(m: Machine, t: Term, loose: bool) -> Code:
     return run
 
 
+def _taken_and_enabled(fairness: Term) -> tuple[Term, Term]:
+    """Return `<<A>>_v` and `ENABLED <<A>>_v` for `WF_v(A)` or `SF_v(A)`."""
+    action = Term("step_expr_no_stutter", fairness.node, fairness.scope, fairness.parts[::-1])
+    return action, Term("\\enabled", fairness.node, fairness.scope, [action])
+
+
 def _fairness(m: Machine, t: Term, loose: bool) -> Code:
-    action = Term("step_expr_no_stutter", t.node, t.scope, t.parts[::-1])
-    is_taken, is_enabled = m.code(action), m.code(Term("\\enabled", t.node, t.scope, [action]))
+    is_taken, is_enabled = map(m.code, _taken_and_enabled(t))
     is_owed = any if t.detail else all
     return lambda frame: (
         any(_values(m, t, is_taken, frame, m.loop_from)) or not is_owed(_values(m, t, is_enabled, frame, m.loop_from))
