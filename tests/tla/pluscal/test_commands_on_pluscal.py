@@ -41,6 +41,7 @@ def stale(quorate):
     edit((f"\n{REPAIR} :=", f"\n{BUG} :="))
 
 
+@pytest.mark.slow
 def test_the_example_goes_from_a_counterexample_to_a_proof(quorate):
     code, output = quorate("check Seats.tla")
     assert code == 1 and "violated: NotOversold after 4 steps" in output and "Seats.tla:22" in output

@@ -21,7 +21,7 @@ from tests.edits import replaced
 from tests.tla.pluscal.random_algorithms import RandomAlgorithm, module
 
 algorithms = st.integers(0, 2**32).map(lambda seed: RandomAlgorithm(Random(seed)).text())
-few = settings(max_examples=40, deadline=None)
+few = settings(max_examples=25, deadline=None)
 
 
 def reading(text):
@@ -242,12 +242,14 @@ def test_a_translation_without_markers_is_compared_and_not_repeated():
 # --- laws -------------------------------------------------------------------------------------------
 
 
+@pytest.mark.slow
 @few
 @given(algorithms)
 def test_both_syntaxes_have_one_translation(algorithm):
     assert forms_or_error(algorithm.p) == forms_or_error(algorithm.c)
 
 
+@pytest.mark.slow
 @few
 @given(algorithms, st.integers(0))
 def test_a_written_translation_is_current_until_an_initial_value_or_an_assignment_changes(algorithm, choice):

@@ -18,7 +18,7 @@ from quorate.tla.pluscal.tokens import Token
 
 @frozen
 class Scope:
-    """What the statements of one routine see.
+    """The variables as the statements of one routine read them.
 
     The `variables` are in the order of their declaration. Those that are `per_process` are functions, and `identity` is
     the process at which the routine reads them.

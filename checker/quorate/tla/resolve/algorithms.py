@@ -1,4 +1,4 @@
-"""What the algorithms of PlusCal in a model mean for its configuration."""
+"""The parts of a configuration that concern the algorithms of PlusCal in its modules."""
 
 from __future__ import annotations
 
