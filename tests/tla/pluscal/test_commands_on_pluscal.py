@@ -51,7 +51,7 @@ def test_the_example_goes_from_a_counterexample_to_a_proof(quorate):
 
 
 @pytest.mark.every_commit
-@pytest.mark.parametrize("command", ["check", "prove", "infer", "simulate --walks 3"])
+@pytest.mark.parametrize("command", ["check", "prove", "infer", "simulate --walks 50 --seed 1"])
 def test_the_answer_names_a_stale_translation(command, quorate, stale):
     code, output = quorate(f"{command} Seats.tla --quiet")
     assert code != 1 and f"; {WARNING}" in output
