@@ -71,7 +71,7 @@ def test_the_quick_tier_has_a_module_of_each_directory() -> None:
 
 @pytest.mark.every_commit
 def test_each_module_is_recorded() -> None:
-    in_a_tier = MODULES - {"tests/export/test_tlc.py"}
+    in_a_tier = MODULES - {"tests/export/test_tlc.py", "tests/tla/pluscal/test_against_pcal.py"}
     missing = " ".join(sorted(in_a_tier - {row.module for row in recorded(ROOT)}))
     assert not missing, f"{FILE} lacks modules. Run `QUORATE_CACHE=$(mktemp -d) pytest --record-durations {missing}`."
 

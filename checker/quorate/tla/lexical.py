@@ -16,6 +16,11 @@ MOST_BYTES = 10_000_000
 
 _HEADER = r"(?<!-)-{4,}\s*MODULE\b"
 STRING = r'"(?:[^"\\\n]|\\.)*"'
+BACKSLASH_OPERATORS = """
+    A AA E EE X approx asymp bigcirc bullet cap cdot circ cong cup div doteq equiv exists forall geq gg in intersect
+    land leq ll lnot lor mod neg notin o odot ominus oplus oslash otimes prec preceq propto sim simeq sqcap sqcup
+    sqsubset sqsubseteq sqsupset sqsupseteq star subset subseteq succ succeq supset supseteq times union uplus wr
+"""
 _WIDE = re.compile("[\U00010000-\U0010ffff]")
 _MARKS = re.compile(rf"{STRING}|/\\|\\\*.*|\(\*|(?P<header>{_HEADER})|(?P<footer>={{4,}})")
 _NESTING = re.compile(r"\(\*|\*\)")

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Sequence
+from contextlib import suppress
 from dataclasses import replace
 from functools import cache
 from importlib.resources import files
@@ -12,7 +13,7 @@ from pathlib import Path
 
 from tree_sitter import Node
 
-from quorate.source import Source, Span
+from quorate.source import Source, Span, SpecError
 from quorate.support.frozen import frozen_by_identity
 from quorate.tla.errors import BadModule, MissingModule, TooLarge, Unsupported
 from quorate.tla.lexical import Text, module_starts, read, separated
@@ -20,6 +21,7 @@ from quorate.tla.nesting import DEEPEST, check_nesting
 from quorate.tla.one_line import on_one_line
 from quorate.tla.parsing import parse_code
 from quorate.tla.pluscal.loading import read_module
+from quorate.tla.pluscal.mismatch import Mismatch
 from quorate.tla.pluscal.origins import Origins, span_in_code
 from quorate.tla.pluscal.reading import Reading
 from quorate.tla.precedence import conflict, misread_prefix
@@ -54,7 +56,7 @@ PROOFS = frozenset({"terminal_proof", "non_terminal_proof", "use_or_hide"})
 class Module:
     """The syntax tree of a module, without comments. Its code begins with `added_lines` that its source lacks.
 
-    With `origins`, the spans of its translation of PlusCal are in the algorithm.
+    With `origins`, the spans of its translation of PlusCal are in the algorithm. With a `mismatch`, the two differ.
     """
 
     name: str
@@ -63,6 +65,7 @@ class Module:
     in_library: bool
     added_lines: int = 0
     origins: Origins | None = None
+    mismatch: Mismatch | None = None
 
     @property
     def is_nested(self) -> bool:
@@ -100,7 +103,6 @@ class Modules:
 
     def __init__(self, path: str, directories: Sequence[str] = (), *, retranslate: bool = False) -> None:
         self._retranslate = retranslate
-        self.readings: dict[Module, Reading] = {}
         self._directories = [Path(path).parent, *map(Path, directories)]
         self.by_name: dict[str, Module] = {}
         self._added: list[Module] = []
@@ -122,6 +124,20 @@ class Modules:
         own = (each for each in self.by_name.values() if not each.in_library)
         found = ((each, node) for each in own for node in _outside_proofs(each.node, "instance"))
         return [each.span(node) for each, node in found if node.parent and node.parent.type == "local_definition"]
+
+    def has_users_file(self, name: str) -> bool:
+        return any((directory / f"{name}.tla").is_file() for directory in self._directories)
+
+    def find_users_module(self, name: str) -> Module | None:
+        """Return the user's module that SANY reads, even if the library replaces it. None if missing or invalid."""
+        if name in self.by_name and not self.by_name[name].in_library:
+            return self.by_name[name]
+        for path in (directory / f"{name}.tla" for directory in self._directories):
+            if path.is_file():
+                with suppress(SpecError):
+                    return parse_file(read(str(path)), name, in_library=False)[0]
+                break
+        return None
 
     def _has_java(self, name: str) -> bool:
         places = [_in_library(name), *(each / f"{name}.class" for each in self._directories)]
@@ -155,16 +171,7 @@ class Modules:
         return module
 
     def _add(self, source: Source, name: str, *, in_library: bool) -> Module:
-        if not (starts := module_starts(source, re.escape(name)) or module_starts(source)):
-            hint = "begin it with `---- MODULE Name ----`"
-            raise BadModule(f"`{source.name}` has no module", Span(source, 1, 1, 1, 1), hint)
-        text = separated(source, starts[0])
-        check_nesting(text)
-        reading = read_module(text, retranslate=self._retranslate)
-        whole = replace(parse_file(reading), in_library=in_library)
-        nodes = _outside_proofs(whole.node, "module")
-        found = [replace(whole, name=text_of(each.children_by_field_name("name")[0]), node=each) for each in nodes]
-        self.readings[found[0]] = reading
+        found = parse_file(source, name, in_library=in_library, retranslate=self._retranslate)
         self.by_name.update((each.name, each) for each in found)
         return found[0]
 
@@ -207,10 +214,23 @@ class Modules:
         raise MissingModule(name, span)
 
 
-def parse_file(reading: Reading) -> Module:
+def parse_file(source: Source, name: str, *, in_library: bool, retranslate: bool = False) -> list[Module]:
+    """The module of this name, or else the first one, and then its nested modules. Raises a Refusal."""
+    if not (starts := module_starts(source, re.escape(name)) or module_starts(source)):
+        hint = "begin it with `---- MODULE Name ----`"
+        raise BadModule(f"`{source.name}` has no module", Span(source, 1, 1, 1, 1), hint)
+    text = separated(source, starts[0])
+    check_nesting(text)
+    whole = replace(parse_reading(read_module(text, retranslate=retranslate)), in_library=in_library)
+    nodes = _outside_proofs(whole.node, "module")
+    return [replace(whole, name=text_of(each.children_by_field_name("name")[0]), node=each) for each in nodes]
+
+
+def parse_reading(reading: Reading) -> Module:
     """Return the syntax tree of a whole file. Raises a Refusal."""
     text = reading.text
-    _check(whole := Module(text.source.name, text, parse_code(text.code), False, origins=reading.origins))
+    tree = parse_code(text.code)
+    _check(whole := Module(text.source.name, text, tree, False, origins=reading.origins, mismatch=reading.mismatch))
     return whole
 
 

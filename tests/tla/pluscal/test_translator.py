@@ -11,7 +11,7 @@ from hypothesis import strategies as st
 from quorate.source import Source
 from quorate.tla.errors import Refusal, TooLarge
 from quorate.tla.lexical import separated
-from quorate.tla.modules import parse_file
+from quorate.tla.modules import parse_reading
 from quorate.tla.pluscal.comparison import normal_units
 from quorate.tla.pluscal.loading import read_module
 from quorate.tla.pluscal.updating import update_translation
@@ -29,7 +29,7 @@ def reading(text):
 
 
 def forms(text):
-    return {name: form.text for name, form in normal_units(parse_file(reading(text)).node).items()}
+    return {name: form.text for name, form in normal_units(parse_reading(reading(text)).node).items()}
 
 
 def forms_or_error(algorithm):
@@ -296,6 +296,6 @@ def test_a_damaged_algorithm_is_translated_or_refused_with_a_place(algorithm, da
         words[data.draw(st.integers(0, len(words) - 1))] = data.draw(st.sampled_from(["", '"', *sorted(set(words))]))
     text = module("".join(words))
     try:
-        parse_file(reading(text))
+        parse_reading(reading(text))
     except Refusal as error:
         assert error.span.source.name == "M.tla" and 1 <= error.span.line <= text.count("\n")

@@ -7,17 +7,12 @@ from collections.abc import Iterator
 
 from quorate.source import Source, Span
 from quorate.support.frozen import frozen
-from quorate.tla.lexical import STRING, Places
+from quorate.tla.lexical import BACKSLASH_OPERATORS, STRING, Places
 
-_BACKSLASH_OPERATORS = """
-    A AA E EE X approx asymp bigcirc bullet cap cdot circ cong cup div doteq equiv exists forall geq gg in intersect
-    land leq ll lnot lor neg notin o odot ominus oplus oslash otimes prec preceq propto sim simeq sqcap sqcup sqsubset
-    sqsubseteq sqsupset sqsupseteq star subset subseteq succ succeq supset supseteq times union uplus wr
-"""
 _TOKEN = re.compile(
     r"(?P<skipped>\s+|\\\*.*)|(?P<comment>\(\*)|(?P<end>\*+\))"
     rf"|{STRING}|\w+|\\[bBoO][0-7]+|\\[hH][0-9a-fA-F]+"
-    rf"|\\(?:{'|'.join(sorted(_BACKSLASH_OPERATORS.split(), key=len, reverse=True))})"
+    rf"|\\(?:{'|'.join(sorted(BACKSLASH_OPERATORS.split(), key=len, reverse=True))})"
     r"|/\\|\\/|<=>|<<|>>|\|->|\|\||::=|::|:=|:>|<:|\.{2,3}|==|=>|=<|<=|>=|/=|->|<-|\S"
 )
 _COMMENT_MARKS = re.compile(r"\(\*|\*\)")

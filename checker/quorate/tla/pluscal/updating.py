@@ -7,7 +7,7 @@ import re
 from quorate.source import Source, Span
 from quorate.tla.errors import BadAlgorithm
 from quorate.tla.lexical import module_starts, separated
-from quorate.tla.modules import parse_file
+from quorate.tla.modules import parse_reading
 from quorate.tla.nesting import check_nesting
 from quorate.tla.pluscal.embedding import EmbeddedAlgorithm, find_algorithm
 from quorate.verdict.repair import TextChange
@@ -27,7 +27,7 @@ def update_translation(source: Source) -> list[TextChange]:
 
 
 def _replace_translation(source: Source, algorithm: EmbeddedAlgorithm) -> list[TextChange]:
-    parse_file(algorithm.insert_translation())
+    parse_reading(algorithm.insert_translation())
     rows, translation = algorithm.replaced_rows(), algorithm.translate().text + "\n"
     if not algorithm.markers:
         translation = f"\\* BEGIN TRANSLATION\n{translation}\\* END TRANSLATION\n"

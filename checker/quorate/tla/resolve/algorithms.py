@@ -14,14 +14,13 @@ def set_default_value(modules: Modules, config: Configuration) -> None:
     if any(setting.name.text == DEFAULT_VALUE for setting in config.settings):
         return
     for module in modules.bases(modules.root):
-        reading = modules.readings.get(module)
-        if reading and reading.origins and f"CONSTANT {DEFAULT_VALUE}" in reading.text.code:
-            name = Word(DEFAULT_VALUE, reading.origins.header)
+        if module.origins and f"CONSTANT {DEFAULT_VALUE}" in module.text.code:
+            name = Word(DEFAULT_VALUE, module.origins.header)
             config.settings.append(Setting(name, None, ModelValue(DEFAULT_VALUE), None))
             return
 
 
 def relevant_mismatches(modules: Modules, config: Configuration) -> list[Mismatch]:
     """Return those that can change a result. Fairness can only do so for a `PROPERTY`."""
-    mismatches = (reading.mismatch for reading in modules.readings.values() if reading.mismatch)
+    mismatches = dict.fromkeys(module.mismatch for module in modules.by_name.values() if module.mismatch)
     return [mismatch for mismatch in mismatches if config.properties or not mismatch.fairness]
