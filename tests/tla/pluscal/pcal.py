@@ -61,9 +61,10 @@ def module_text(file: Path) -> Text:
 
 
 def different_definitions(file: Path) -> list[str]:
-    """Return the names in which the translation in a file differs from Quorate's. No option is inferred."""
+    """Return the names in which the translation in a file differs from Quorate's, in meaning or in order."""
     algorithm = find_algorithm(text := module_text(file))
     assert algorithm is not None
     theirs, ours = (normal_units(parse_code(each.code)) for each in (text, algorithm.insert_translation().text))
     texts = [{name: form.text for name, form in units.items()} for units in (theirs, ours)]
-    return [name for name in theirs | ours if texts[0].get(name) != texts[1].get(name)]
+    names = [name for name in theirs | ours if texts[0].get(name) != texts[1].get(name)]
+    return names or [name for name, other in zip(theirs, ours, strict=True) if name != other]

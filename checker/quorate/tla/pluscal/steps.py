@@ -27,10 +27,24 @@ def split_steps(body: s.Body, successor: str) -> Iterator[Step]:
             yield Step(label, _until_label((replace(statement, label=None), *rest), successor, label))
         if isinstance(statement, s.While):
             assert statement.label is not None
-            yield from split_steps(statement.bodies[0], statement.label.name.text)
-        elif isinstance(statement, s.Compound):
+            yield from _split_branches(statement.bodies, statement.label.name.text)
+        elif isinstance(statement, s.If):
+            yield from _split_branches(statement.bodies, _next_label(rest, successor))
+        elif isinstance(statement, s.Either):
             for inner in statement.bodies:
                 yield from split_steps(inner, _next_label(rest, successor))
+
+
+def _split_branches(bodies: tuple[s.Body, ...], successor: str) -> Iterator[Step]:
+    """Yield the steps of each body from its first label on, and then those nested in the statements before that.
+
+    This is the order of `pcal`. It matters because TLC orders strings, and so breaks ties, by their first occurrence.
+    """
+    starts = [next((index for index, each in enumerate(body) if each.label), len(body)) for body in bodies]
+    for body, start in zip(bodies, starts, strict=True):
+        yield from split_steps(body[start:], successor)
+    for body, start in zip(bodies, starts, strict=True):
+        yield from split_steps(body[:start], _next_label(body[start:], successor))
 
 
 def _next_label(rest: s.Body, successor: str) -> str:
