@@ -146,6 +146,7 @@ def everything() -> Verdict:
         error_free_but_liveness=True,
         is_safe_without_ranges=True,
         stale_translations=(StaleTranslation("M.tla", Staleness.DIFFERS),),
+        depth_limit="Short",
         agenda=(NO_ERRORS,),
         error_free=Assurance.BOUNDED,
         scope=ProofScope(("any number of Node",), ("fifo",), ("Node can stop forever",), ("f > 0",)),
