@@ -14,7 +14,7 @@ from tempfile import TemporaryDirectory
 import click
 import quorate
 from quorate.source import SpecError
-from quorate.tla.pluscal.embedding import find_algorithm
+from quorate.tla.pluscal.finding import find_algorithm
 
 from tests.tla.pluscal.pcal import different_definitions, module_text, run_pcal
 

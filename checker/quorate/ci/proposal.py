@@ -22,7 +22,7 @@ from quorate.tla.errors import MissingModule
 from quorate.tla.loading import deep_calls, read_configuration
 from quorate.tla.modules import Modules
 from quorate.tla.request import Request
-from quorate.tla.resolve.algorithms import set_default_value
+from quorate.tla.resolve.algorithms import translate_for_model
 from quorate.tla.resolve.model import Model
 from quorate.tla.values import Order
 
@@ -72,7 +72,7 @@ class Proposal:
         try:
             with deep_calls(request.path):
                 found = read_configuration(request)
-                set_default_value(modules := Modules(request.path, libraries), found)
+                modules = translate_for_model(Modules(request.path, libraries), found)
                 model = Model(modules, found, Order([]))
                 for word in filter(None, (found.specification, found.init, *found.invariants, *found.properties)):
                     model.named(word)

@@ -67,7 +67,10 @@ class Unsupported(Refusal):
 
 
 class UnknownName(Unsupported):
-    """A name that neither a module nor the library of TLC defines."""
+    """A `name` that neither a module nor the library of TLC defines. It is looked up in the `module`."""
+
+    name: str
+    module: str
 
 
 class UntranslatedLevel(Unsupported):

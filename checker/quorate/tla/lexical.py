@@ -23,6 +23,8 @@ BACKSLASH_OPERATORS = """
 """
 _WIDE = re.compile("[\U00010000-\U0010ffff]")
 _MARKS = re.compile(rf"{STRING}|/\\|\\\*.*|\(\*|(?P<header>{_HEADER})|(?P<footer>={{4,}})")
+_STRING_IN_COMMENT = r'"(?:(?!\(\*|\*\))[^"\\\n]|\\.)*"'
+"""A string of PlusCal. A single quotation mark in a nested comment begins none."""
 _NESTING = re.compile(r"\(\*|\*\)")
 
 
@@ -97,10 +99,16 @@ def _aligned(source: Source, module: int | None) -> Source:
         column = len(_WIDE.sub("  ", (indent + part).rpartition("\n")[2]).expandtabs(8))
         parts.append(own[len(indent) :] + " " * (column - len(own.rpartition("\n")[2])))
 
-    for start, end, is_comment in (*_ignored(text, Places(source), module), (len(text), len(text), False)):
-        for number, part in enumerate(re.split(f"({STRING})", text[done:start])):
+    def add_with_strings(stretch: str, string: str) -> None:
+        for number, part in enumerate(re.split(f"({string})", stretch)):
             add(part, is_kept=number % 2 == 1)
-        add(text[start:end], is_kept=not is_comment)
+
+    for start, end, is_comment in (*_ignored(text, Places(source), module), (len(text), len(text), False)):
+        add_with_strings(text[done:start], STRING)
+        if is_comment and "algorithm" in text[start:end]:
+            add_with_strings(text[start:end], _STRING_IN_COMMENT)
+        else:
+            add(text[start:end], is_kept=not is_comment)
         done = end
     return Source(source.name, "".join(parts))
 

@@ -17,7 +17,12 @@ from quorate.tla.lexical import read
 from quorate.tla.modules import Modules
 from quorate.tla.reference import Evaluator
 from quorate.tla.request import Request
-from quorate.tla.resolve.algorithms import relevant_mismatches, set_default_value
+from quorate.tla.resolve.algorithms import (
+    relevant_mismatches,
+    translate_for_definitions,
+    translate_for_model,
+    unexplained_scope_mistakes,
+)
 from quorate.tla.resolve.limits import drop_limiting_settings, drop_search_sections
 from quorate.tla.resolve.model import Model, check_hidden_names
 from quorate.tla.resolve.scope_check import find_scope_mistakes
@@ -55,7 +60,7 @@ class LoadedModule:
         self, request: Request, *, is_exact: bool = False, work: int = sys.maxsize, last_number: int = LAST_NUMBER
     ) -> None:
         modules, config = read_modules(request), read_configuration(request)
-        set_default_value(modules, config)
+        modules = translate_for_model(modules, config, request.without)
         self._mismatches = relevant_mismatches(modules, config)
         self.stale_translations = tuple(mismatch.summary for mismatch in self._mismatches)
         self.sources = sources_of(modules, config)
@@ -64,7 +69,7 @@ class LoadedModule:
         is_unlimited = request.for_proof and not request.keeps_limits
         self.dropped = drop_limiting_settings(modules, config, order) if is_unlimited else []
         self.model = Model(modules, config, order)
-        self._scope_mistakes = find_scope_mistakes(modules)
+        self._scope_mistakes = unexplained_scope_mistakes(modules)
         self.reference = Evaluator(modules, config, order, is_exact, last_number if request.for_proof else None)
         self.model.check_names_in_assumptions()
         self.unchecked = self.reference.check_assumptions(work)
@@ -137,7 +142,7 @@ def read_modules(request: Request) -> Modules:
 def check_syntax(request: Request) -> list[Diagnostic]:
     """Returns the warnings that need no configuration, and raises a Refusal for such an error."""
     with deep_calls(request.path):
-        check_hidden_names(modules := read_modules(request))
+        check_hidden_names(modules := translate_for_definitions(read_modules(request)))
         return find_scope_mistakes(modules)
 
 

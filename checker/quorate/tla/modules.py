@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from functools import cache
 from importlib.resources import files
 from importlib.resources.abc import Traversable
 from pathlib import Path
+from typing import TYPE_CHECKING
 
 from tree_sitter import Node
 
@@ -25,6 +26,9 @@ from quorate.tla.pluscal.mismatch import Mismatch
 from quorate.tla.pluscal.origins import Origins, span_in_code
 from quorate.tla.pluscal.reading import Reading
 from quorate.tla.precedence import conflict, misread_prefix
+
+if TYPE_CHECKING:
+    from quorate.tla.pluscal.embedding import EmbeddedAlgorithm
 
 _STANDARD = frozenset({"Naturals", "Integers", "Sequences", "FiniteSets", "TLC", "TLAPS"})
 """TLC does not use the definitions in a user's copy of these modules."""
@@ -66,6 +70,7 @@ class Module:
     added_lines: int = 0
     origins: Origins | None = None
     mismatch: Mismatch | None = None
+    untranslated: EmbeddedAlgorithm | None = None
 
     @property
     def is_nested(self) -> bool:
@@ -98,11 +103,16 @@ class Module:
 class Modules:
     """The `root` module, and all that it uses, by name. Raises SpecError if one is missing or invalid.
 
-    An algorithm of PlusCal is translated if it has no translation, or one that differs and `retranslate` is set.
+    The algorithms of PlusCal in the `translated` modules are translated. With `retranslate`, so are those that have
+    another translation.
     """
 
-    def __init__(self, path: str, directories: Sequence[str] = (), *, retranslate: bool = False) -> None:
-        self._retranslate = retranslate
+    def __init__(
+        self, path: str, directories: Sequence[str] = (), *, retranslate: bool = False, translated: Sequence[str] = ()
+    ) -> None:
+        self._path, self._retranslate, self._translated = path, retranslate, translated
+        self.untranslated: dict[Module, EmbeddedAlgorithm] = {}
+        self._requested_names: dict[Module, str] = {}
         self._directories = [Path(path).parent, *map(Path, directories)]
         self.by_name: dict[str, Module] = {}
         self._added: list[Module] = []
@@ -111,6 +121,12 @@ class Modules:
         """The user's modules that the library extends, and those that they use. TLC's library may not export them."""
         self.root = self._add(read(path), Path(path).stem, in_library=False)
         self._follow(self.root, (self.root.name,))
+
+    def with_translations(self, modules: Iterable[Module]) -> Modules:
+        """Read all again, and also translate the algorithms of these modules."""
+        translated = [*self._translated, *(self._requested_names[module] for module in modules)]
+        directories = [str(directory) for directory in self._directories[1:]]
+        return Modules(self._path, directories, retranslate=self._retranslate, translated=translated)
 
     @property
     def hiding(self) -> list[Span]:
@@ -171,7 +187,11 @@ class Modules:
         return module
 
     def _add(self, source: Source, name: str, *, in_library: bool) -> Module:
-        found = parse_file(source, name, in_library=in_library, retranslate=self._retranslate)
+        translate = name in self._translated
+        found = parse_file(source, name, in_library=in_library, translate=translate, retranslate=self._retranslate)
+        self._requested_names[found[0]] = name
+        if found[0].untranslated:
+            self.untranslated[found[0]] = found[0].untranslated
         self.by_name.update((each.name, each) for each in found)
         return found[0]
 
@@ -214,14 +234,17 @@ class Modules:
         raise MissingModule(name, span)
 
 
-def parse_file(source: Source, name: str, *, in_library: bool, retranslate: bool = False) -> list[Module]:
+def parse_file(
+    source: Source, name: str, *, in_library: bool, translate: bool = False, retranslate: bool = False
+) -> list[Module]:
     """The module of this name, or else the first one, and then its nested modules. Raises a Refusal."""
     if not (starts := module_starts(source, re.escape(name)) or module_starts(source)):
         hint = "begin it with `---- MODULE Name ----`"
         raise BadModule(f"`{source.name}` has no module", Span(source, 1, 1, 1, 1), hint)
     text = separated(source, starts[0])
     check_nesting(text)
-    whole = replace(parse_reading(read_module(text, retranslate=retranslate)), in_library=in_library)
+    reading = Reading(text) if in_library else read_module(text, translate=translate, retranslate=retranslate)
+    whole = replace(parse_reading(reading), in_library=in_library, untranslated=reading.untranslated)
     nodes = _outside_proofs(whole.node, "module")
     return [replace(whole, name=text_of(each.children_by_field_name("name")[0]), node=each) for each in nodes]
 

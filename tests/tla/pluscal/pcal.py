@@ -9,8 +9,8 @@ from tempfile import TemporaryDirectory
 
 from quorate.tla.lexical import Text, module_starts, read, separated
 from quorate.tla.parsing import parse_code
-from quorate.tla.pluscal.comparison import normal_units
-from quorate.tla.pluscal.embedding import find_algorithm
+from quorate.tla.pluscal.comparison import module_at, normal_units
+from quorate.tla.pluscal.finding import find_algorithm
 
 from tests import loopback
 
@@ -64,7 +64,8 @@ def different_definitions(file: Path) -> list[str]:
     """Return the names in which the translation in a file differs from Quorate's, in meaning or in order."""
     algorithm = find_algorithm(text := module_text(file))
     assert algorithm is not None
-    theirs, ours = (normal_units(parse_code(each.code)) for each in (text, algorithm.insert_translation().text))
+    trees = (parse_code(each.code) for each in (text, algorithm.insert_translation().text))
+    theirs, ours = (normal_units(module_at(tree, algorithm.header.line - 1)) for tree in trees)
     texts = [{name: form.text for name, form in units.items()} for units in (theirs, ours)]
     names = [name for name in theirs | ours if texts[0].get(name) != texts[1].get(name)]
     return names or [name for name, other in zip(theirs, ours, strict=True) if name != other]

@@ -139,6 +139,96 @@ def test_writing_removes_the_checksums_of_the_earlier_translation(quorate, stale
     assert code == 1 and "warning" not in output
 
 
+ALGORITHM = "(* --algorithm U\nvariable x = 0;\nbegin a: x := 7;\nend algorithm *)\n"
+SKETCH = "(* --algorithm Sketch\n  repeat: add one, modulo three *)\n"
+BEGIN, END = "\\* BEGIN TRANSLATION\n", "\\* END TRANSLATION\n"
+BY_HAND = "VARIABLE y\nI == y = 0\nN == y' = 1 - y\nS == I /\\ [][N]_y\nInv == y < 2\n"
+USUAL_NAMES = BY_HAND + "Init == I\nNext == N\nSpec == S\n"
+
+
+def write_model(body, config="SPECIFICATION Spec INVARIANT Inv", **others):
+    for name, text in {"M": body, **others}.items():
+        text = text if text.startswith("EXTENDS") else f"EXTENDS Naturals\n{text}"
+        Path(f"{name}.tla").write_text(f"---- MODULE {name} ----\n{text}\n====\n")
+    Path("M.cfg").write_text(config)
+
+
+@pytest.mark.every_commit
+@pytest.mark.parametrize(
+    "body",
+    [
+        f"\\* BEGIN TRANSLATION and END TRANSLATION enclose generated code.\nLimit == 2\n{ALGORITHM}{BEGIN}{END}",
+        f"{ALGORITHM}\\* BEGIN TRANSLATION comes below.\nLimit == 2\n{BEGIN}{END}",
+        f"{BEGIN}{ALGORITHM}{END}",
+        f"{BEGIN}{ALGORITHM}{END}{ALGORITHM.replace('7', '8')}",
+        f"{ALGORITHM}{BEGIN}(* my notes\n go on *) {END}",
+        f"{ALGORITHM}(* BEGIN TRANSLATION *) (* my notes\n go on *)\n{END}(* more *)",
+        f"{ALGORITHM}{BEGIN}\\* PlusCal options (label)\n{END}",
+    ],
+    ids=["prose before", "prose after", "algorithm", "first algorithm", "comment end", "comment start", "options"],
+)
+def test_writing_refuses_to_change_more_than_the_translation(body, quorate):
+    write_model(body)
+    before = Path("M.tla").read_bytes()
+    code, output = quorate("pluscal M.tla")
+    assert code == 2 and "Q1130" in output and Path("M.tla").read_bytes() == before
+
+
+@pytest.mark.parametrize(
+    ("body", "library", "config"),
+    [
+        (f"EXTENDS L\n{USUAL_NAMES}", SKETCH, "SPECIFICATION Spec"),
+        (f"EXTENDS L\n{USUAL_NAMES}", ALGORITHM, "SPECIFICATION Spec"),
+        (f"EXTENDS L\n{BY_HAND}", ALGORITHM, "SPECIFICATION S"),
+        (ALGORITHM + BEGIN + END + USUAL_NAMES, "", "SPECIFICATION Spec"),
+        (f"{ALGORITHM}{BY_HAND}Unused == x < 2", "", "INIT I NEXT N"),
+        (f"EXTENDS L\n{ALGORITHM}", USUAL_NAMES, "SPECIFICATION Spec"),
+    ],
+    ids=["sketch", "library", "other names", "empty markers", "root", "spec in a library"],
+)
+def test_an_algorithm_that_the_model_does_not_need_is_not_translated(body, library, config, quorate):
+    write_model(body, f"{config} INVARIANT Inv", L=library)
+    code, output = quorate("check M.tla")
+    assert code == 0 and "2 states" in output and "warning" not in output
+    write_model(body, f"{config} INVARIANT Typo", L=library)
+    assert "`Typo` is not defined" in quorate("check M.tla")[1]
+
+
+def test_a_model_of_assumptions_needs_no_algorithm(quorate):
+    write_model("(* We once had an\n --algorithm here, but it is gone. *)\nASSUME 1 + 1 = 2", "")
+    assert quorate("check M.tla")[0] == 0
+
+
+@pytest.mark.parametrize(
+    ("body", "library"),
+    [
+        (f"{ALGORITHM}Inv == x < 2\n---- MODULE Inner ----\nVARIABLE x\nInit == x = 0\n====", ""),
+        (f"EXTENDS L\n{ALGORITHM}Inv == x < 2", SKETCH),
+        (f"EXTENDS L\n{ALGORITHM}Inv == x < 2", ALGORITHM),
+        ("EXTENDS Naturals\nVARIABLES y, pc\nA == INSTANCE L WITH x <- y\nSpec == A!Spec\nInv == y < 2", ALGORITHM),
+        ("EXTENDS Naturals\nVARIABLES x, pc\nA == INSTANCE L\nSpec == A!Spec\nInv == x < 2", ALGORITHM),
+        ("EXTENDS Naturals\nVARIABLES y, pc\nINSTANCE L WITH x <- y\nInv == y < 2", ALGORITHM),
+        (f"{ALGORITHM}A == INSTANCE L\nInv == A!Init", ALGORITHM),
+    ],
+    ids=["nested module", "sketch", "two algorithms", "substitution", "instance", "unnamed instance", "both"],
+)
+def test_the_algorithms_that_the_model_needs_are_translated(body, library, quorate):
+    write_model(body, L=library)
+    code, output = quorate("check M.tla")
+    assert code == 1 and "violated: Inv" in output and "warning" not in output
+
+
+@pytest.mark.every_commit
+@pytest.mark.parametrize(
+    "body",
+    ["EXTENDS K, L\nInv == TRUE", f"EXTENDS L\n{ALGORITHM.replace(':=', '=')}Inv == TRUE"],
+    ids=["two", "invalid"],
+)
+def test_no_other_algorithm_is_checked_in_place_of_the_one_that_is_meant(body, quorate):
+    write_model(body, K=ALGORITHM.replace("x", "z"), L=ALGORITHM)
+    assert quorate("check M.tla")[0] == 2
+
+
 def test_a_bad_algorithm_is_not_written(quorate):
     edit(("free - 1", "free -"))
     before = Path("Seats.tla").read_bytes()

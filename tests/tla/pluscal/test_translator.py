@@ -12,7 +12,7 @@ from quorate.source import Source
 from quorate.tla.errors import Refusal, TooLarge
 from quorate.tla.lexical import separated
 from quorate.tla.modules import parse_reading
-from quorate.tla.pluscal.comparison import normal_units
+from quorate.tla.pluscal.comparison import module_at, normal_units
 from quorate.tla.pluscal.loading import read_module
 from quorate.tla.pluscal.updating import update_translation
 from quorate.verdict.translations import Staleness
@@ -25,11 +25,17 @@ few = settings(max_examples=25, deadline=None)
 
 
 def reading(text):
-    return read_module(separated(Source("M.tla", text), 0))
+    """An algorithm without a translation is translated, as if a model needed it."""
+    written = read_module(code := separated(Source("M.tla", text), 0))
+    return (
+        read_module(code, translate=True)
+        if written.untranslated and not written.untranslated.has_translation
+        else written
+    )
 
 
 def forms(text):
-    return {name: form.text for name, form in normal_units(parse_reading(reading(text)).node).items()}
+    return {name: form.text for name, form in normal_units(module_at(parse_reading(reading(text)).node)).items()}
 
 
 def forms_or_error(algorithm):
@@ -113,6 +119,25 @@ def test_the_translation_is_that_of_pcal(case):
     algorithm, definitions = EXPECTED[case]
     expected, translated = forms(module("", rest=definitions)), forms(module(algorithm))
     assert expected and {name: translated[name] for name in expected} == expected
+
+
+@pytest.mark.every_commit
+@pytest.mark.parametrize(
+    "symbol",
+    ["!!", "..", "...", "@@", ":>", "<:", "::=", "|", "||", "|-", "|=", "-|", "=|", "(.)", "(+)", "‼", "‥", "…"],
+)
+def test_the_operands_of_each_symbol_are_names(symbol):
+    translated = forms(module(main(f"a: x := 1; y := <<x {symbol} x, f[x {symbol} x]>>")))
+    body = f"y' = <<x' {symbol} x', f[x' {symbol} x']>>"
+    assert translated["a"] == forms(module("", rest=f'a == pc = "a" /\\ x\' = 1 /\\ {body} /\\ pc\' = "Done"'))["a"]
+
+
+@pytest.mark.every_commit
+@pytest.mark.parametrize("before", ["", "\t", '(* 5" *) ', '\\* 5"\n'])
+@pytest.mark.parametrize("string", ['"a\u00a0b"', '"a\tb"', '"\\"\t😀"'])
+def test_a_string_keeps_its_characters(before, string):
+    algorithm = main(f"a: {before}x := {string}")
+    assert string in forms(module(algorithm))["a"] and string in forms(with_translation(algorithm))["a"]
 
 
 # --- errors -----------------------------------------------------------------------------------------
@@ -227,10 +252,80 @@ Termination == <>(pc = "Done")
     assert staleness(module(main("a: while (TRUE) { x := 1 }"), rest=early)) is None
 
 
-@pytest.mark.parametrize("options", ["label", "label labelRoot Step", "label noDoneDisjunct"])
-def test_an_option_of_the_command_line_that_adds_no_run_is_recognised(options):
+@pytest.mark.every_commit
+@pytest.mark.parametrize(
+    ("options", "algorithm", "kind"),
+    [
+        ("label", main("a: x := 1; x := 2"), None),
+        ("version 1.4", main("a: while (TRUE) { x := 1 }"), None),
+        ("version 1.4", r"--algorithm A { process (P \in S) { a: while (TRUE) { skip } } }", Staleness.DIFFERS),
+        ("labelRoot Step", main("x := 1; x := 2"), Staleness.DIFFERS),
+        ("label", main("a: while (TRUE) { x := 1; x := 2; call P(); goto Done }", "procedure P() { p: return }"), None),
+        ("noDoneDisjunct", main("a: x := 1"), Staleness.DIFFERS),
+    ],
+)
+def test_an_option_is_inferred_only_if_it_changes_no_verdict(options, algorithm, kind):
     statement = f"PlusCal options ({options})"
-    assert staleness(replaced(with_translation(f"{statement} {main('a: x := 1; x := 2')}"), (statement, ""))) is None
+    text = with_translation(f"{statement} {algorithm}")
+    assert staleness(text) is None
+    text = replaced(text, (statement, ""))
+    assert staleness(text) is kind
+    source = Source("M.tla", text)
+    if options == "label":
+        with pytest.raises(Refusal, match="needs a label"):
+            update_translation(source)
+    else:
+        assert update_translation(source)
+        assert forms(read_module(separated(source, 0), retranslate=True).text.code) == forms(module(algorithm))
+
+
+@pytest.mark.every_commit
+@pytest.mark.parametrize(
+    ("old", "new"),
+    [
+        (r"S \X S \X S", r"((S \X S)) \X S"),
+        (r"S \X S \X S", r"S \X ((S \X S))"),
+        (r"(~(x)) \in S", r"~(x) \in S"),
+        (r"(x /\ y) \/ x", r"x /\ y \/ x"),
+        (r"UNCHANGED D /\ y", r"y /\ UNCHANGED D"),
+        ("pc = [self \\in ProcSet |-> 1]", "pc = [self \\in ProcSet |-> CASE self = 2 -> 1]"),
+    ],
+)
+def test_the_comparison_keeps_the_meaning_of_an_expression(old, new):
+    text = with_translation(main(f"a: await {old}"))
+    assert staleness(text) is None and staleness(text.replace(old, new, 1)) is not None
+
+
+@pytest.mark.parametrize(("old", "new"), [("x, y >>", "y, x >>"), ('<>(pc = "Done")', '<>(pc = "Do ne")')])
+def test_an_edit_of_vars_or_termination_is_a_difference(old, new):
+    assert staleness(with_translation(main("a: skip")).replace(old, new, 1)) is Staleness.DIFFERS
+
+
+@pytest.mark.every_commit
+@pytest.mark.parametrize(
+    ("header", "kind"),
+    [
+        ("--fair \\* for Termination\nalgorithm", Staleness.DIFFERS),
+        ("--fair (* weakly *) algorithm", Staleness.DIFFERS),
+        ("--fair+ algorithm", Staleness.NOT_COMPARED),
+        ("--Algorithm", Staleness.NOT_COMPARED),
+        ("-algorithm", Staleness.NOT_COMPARED),
+        ("-- algorithm", Staleness.DIFFERS),
+        ("\\* --algorithm", Staleness.DIFFERS),
+        ("--algorithm below is new. *) (* --algorithm", Staleness.DIFFERS),
+    ],
+)
+def test_an_unusual_header_hides_no_stale_translation(header, kind):
+    text = replaced(with_translation(main("a: x := 1")), ("--algorithm", header), ("x := 1", "x := 7"))
+    assert staleness(text) is kind
+
+
+@pytest.mark.every_commit
+@pytest.mark.parametrize("markers", ["", "\\* BEGIN TRANSLATION\n\\* END TRANSLATION\n"])
+def test_an_algorithm_after_the_module_is_compared(markers):
+    text = replaced(re.sub(r".*TRANSLATION.*", "", with_translation(LOOP)), (LOOP, ""), ("====", f"{markers}===="))
+    assert staleness(text) is None and staleness(text + module(main("skip"), "Other")) is None
+    assert staleness(text + replaced(LOOP, ("x < 2", "x < 3"))) is Staleness.DIFFERS
 
 
 def test_a_translation_without_markers_is_compared_and_not_repeated():

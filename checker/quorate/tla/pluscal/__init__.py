@@ -1,7 +1,7 @@
 """Translates an algorithm of PlusCal to TLA+, and compares it with the translation that its module has.
 
-The entry points are `loading`, for a check, and `updating`, for the file. `embedding` finds the algorithm and its
-translation. The `parser` reads `tokens` into the `syntax` tree. Then `macros` are expanded, `labels` added and
+The entry points are `loading`, for a check, and `updating`, for the file. `finding` gives the algorithm's
+`embedding`. The `parser` reads `tokens` into the `syntax` tree. Then `macros` are expanded, `labels` added and
 ambiguous `names` changed. The `translator` writes the definitions, with one of the `actions` for each of the `steps`.
 Its `layout` keeps the `origins` of all tokens, so reports show the algorithm.
 

@@ -15,7 +15,6 @@ _TRANSPARENT = ("parentheses", "conj_item", "disj_item")
 _DECLARATIONS = ("variable_declaration", "constant_declaration")
 _NOT_UNITS = ("header_line", "single_line", "double_line", "identifier", "extends", "module")
 _BULLETS = ("bullet_conj", "bullet_disj")
-_TERMINATION = ('Termination==<>(pc="Done")', 'Termination==<>(\\Aself\\inProcSet:pc[self]="Done")')
 
 
 class Form(NamedTuple):
@@ -27,29 +26,48 @@ class Form(NamedTuple):
     leaves: tuple[Node, ...] = ()
 
 
-def normal_units(tree: Node, rows: Container[int] | None = None) -> dict[str, Form]:
+def normal_units(module: Node, rows: Container[int] | None = None) -> dict[str, Form]:
     """Return the declarations and definitions that begin in some rows. The key of a definition is its name."""
     units = dict[str, Form]()
-    for node in _units(tree):
+    for node in _units(module):
         if rows is not None and node.start_point[0] not in rows:
             continue
         if node.type in _DECLARATIONS:
             units.update((f"{node.type} {_text(name)}", _normal_form(name)) for name in node.named_children)
-        elif _without_blanks(node) not in _TERMINATION:  # only some versions define it for an endless algorithm
-            name = _text(node.child_by_field_name("name")) if node.type == "operator_definition" else ""
-            form = _normal_form(node, sorts_conjuncts=name == "Spec")
-            if name and name not in units and form.parts:
-                units[name] = _compose(form.kind, [*form.parts[:-1], _normal_body(name, form.parts[-1], units)])
-            else:
-                units[form.text] = form
+            continue
+        name = _text(node.child_by_field_name("name")) if node.type == "operator_definition" else ""
+        form = _normal_form(node, name)
+        if name and name not in units and form.parts:
+            units[name] = _compose(form.kind, [*form.parts[:-1], _normal_body(name, form.parts[-1], units)])
+        else:
+            units[form.text] = form
     return units
 
 
-def _units(tree: Node) -> Iterator[Node]:
-    modules = [node for node in tree.named_children if node.type == "module"]
-    for module in modules:
-        modules += (node for node in module.named_children if node.type == "module")
-        yield from (node for node in module.named_children if node.type not in _NOT_UNITS)
+def module_at(tree: Node, row: int = -1) -> Node:
+    """Return the innermost module around a row, or else the outermost one."""
+    module = next((node for node in tree.named_children if node.type == "module"), tree)
+    while inner := [x for x in module.children if x.type == "module" and x.start_point[0] <= row <= x.end_point[0]]:
+        module = inner[0]
+    return module
+
+
+def declared_variables(module: Node) -> set[str]:
+    declarations = (node for node in _units(module) if node.type == "variable_declaration")
+    return {_text(name) for node in declarations for name in node.named_children}
+
+
+def declared_names(module: Node) -> set[str]:
+    """Return the names of the constants, variables and definitions."""
+    return {
+        _text(name)
+        for node in _units(module)
+        for name in (node.named_children if node.type in _DECLARATIONS else node.children_by_field_name("name"))
+    }
+
+
+def _units(module: Node) -> Iterator[Node]:
+    return (node for node in module.named_children if node.type not in _NOT_UNITS)
 
 
 def _text(node: Node | None) -> str:
@@ -61,20 +79,20 @@ def _without_blanks(node: Node | None) -> str:
 
 
 def _normal_body(name: str, body: Form, units: dict[str, Form]) -> Form:
-    """Sort the variables of `vars`, and a disjunction of actions. `Terminating` moves from the units into `Next`."""
+    """Put `pc` first in `vars`, and sort a disjunction of actions. `Terminating` moves from the units into `Next`."""
     if name == "vars" and body.kind == "tuple_literal":
-        return _compose(body.kind, _sorted(body.parts))
+        return _compose(body.kind, sorted(body.parts, key=lambda part: part.text != "pc"))
     if body.kind != "or":
         return body
     if name == "Next":  # earlier versions have no name for the last disjunct
         parts = (units.pop(p.text).parts[-1] if p.text == "Terminating" and p.text in units else p for p in body.parts)
         return _compose(body.kind, _sorted(parts))
     names = (part.parts[0].text if part.kind == "bound_op" else part.text for part in body.parts)
-    is_action = all(name in units and "')" in units[name].text for name in names)
+    is_action = all(name in units and "bound_postfix_op(pc ')" in units[name].text for name in names)
     return _compose(body.kind, _sorted(body.parts)) if is_action else body
 
 
-def _normal_form(root: Node, *, sorts_conjuncts: bool = False) -> Form:
+def _normal_form(root: Node, definition: str = "") -> Form:
     nodes, child_counts = [root], list[int]()
     for node in nodes:
         children = [] if node.type == "string" else [x for x in node.named_children if x.type not in _BULLETS]
@@ -84,7 +102,11 @@ def _normal_form(root: Node, *, sorts_conjuncts: bool = False) -> Form:
     for index in reversed(range(len(nodes))):  # children first, without recursion
         start = end - child_counts[index]
         form = _simplify(nodes[index], forms[start:end])
-        forms[index] = _compose(form.kind, _sorted(form.parts)) if sorts_conjuncts and form.kind == "and" else form
+        if definition == "Spec" and form.kind == "and":
+            form = _compose(form.kind, _sorted(form.parts))
+        elif definition == "Init" and _is_start_of_only_process(nodes[index]):
+            form = form.parts[0].parts[-1]
+        forms[index] = form
         end = start
     return forms[0]
 
@@ -93,11 +115,13 @@ def _simplify(node: Node, parts: list[Form]) -> Form:
     kind, texts = node.type, [part.text for part in parts]
     if not parts:
         return Form(kind, _text(node) if kind == "string" else _without_blanks(node), (), (node,))
-    if kind in _TRANSPARENT and len(parts) == 1 and not (_is_product(node.parent) and _is_product(node.named_child(0))):
+    if kind in _TRANSPARENT and len(parts) == 1:
         return parts[0]
     if kind in _JUNCTIONS:
         return _join(_JUNCTIONS[kind], parts)
     if kind == "bound_infix_op" and len(parts) == 3:
+        if _is_product(node):  # without parentheses, it continues a product to its left
+            return _compose("product", [*(parts[0].parts if _is_product(node.named_child(0)) else parts[:1]), parts[2]])
         if parts[1].kind in _JUNCTIONS:
             return _join(_JUNCTIONS[parts[1].kind], [parts[0], parts[2]])
         if parts[2].kind == "identifier_ref" and texts[:2] == [f"bound_postfix_op({texts[2]} ')", "="]:
@@ -108,18 +132,18 @@ def _simplify(node: Node, parts: list[Form]) -> Form:
         return _compose("assertion", parts[1:-1])._replace(leaves=(*parts[0].leaves, *parts[1].leaves))
     if kind == "if_then_else" and texts[0] == "TRUE" and len(parts) == 3:
         return parts[1]
-    if kind == "case" and len(parts) == 1 and _is_start_of_only_process(node):
-        return parts[0].parts[-1]
     return _compose(kind, parts, "".join(child.type for child in node.children if not child.is_named))
 
 
 def _is_product(node: Node | None) -> bool:
     """Whether a node is `A \\X B`, which is not associative."""
-    return node is not None and any(child.type == "times" for child in node.named_children)
+    return node is not None and node.type == "bound_infix_op" and any(x.type == "times" for x in node.named_children)
 
 
 def _is_start_of_only_process(case: Node) -> bool:
-    """Whether a CASE is that of `pc = [self \\in ProcSet |-> CASE self \\in S -> "label"]`."""
+    """Whether a node is the CASE of `pc = [self \\in ProcSet |-> CASE self \\in S -> "label"]`."""
+    if case.type != "case" or case.named_child_count != 1:
+        return False
     return _without_blanks(case.parent and case.parent.parent).startswith("pc=[self\\inProcSet|->CASEself")
 
 
@@ -133,8 +157,11 @@ def _sorted(forms: Iterable[Form]) -> list[Form]:
 
 
 def _join(kind: str, operands: Sequence[Form]) -> Form:
-    """Flatten a conjunction or a disjunction. A conjunction gets one `UNCHANGED`, at its end."""
-    parts = [part for operand in operands for part in (operand.parts if operand.kind == kind else [operand])]
-    if kind == "and" and (unchanged := [name for part in parts if part.kind == "UNCHANGED" for name in part.parts]):
-        parts = [*(part for part in parts if part.kind != "UNCHANGED"), _compose("UNCHANGED", _sorted(unchanged))]
+    """Flatten a conjunction or a disjunction. In a conjunction, adjacent `UNCHANGED` become one."""
+    parts = list[Form]()
+    for part in (part for operand in operands for part in (operand.parts if operand.kind == kind else [operand])):
+        if kind == "and" and parts and parts[-1].kind == part.kind == "UNCHANGED":
+            parts[-1] = _compose("UNCHANGED", _sorted([*parts[-1].parts, *part.parts]))
+        else:
+            parts.append(part)
     return parts[0] if len(parts) == 1 else _compose(kind, parts)

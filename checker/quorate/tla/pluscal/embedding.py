@@ -1,4 +1,4 @@
-"""Finds the algorithm of a module and its translation, and compares the two or puts a new translation in place."""
+"""Compares the algorithm of a module with its translation, or puts a new translation in place."""
 
 from __future__ import annotations
 
@@ -10,60 +10,23 @@ from tree_sitter import Node
 
 from quorate.source import Source, Span
 from quorate.tla.errors import BadAlgorithm, Refusal, TooLarge
-from quorate.tla.lexical import Comment, Places, Text
+from quorate.tla.lexical import Comment, Text
 from quorate.tla.nesting import check_nesting
 from quorate.tla.parsing import parse_code
-from quorate.tla.pluscal.comparison import Form, normal_units
+from quorate.tla.pluscal.comparison import Form, declared_names, declared_variables, module_at, normal_units
 from quorate.tla.pluscal.layout import Block
 from quorate.tla.pluscal.mismatch import Mismatch
 from quorate.tla.pluscal.options import FairnessOption, Options, read_options
 from quorate.tla.pluscal.origins import Origins, Position
 from quorate.tla.pluscal.parser import parse_algorithm
-from quorate.tla.pluscal.reading import HEADER, Reading
+from quorate.tla.pluscal.reading import DEFAULT_VALUE, Reading
 from quorate.tla.pluscal.syntax import Algorithm
 from quorate.tla.pluscal.tokens import read_tokens
-from quorate.tla.pluscal.translator import translate
+from quorate.tla.pluscal.translator import has_done_step, is_endless, translate
+from quorate.tla.precedence import conflict, misread_prefix
 
-_PLAIN_START = re.compile(r"\s+\w+\s*(?:[{;]|\\\*|\(\*|(?:variables?|define|macro|procedure|process|fair|begin)\b)")
-_BEGIN = re.compile(r"\s*(?:\\\*|\(\*)[\s*]*BEGIN\s+TRANSLATION")
-_END = re.compile(r"\s*(?:\\\*|\(\*)[\s*]*END\s+TRANSLATION")
-_OWN_BEHAVIOUR = re.compile(r"^\s*(?:Init|Next|Spec)\s*(?:==|≜)", re.MULTILINE)
-_VARIABLES = re.compile(r"\bVARIABLES?\s+(\w+(?:\s*,\s*\w+)*)")
-
-
-def find_algorithm(text: Text) -> EmbeddedAlgorithm | None:
-    """Return the first algorithm in a comment of the module.
-
-    If the module has the markers of a translation, the algorithm can also be outside of it, or have an unusual start.
-    """
-    source = text.source
-    places, markers = Places(source), _find_markers(text)
-    code_lines = [number for number, line in enumerate(text.code.split("\n"), 1) if line.strip()]
-    candidates = list[tuple[tuple[bool, bool], EmbeddedAlgorithm]]()
-    for header in HEADER.finditer(source.text):
-        span = places.span(*header.span())
-        before = source.line(span.line)[: span.column - 1]
-        is_in_sentence = not (re.fullmatch(r"[\s(*]*", before) or _PLAIN_START.match(source.text, header.end()))
-        comment = next((comment for comment in text.comments if _contains(comment.span, span)), None)
-        is_outside = not code_lines[0] <= span.line <= code_lines[-1]
-        if "\\*" not in before and ((comment and not is_in_sentence) or (markers and (comment or is_outside))):
-            algorithm = EmbeddedAlgorithm(text, span, header.start() + 2, comment, markers)
-            candidates.append(((is_in_sentence, is_outside), algorithm))
-    return min(candidates, key=lambda candidate: candidate[0])[1] if candidates else None
-
-
-def _contains(outer: Span, inner: Span) -> bool:
-    return (outer.line, outer.column) <= (inner.line, inner.column) < (outer.end_line, outer.end_column)
-
-
-def _find_markers(text: Text) -> tuple[int, int] | None:
-    begin = None
-    for comment in (comment for comment in text.comments if not comment.trailing):
-        if begin is None and _BEGIN.match(comment.text):
-            begin = comment.span.end_line
-        elif begin is not None and begin < comment.span.line and _END.match(comment.text):
-            return begin, comment.span.line
-    return None
+_BEHAVIOUR = frozenset({"Init", "Next", "Spec"})
+_GENERATED = _BEHAVIOUR | {"pc", "stack", "vars", "ProcSet", "Terminating", "Termination", DEFAULT_VALUE}
 
 
 class EmbeddedAlgorithm:
@@ -80,18 +43,34 @@ class EmbeddedAlgorithm:
     def _algorithm(self) -> Algorithm:
         return parse_algorithm(read_tokens(self._text.source, self._offset))
 
-    @property
-    def has_translation(self) -> bool:
-        """Without markers, a module with its own behaviour, or with the algorithm's variables, is taken for one."""
-        if self.markers:
-            return any(line.strip() for line in self._code_lines[self.markers[0] : self.markers[1] - 1])
-        if _OWN_BEHAVIOUR.search(self._text.code):
-            return True
-        declared = set(re.findall(r"\w+", " ".join(_VARIABLES.findall(self._text.code))))
+    @cached_property
+    def _module(self) -> Node:
+        return module_at(parse_code(self._text.code), (self.markers[0] if self.markers else self.header.line) - 1)
+
+    @cached_property
+    def words(self) -> list[str]:
+        """The tokens up to the end of its comment."""
+        return [token.text for token in read_tokens(self._text.source, self._offset)]
+
+    @cached_property
+    def names(self) -> set[str]:
+        """The names that its translation declares. For an invalid algorithm, all that it may be meant to declare."""
         try:
-            return not declared.isdisjoint(["pc", *(binding.name.text for binding in self._algorithm.variables)])
+            return declared_names(self._parse_translation(read_options(self._text.source))[1])
         except Refusal:
-            return bool(declared)
+            return {*_GENERATED, *self.words}
+
+    @property
+    def has_marked_translation(self) -> bool:
+        return bool(self.markers and "".join(self._code_lines[self.markers[0] : self.markers[1] - 1]).strip())
+
+    @cached_property
+    def has_translation(self) -> bool:
+        """A module with the algorithm's variables is taken for one. Without markers, so is one with a behaviour."""
+        if self.has_marked_translation or (not self.markers and _BEHAVIOUR & declared_names(self._module)):
+            return True
+        variables = declared_variables(self._module)
+        return bool(variables and variables & self.names)
 
     # --- a new translation --------------------------------------------------------------------------
 
@@ -144,10 +123,18 @@ class EmbeddedAlgorithm:
 
     # --- the translation in the file ----------------------------------------------------------------
 
+    @cached_property
+    def _written_units(self) -> dict[str, Form]:
+        return normal_units(self._module, range(self.markers[0], self.markers[1] - 1) if self.markers else None)
+
+    @property
+    def is_current(self) -> bool:
+        """Whether the file has the translation that its own options give. Raises a Refusal."""
+        return not self._differences(self._written_units, self._expected_units(read_options(self._text.source))[1])
+
     def compare(self) -> Reading:
         """Compare the translation in the file with the algorithm. If they agree, map its places to the algorithm."""
-        rows = range(self.markers[0], self.markers[1] - 1) if self.markers else None
-        written = normal_units(parse_code(self._text.code), rows)
+        written = self._written_units
         try:
             options = self._infer_options(written)
             block, expected = self._expected_units(options)
@@ -164,27 +151,37 @@ class EmbeddedAlgorithm:
         return Reading(self._text, self._map_leaves(written, expected, block))
 
     def _infer_options(self, written: dict[str, Form]) -> Options:
-        """Add what the command line or the version of `pcal` may have caused, as far as it changes no behaviour."""
-        options = replace(read_options(self._text.source), adds_labels=True)
-        if options.has_done_step is None:
-            options = replace(options, has_done_step="Next" in written and '"Done"' in written["Next"].text)
-        words = set(re.findall(r"\w+", self._comment.text if self._comment else ""))
-        if options.label_root == Options().label_root and self._comment and f"{options.label_root}1" not in written:
-            added = (name for name in written if re.fullmatch(r"\w*\D1", name) and name not in words)
-            options = replace(options, label_root=next(added, f"{options.label_root}1")[:-1])
-        return replace(options, keeps_pc=options.keeps_pc or "variable_declaration pc" in written)
+        """Add what the command line or the version of `pcal` may have caused, as far as it changes no verdict.
 
-    def _expected_units(self, options: Options) -> tuple[Block, dict[str, Form]]:
+        These are labels without which the algorithm is invalid, a constant `pc`, and a last step that is never enabled.
+        """
+        options = replace(read_options(self._text.source), adds_labels=True)
+        has_idle_step = is_endless(self._algorithm) and "Next" in written and '"Done"' in written["Next"].text
+        return replace(
+            options,
+            keeps_pc=options.keeps_pc or "variable_declaration pc" in written,
+            has_done_step=has_idle_step or has_done_step(self._algorithm, options),
+        )
+
+    def _parse_translation(self, options: Options) -> tuple[Block, Node]:
         block = translate(self._algorithm, options)
         self._check_nesting(block)
-        return block, normal_units(_parse_block(block, self.header))
+        return block, _parse_block(block, self.header)
+
+    def _expected_units(self, options: Options) -> tuple[Block, dict[str, Form]]:
+        block, module = self._parse_translation(options)
+        return block, normal_units(module)
 
     def _differences(self, written: dict[str, Form], expected: dict[str, Form]) -> list[str]:
-        names = {**expected, **written} if self.markers else expected
+        """Only some versions of `pcal` define `Termination` for an endless algorithm, so one side can lack it."""
         return [
             name
-            for name in names
-            if name not in written or name not in expected or written[name].text != expected[name].text
+            for name in ({**expected, **written} if self.markers else expected)
+            if (
+                written[name].text != expected[name].text
+                if name in written and name in expected
+                else name != "Termination"
+            )
         ]
 
     def _describe(self, name: str, expected: dict[str, Form], block: Block) -> Mismatch:
@@ -198,7 +195,7 @@ class EmbeddedAlgorithm:
         pairs = (
             pair
             for name, form in expected.items()
-            if written[name].text == form.text
+            if name in written and written[name].text == form.text
             for pair in zip(written[name].leaves, form.leaves, strict=True)
         )
         origins = sorted(
@@ -227,12 +224,26 @@ def _code_of(block: Block) -> str:
 
 
 def _parse_block(block: Block, end: Span) -> Node:
-    """Parse definitions. Raises BadAlgorithm at the origin of a syntax error, or else at the `end`."""
+    """Return a module of definitions. Raises BadAlgorithm at the origin of a syntax error, or else at the `end`."""
     node = tree = parse_code(f"---- MODULE Translation ----\n{_code_of(block)}\n====")
-    if not tree.has_error:
-        return tree
-    while inner := [child for child in node.children if child.has_error]:
-        node = inner[0]
+    if tree.has_error:
+        message, hint = "an expression is not valid TLA+", "look for a missing operand, bracket or `;`"
+        while inner := [child for child in node.children if child.has_error]:
+            node = inner[0]
+    elif operator := _find_ambiguous_operator(tree):
+        message, hint = "it is not clear what this operator applies to", "put its operands in parentheses"
+        node = operator
+    else:
+        return module_at(tree)
     origins = _origin_by_point(block).items() if node.start_byte else ()
-    span = next((span for point, span in origins if point >= node.start_point), end)
-    raise BadAlgorithm("an expression is not valid TLA+", span, "look for a missing operand, bracket or `;`")
+    raise BadAlgorithm(message, next((span for point, span in origins if point >= node.start_point), end), hint)
+
+
+def _find_ambiguous_operator(tree: Node) -> Node | None:
+    """Return an operator whose operands in the tree may not be those that TLA+ gives it."""
+    nodes = [tree]
+    for node in nodes:
+        if operator := symbols[1] if (symbols := conflict(node)) else misread_prefix(node):
+            return operator
+        nodes += node.named_children
+    return None

@@ -1,4 +1,4 @@
-"""The tokens of an algorithm. An operator of TLA+ can be split, because adjacent tokens stay together."""
+"""The tokens of an algorithm. An operator of TLA+ is split only if its parts say nothing about the tokens around it."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ _TOKEN = re.compile(
     r"(?P<skipped>\s+|\\\*.*)|(?P<comment>\(\*)|(?P<end>\*+\))"
     rf"|{STRING}|\w+|\\[bBoO][0-7]+|\\[hH][0-9a-fA-F]+"
     rf"|\\(?:{'|'.join(sorted(BACKSLASH_OPERATORS.split(), key=len, reverse=True))})"
-    r"|/\\|\\/|<=>|<<|>>|\|->|\|\||::=|::|:=|:>|<:|\.{2,3}|==|=>|=<|<=|>=|/=|->|<-|\S"
+    r"|/\\|\\/|<=>|<<|>>|\|->|\|\||::=|::|:=|:>|<:|\.{2,3}|==|=>|=<|<=|>=|/=|->|<-|!!|@@|\((?:[-+./]|\\X)\)|\S"
 )
 _COMMENT_MARKS = re.compile(r"\(\*|\*\)")
 _NAME = re.compile(r"[0-9_]*[^\W\d_]\w*")

@@ -24,6 +24,23 @@ def translate(algorithm: s.Algorithm, options: Options) -> Block:
     return above(*(f"\\* {note}" for note in renamings), *(part for unit in units for part in (unit, "")))
 
 
+def has_done_step(algorithm: s.Algorithm, options: Options) -> bool:
+    """Whether the translation stutters at the end of the algorithm. Raises a Refusal."""
+    return _Translator(add_labels(expand_macros(algorithm), options), options).has_done_step
+
+
+def is_endless(algorithm: s.Algorithm) -> bool:
+    """Whether no run can end, whatever the constants are. A set of processes may be empty. Raises a Refusal."""
+    algorithm = expand_macros(algorithm)
+    threads = (thread for thread in algorithm.threads if not (isinstance(thread, s.Process) and thread.is_set))
+    return s.DONE not in _goto_targets(algorithm) and any(map(_is_endless_loop, threads))
+
+
+def _goto_targets(algorithm: s.Algorithm) -> set[str]:
+    statements = (statement for routine in algorithm.routines for statement in s.walk(routine.body))
+    return {statement.target.text for statement in statements if isinstance(statement, s.Goto)}
+
+
 def _is_endless_loop(routine: s.Routine) -> bool:
     first = routine.body[0]
     return len(routine.body) == 1 and isinstance(first, s.While) and first.condition.is_true
@@ -36,14 +53,13 @@ def _names(bindings: Iterable[s.Binding]) -> list[Token]:
 class _Translator:
     def __init__(self, algorithm: s.Algorithm, options: Options) -> None:
         self._algorithm, self._options, self._span = algorithm, options, algorithm.name.span
-        statements = [statement for routine in algorithm.routines for statement in s.walk(routine.body)]
-        targets = {statement.target.text for statement in statements if isinstance(statement, s.Goto)}
+        targets = _goto_targets(algorithm)
         self._has_pc = bool(options.keeps_pc or targets or algorithm.procedures) or not all(
             _is_endless_loop(thread) and [label.fairness for label in thread.labels] == [None]
             for thread in algorithm.threads
         )
         self._may_end = options.keeps_pc or s.DONE in targets or not any(map(_is_endless_loop, algorithm.threads))
-        self._has_done_step = self._may_end if options.has_done_step is None else options.has_done_step and self._has_pc
+        self.has_done_step = self._may_end if options.has_done_step is None else options.has_done_step and self._has_pc
         self._globals = [Token("pc", self._span)] if self._has_pc else []
         self._globals += _names(algorithm.variables)
         self._globals += [Token("stack", self._span)] if algorithm.procedures else []
@@ -83,7 +99,7 @@ class _Translator:
         for routine in algorithm.routines:
             yield from self._actions(routine)
         is_done = '\\A self \\in ProcSet: pc[self] = "Done"' if algorithm.processes else 'pc = "Done"'
-        if self._has_done_step:
+        if self.has_done_step:
             yield self._define("Terminating", bulleted("/\\", [is_done, "UNCHANGED vars"]))
         if self._has_pc or algorithm.processes:
             yield self._define("Next", bulleted("\\/", self._next_disjuncts()))
@@ -168,5 +184,5 @@ class _Translator:
         for process in algorithm.processes:
             if process.is_set:
                 yield beside("\\E self \\in ", process.identity.lay_out(), ": ", self._applied(process.name, process))
-        if self._has_done_step:
+        if self.has_done_step:
             yield word("Terminating", self._span)

@@ -3,13 +3,17 @@
 from __future__ import annotations
 
 import re
+from itertools import accumulate
 
 from quorate.source import Source, Span
-from quorate.tla.errors import BadAlgorithm
-from quorate.tla.lexical import module_starts, separated
+from quorate.tla.errors import BadAlgorithm, Refusal
+from quorate.tla.lexical import Text, module_starts, separated
 from quorate.tla.modules import parse_reading
 from quorate.tla.nesting import check_nesting
-from quorate.tla.pluscal.embedding import EmbeddedAlgorithm, find_algorithm
+from quorate.tla.pluscal.embedding import EmbeddedAlgorithm
+from quorate.tla.pluscal.finding import find_algorithm, marker_comments
+from quorate.tla.pluscal.options import read_options
+from quorate.tla.pluscal.reading import Reading
 from quorate.verdict.repair import TextChange
 
 _CHECKSUMS = re.compile(r"\s*(?:\(chksum\(p\w*cal\).*\"\)|-\s*the hash of the .*?code.*?: (?:PCal|TLA)-[0-9a-f]+)")
@@ -20,8 +24,13 @@ def update_translation(source: Source) -> list[TextChange]:
     for start in module_starts(source):
         check_nesting(text := separated(source, start))
         if algorithm := find_algorithm(text):
-            is_current = algorithm.has_translation and not algorithm.compare().mismatch
-            return [] if is_current else _replace_translation(source, algorithm)
+            if algorithm.has_translation and algorithm.is_current:
+                return []
+            _check_markers(text)
+            changes = _replace_translation(source, algorithm)
+            if not _is_safe(text, algorithm, _apply_changes(source, changes), start):
+                raise _unsafe_markers(algorithm)
+            return changes
     hint = "begin one in a comment of the module, with `(* --algorithm Name`"
     raise BadAlgorithm(f"`{source.name}` has no algorithm of PlusCal", Span(source, 1, 1, 1, 1), hint)
 
@@ -36,3 +45,53 @@ def _replace_translation(source: Source, algorithm: EmbeddedAlgorithm) -> list[T
         if checksums := _CHECKSUMS.search(source.line(line)):
             changes.append(TextChange(line, checksums.start() + 1, line, checksums.end() + 1, ""))
     return sorted(changes, key=lambda change: (change.line, change.column))
+
+
+def _check_markers(text: Text) -> None:
+    """Raise BadAlgorithm if several comments could be the same marker."""
+    first_lines = dict[str, int]()
+    for word, comment in marker_comments(text):
+        if word in first_lines:
+            message = f"the comment in line {first_lines[word]} also begins with `{word} TRANSLATION`"
+            raise BadAlgorithm(message, comment.span, "reword the one that does not mark the translation")
+        first_lines[word] = comment.span.line
+
+
+def _apply_changes(source: Source, changes: list[TextChange]) -> Source:
+    text, starts = source.text, [0, *accumulate(len(line) + 1 for line in source.lines)]
+    for change in reversed(changes):
+        start, end = starts[change.line - 1] + change.column - 1, starts[change.end_line - 1] + change.end_column - 1
+        text = text[:start] + change.text + text[end:]
+    return Source(source.name, text)
+
+
+def _is_safe(text: Text, algorithm: EmbeddedAlgorithm, new_source: Source, start: int) -> bool:
+    """Whether the new module parses, has a current translation of the same algorithm, and is otherwise the same."""
+    try:
+        check_nesting(new_text := separated(new_source, start))
+        parse_reading(Reading(new_text))
+        new = find_algorithm(new_text)
+        if new is None or new.markers is None or new.words != algorithm.words or not new.is_current:
+            return False
+        new_rows = new.replaced_rows() if algorithm.markers else range(new.markers[0] - 1, new.markers[1])
+        is_rest_same = _outside(text, algorithm.replaced_rows()) == _outside(new_text, new_rows)
+        return is_rest_same and read_options(new_source) == read_options(text.source)
+    except Refusal:
+        return False
+
+
+def _outside(text: Text, rows: range) -> tuple[list[str], list[str]]:
+    """Return the lines of code and the whole comments that are not within some rows, without checksums."""
+    code = [line.rstrip() for row, line in enumerate(text.code.split("\n")) if row not in rows]
+    comments = (x.text for x in text.comments if x.span.line - 1 not in rows or x.span.end_line - 1 not in rows)
+    return code, [_CHECKSUMS.sub("", comment) for comment in comments]
+
+
+def _unsafe_markers(algorithm: EmbeddedAlgorithm) -> BadAlgorithm:
+    line = algorithm.markers[0] if algorithm.markers else algorithm.header.line
+    message = "a new translation would change more than the translation, so the file is not written"
+    hint = (
+        "put `\\* BEGIN TRANSLATION` and `\\* END TRANSLATION` on lines of their own, with only the translation "
+        "between them, and not the algorithm, its options or a part of a comment"
+    )
+    return BadAlgorithm(message, Span(algorithm.header.source, line, 1, line, 1), hint)

@@ -1,15 +1,121 @@
-"""The parts of a configuration that concern the algorithms of PlusCal in its modules."""
+"""Decides which algorithms of PlusCal a model needs, and adds what they need to its configuration."""
 
 from __future__ import annotations
 
+from collections.abc import Callable, Container, Iterator
+from contextlib import suppress
+from dataclasses import replace
+from typing import NamedTuple
+
+from quorate.source import Diagnostic
 from quorate.tla.configuration import Configuration, Setting, Word
-from quorate.tla.modules import Modules
+from quorate.tla.errors import Refusal, UnknownName
+from quorate.tla.modules import Module, Modules
 from quorate.tla.pluscal.mismatch import Mismatch
 from quorate.tla.pluscal.reading import DEFAULT_VALUE
-from quorate.tla.values import ModelValue
+from quorate.tla.resolve.expressions import Definition, Expr
+from quorate.tla.resolve.model import Model
+from quorate.tla.resolve.scope_check import find_scope_mistakes
+from quorate.tla.values import ModelValue, Order
 
 
-def set_default_value(modules: Modules, config: Configuration) -> None:
+class _Missing(NamedTuple):
+    """A name that is not defined in the `module`, if that is known."""
+
+    name: str
+    module: Module | None = None
+
+
+def translate_for_model(modules: Modules, config: Configuration, left_out: Container[str] = ()) -> Modules:
+    """Translate the algorithms without which the model lacks a name, and complete its settings. Raises a Refusal."""
+    modules = _translate_needed(modules, lambda current: _missing_in_model(current, config, left_out))
+    _set_default_value(modules, config)
+    return modules
+
+
+def translate_for_definitions(modules: Modules) -> Modules:
+    """Translate the algorithms without which any definition lacks a name. Raises a Refusal."""
+    return _translate_needed(modules, _missing_in_definitions)
+
+
+def unexplained_scope_mistakes(modules: Modules) -> list[Diagnostic]:
+    """Return the scope mistakes, except for the names of algorithms that the model does not need."""
+    mistakes = find_scope_mistakes(modules)
+    return [mistake for mistake in mistakes if not (mistake.span and _providers(modules, _Missing(mistake.span.text)))]
+
+
+def _translate_needed(modules: Modules, find_missing: Callable[[Modules], Iterator[_Missing]]) -> Modules:
+    while modules.untranslated:
+        needed = next(filter(None, (_providers(modules, missing) for missing in find_missing(modules))), None)
+        if needed is None:
+            break
+        modules = modules.with_translations(needed)
+    return modules
+
+
+def _providers(modules: Modules, missing: _Missing) -> list[Module]:
+    """Return the nearest modules whose algorithms define a name. If these are several, their translations conflict."""
+    providers = [module for module, algorithm in modules.untranslated.items() if missing.name in algorithm.names]
+    if missing.module:
+        providers = [module for module in providers if module in modules.bases(missing.module)] or providers
+    return [module for module in providers if not any(module in modules.bases(x) - {x} for x in providers)]
+
+
+def _missing_in_definitions(modules: Modules) -> Iterator[_Missing]:
+    return (_Missing(mistake.span.text) for mistake in find_scope_mistakes(modules) if mistake.span)
+
+
+def _missing_in_model(modules: Modules, config: Configuration, left_out: Container[str]) -> Iterator[_Missing]:
+    """Yield the names that the configuration has, or that its definitions use, and that nothing defines."""
+    words = [config.specification, config.init, config.next, config.view, config.symmetry, config.alias]
+    words += (word for word in (*config.invariants, *config.properties) if word.text not in left_out)
+    words += (*config.constraints, *config.action_constraints, *config.postcondition)
+    words += (setting.replacement for setting in config.settings)
+    settings = [setting for setting in config.settings if setting.name.text not in ("Nat", "Int")]  # as in a proof
+    _set_default_value(modules, config := replace(config, settings=settings))
+    try:
+        model = Model(modules, config, Order([]))
+    except Refusal as error:
+        yield from _missing_in_error(modules, error)
+        return
+    used: list[Expr | Definition] = [*model.assumptions]
+    for word in filter(None, words):
+        if (meaning := model.root.find(word.text)) is None:
+            yield _Missing(word.text, modules.root)
+        elif isinstance(meaning, Definition):
+            with suppress(Refusal):
+                used.append(meaning if meaning.parameters else model.named(word).expr)
+    for error in _reachable_errors(used):
+        yield from _missing_in_error(modules, error)
+
+
+def _reachable_errors(todo: list[Expr | Definition]) -> Iterator[Refusal]:
+    """Yield the errors in these and in all that they call. One that cannot be read does not hide the others."""
+    seen = set[Expr | Definition]()
+    while todo:
+        if (part := todo.pop()) in seen:
+            continue
+        seen.add(part)
+        if isinstance(part, Definition):
+            try:
+                todo.append(part.body)
+            except Refusal as error:
+                yield error
+        elif isinstance(part.data, Refusal):
+            yield part.data
+        else:
+            todo += (*part.args, part.data) if isinstance(part.data, Definition) else part.args
+
+
+def _missing_in_error(modules: Modules, error: Refusal) -> Iterator[_Missing]:
+    """An error in a setting or in a `WITH` is at the name that is missing."""
+    if isinstance(error, UnknownName):
+        yield _Missing(error.name, modules.by_name.get(error.module))
+    elif error.span:
+        yield _Missing(error.span.text)
+
+
+def _set_default_value(modules: Modules, config: Configuration) -> None:
     """Add `defaultInitValue = defaultInitValue` if a translation declares the constant, as `pcal` does."""
     if any(setting.name.text == DEFAULT_VALUE for setting in config.settings):
         return

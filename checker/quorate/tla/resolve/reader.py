@@ -320,4 +320,6 @@ def _unknown(name: str, scope: Scope, span: Span | None) -> Expr:
     while outer.parent:
         visible, outer = [*visible, *outer.names], outer.parent
     hint = did_you_mean(name, [*visible, *outer.names]) or "define it in the module"
-    return refused(UnknownName(f"{what} is not defined, or is an unsupported operator of a library", span, hint))
+    error = UnknownName(f"{what} is not defined, or is an unsupported operator of a library", span, hint)
+    error.name, error.module = name, scope.module.name
+    return refused(error)
