@@ -85,8 +85,8 @@ def _missing_in_model(modules: Modules, config: Configuration, left_out: Contain
         elif isinstance(meaning, Definition):
             with suppress(Refusal):
                 used.append(meaning if meaning.parameters else model.named(word).expr)
-    for error in _reachable_errors(used):
-        yield from _missing_in_error(modules, error)
+    for refusal in _reachable_errors(used):
+        yield from _missing_in_error(modules, refusal)
 
 
 def _reachable_errors(todo: list[Expr | Definition]) -> Iterator[Refusal]:
