@@ -10,7 +10,6 @@ from functools import cache
 from importlib.resources import files
 from importlib.resources.abc import Traversable
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from tree_sitter import Node
 
@@ -24,11 +23,8 @@ from quorate.tla.parsing import parse_code
 from quorate.tla.pluscal.loading import read_module
 from quorate.tla.pluscal.mismatch import Mismatch
 from quorate.tla.pluscal.origins import Origins, span_in_code
-from quorate.tla.pluscal.reading import Reading
+from quorate.tla.pluscal.reading import Reading, UntranslatedAlgorithm
 from quorate.tla.precedence import conflict, misread_prefix
-
-if TYPE_CHECKING:
-    from quorate.tla.pluscal.embedding import EmbeddedAlgorithm
 
 _STANDARD = frozenset({"Naturals", "Integers", "Sequences", "FiniteSets", "TLC", "TLAPS"})
 """TLC does not use the definitions in a user's copy of these modules."""
@@ -70,7 +66,7 @@ class Module:
     added_lines: int = 0
     origins: Origins | None = None
     mismatch: Mismatch | None = None
-    untranslated: EmbeddedAlgorithm | None = None
+    untranslated: UntranslatedAlgorithm | None = None
 
     @property
     def is_nested(self) -> bool:
@@ -111,7 +107,7 @@ class Modules:
         self, path: str, directories: Sequence[str] = (), *, retranslate: bool = False, translated: Sequence[str] = ()
     ) -> None:
         self._path, self._retranslate, self._translated = path, retranslate, translated
-        self.untranslated: dict[Module, EmbeddedAlgorithm] = {}
+        self.untranslated: dict[Module, UntranslatedAlgorithm] = {}
         self._requested_names: dict[Module, str] = {}
         self._directories = [Path(path).parent, *map(Path, directories)]
         self.by_name: dict[str, Module] = {}

@@ -2,28 +2,34 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import Protocol
 
 from quorate.support.frozen import frozen
 from quorate.tla.lexical import Text
 from quorate.tla.pluscal.mismatch import Mismatch
 from quorate.tla.pluscal.origins import Origins
 
-if TYPE_CHECKING:
-    from quorate.tla.pluscal.embedding import EmbeddedAlgorithm
-
 DEFAULT_VALUE = "defaultInitValue"
 """The constant that a variable without an initial value starts with."""
 
 
+class UntranslatedAlgorithm(Protocol):
+    """An algorithm without a translation between markers."""
+
+    @property
+    def names(self) -> set[str]:
+        """Those that its translation would declare."""
+
+    @property
+    def has_translation(self) -> bool:
+        """Whether other definitions of the module look like one."""
+
+
 @frozen
 class Reading:
-    """The `text` with its translation. It has `origins` if the steps of that are the steps of the algorithm.
-
-    An `untranslated` algorithm has no translation between markers.
-    """
+    """The `text` with its translation. It has `origins` if the steps of that are the steps of the algorithm."""
 
     text: Text
     origins: Origins | None = None
     mismatch: Mismatch | None = None
-    untranslated: EmbeddedAlgorithm | None = None
+    untranslated: UntranslatedAlgorithm | None = None
