@@ -140,6 +140,7 @@ def _without_repair(repaired: Verdict) -> Verdict:
         seconds=repaired.seconds,
         seed=repaired.seed,
         graph=ProofGraph(),
+        stale_translations=repaired.stale_translations,
         agenda=tuple(each for each in repaired.agenda if each.name not in names),
     )
 

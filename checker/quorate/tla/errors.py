@@ -48,6 +48,12 @@ class MissingModule(BadModule):
         self.name = name
 
 
+class BadAlgorithm(Refusal):
+    """The algorithm in a comment is not valid PlusCal."""
+
+    code = "Q1130"
+
+
 class BadConfiguration(Refusal):
     """The configuration is missing or invalid, or does not fit the module."""
 
@@ -61,7 +67,10 @@ class Unsupported(Refusal):
 
 
 class UnknownName(Unsupported):
-    """A name that neither a module nor the library of TLC defines."""
+    """A `name` that neither a module nor the library of TLC defines. It is looked up in the `module`."""
+
+    name: str
+    module: str
 
 
 class UntranslatedLevel(Unsupported):

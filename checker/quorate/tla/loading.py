@@ -17,6 +17,12 @@ from quorate.tla.lexical import read
 from quorate.tla.modules import Modules
 from quorate.tla.reference import Evaluator
 from quorate.tla.request import Request
+from quorate.tla.resolve.algorithms import (
+    relevant_mismatches,
+    translate_for_definitions,
+    translate_for_model,
+    unexplained_scope_mistakes,
+)
 from quorate.tla.resolve.expressions import Definition
 from quorate.tla.resolve.limits import drop_limiting_settings, drop_search_sections
 from quorate.tla.resolve.model import Model, check_hidden_names
@@ -56,14 +62,17 @@ class LoadedModule:
     def __init__(
         self, request: Request, *, is_exact: bool = False, work: int = sys.maxsize, last_number: int = LAST_NUMBER
     ) -> None:
-        modules, config = Modules(request.path, request.libraries), read_configuration(request)
+        modules, config = read_modules(request), read_configuration(request)
+        modules = translate_for_model(modules, config, request.without)
+        self._mismatches = relevant_mismatches(modules, config)
+        self.stale_translations = tuple(mismatch.summary for mismatch in self._mismatches)
         self.sources = sources_of(modules, config)
         order = (text_order if request.has_text_order else tlc_order)(modules, config)
         self.dropped_checks = drop_search_sections(config) if request.for_proof else []
         is_unlimited = request.for_proof and not request.keeps_limits
         self.dropped = drop_limiting_settings(modules, config, order) if is_unlimited else []
         self.model = Model(modules, config, order)
-        self._scope_mistakes = find_scope_mistakes(modules)
+        self._scope_mistakes = unexplained_scope_mistakes(modules)
         self.reference = Evaluator(modules, config, order, is_exact, last_number if request.for_proof else None)
         self.model.check_names_in_assumptions()
         self.unchecked = self.reference.check_assumptions(work)
@@ -110,7 +119,8 @@ class LoadedModule:
         return bool(self.model.config.specification or self.model.config.init)
 
     def warnings(self) -> list[Diagnostic]:
-        found = Doubt.UNCHECKED.at(self.unchecked) + Doubt.HIDING.at(self.model.hiding)
+        found = [mismatch.warning for mismatch in self._mismatches]
+        found += Doubt.UNCHECKED.at(self.unchecked) + Doubt.HIDING.at(self.model.hiding)
         if self.has_behaviour and (subscript := self.model.behaviour().subscript) and (span := subscript.expr.span):
             for name in self.model.outside_subscript():
                 message = (
@@ -132,10 +142,14 @@ def deep_calls(path: str) -> Iterator[None]:
             raise TooLarge(message, None, f"simplify them; {stack_limit()}") from None
 
 
+def read_modules(request: Request) -> Modules:
+    return Modules(request.path, request.libraries, retranslate=request.retranslate)
+
+
 def check_syntax(request: Request) -> list[Diagnostic]:
     """Returns the warnings that need no configuration, and raises a Refusal for such an error."""
     with deep_calls(request.path):
-        check_hidden_names(modules := Modules(request.path, request.libraries))
+        check_hidden_names(modules := translate_for_definitions(read_modules(request)))
         return find_scope_mistakes(modules)
 
 

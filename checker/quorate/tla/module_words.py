@@ -8,20 +8,15 @@ from collections.abc import Iterator
 from tree_sitter import Node
 
 from quorate.support.frozen import frozen
-from quorate.tla.lexical import STRING
+from quorate.tla.lexical import BACKSLASH_OPERATORS, STRING
 from quorate.tla.modules import Module, text_of
 
-_BACKSLASH_OPERATORS = """
-    A AA E EE X approx asymp bigcirc bullet cap cdot circ cong cup div doteq equiv exists forall geq gg in intersect
-    land leq ll lnot lor mod neg notin o odot ominus oplus oslash otimes prec preceq propto sim simeq sqcap sqcup
-    sqsubset sqsubseteq sqsupset sqsupseteq star subset subseteq succ succeq supset supseteq times union uplus wr
-"""
 _OTHER_TOKENS = (
     STRING,
     r"-{4,}\s*MODULE",
     r"/\\|\\/",
     r"\\[bB][01]+|\\[oO][0-7]+|\\[hH][0-9a-fA-F]+",
-    *(rf"\\{name}" for name in sorted(_BACKSLASH_OPERATORS.split(), key=len, reverse=True)),
+    *(rf"\\{name}" for name in sorted(BACKSLASH_OPERATORS.split(), key=len, reverse=True)),
     r"<(?:\d+|[*+])>\w*",
     r"(?:\]|>>|〉|⟩)_",
 )

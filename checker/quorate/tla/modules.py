@@ -3,8 +3,7 @@
 from __future__ import annotations
 
 import re
-import warnings
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from functools import cache
@@ -12,8 +11,7 @@ from importlib.resources import files
 from importlib.resources.abc import Traversable
 from pathlib import Path
 
-import tree_sitter_tlaplus
-from tree_sitter import Language, Node, Parser
+from tree_sitter import Node
 
 from quorate.source import Source, Span, SpecError
 from quorate.support.frozen import frozen_by_identity
@@ -21,6 +19,11 @@ from quorate.tla.errors import BadModule, MissingModule, TooLarge, Unsupported
 from quorate.tla.lexical import Text, module_starts, read, separated
 from quorate.tla.nesting import DEEPEST, check_nesting
 from quorate.tla.one_line import on_one_line
+from quorate.tla.parsing import parse_code
+from quorate.tla.pluscal.loading import read_module
+from quorate.tla.pluscal.mismatch import Mismatch
+from quorate.tla.pluscal.origins import Origins, span_in_code
+from quorate.tla.pluscal.reading import Reading, UntranslatedAlgorithm
 from quorate.tla.precedence import conflict, misread_prefix
 
 _STANDARD = frozenset({"Naturals", "Integers", "Sequences", "FiniteSets", "TLC", "TLAPS"})
@@ -48,25 +51,29 @@ _WITHOUT_OPERATORS = {
 
 PROOFS = frozenset({"terminal_proof", "non_terminal_proof", "use_or_hide"})
 
-_MISREAD = re.compile(r"\[\s*(?:Nat|Int|Real)(?=\s*(?:\|->|↦|:|\\in\b|∈))|\b(?:Nat|Int|Real)(?=\s*\()")
-"""Fields, bound names and operators that the grammar takes for sets of numbers."""
-
 
 @frozen_by_identity
 class Module:
-    """The syntax tree of a module, without comments. Its code begins with `added_lines` that its source lacks."""
+    """The syntax tree of a module, without comments. Its code begins with `added_lines` that its source lacks.
+
+    With `origins`, the spans of its translation of PlusCal are in the algorithm. With a `mismatch`, the two differ.
+    """
 
     name: str
     text: Text
     node: Node
     in_library: bool
     added_lines: int = 0
+    origins: Origins | None = None
+    mismatch: Mismatch | None = None
+    untranslated: UntranslatedAlgorithm | None = None
 
     @property
     def is_nested(self) -> bool:
         return self.node.parent is not None and self.node.parent.type == "module"
 
     def contains(self, span: Span) -> bool:
+        span = span_in_code(span)
         is_within = self.node.start_point[0] < span.line + self.added_lines <= self.node.end_point[0] + 1
         return is_within and span.source is self.text.source
 
@@ -85,13 +92,23 @@ class Module:
             start, end = (
                 min(max(each, (1, 1)), (len(source.lines), len(source.lines[-1]) + 1)) for each in (start, end)
             )
-        return Span(source, *start, *end)
+        span = Span(source, *start, *end)
+        return self.origins.locate(span) if self.origins else span
 
 
 class Modules:
-    """The `root` module, and all that it uses, by name. Raises SpecError if one is missing or invalid."""
+    """The `root` module, and all that it uses, by name. Raises SpecError if one is missing or invalid.
 
-    def __init__(self, path: str, directories: Sequence[str] = ()) -> None:
+    The algorithms of PlusCal in the `translated` modules are translated. With `retranslate`, so are those that have
+    another translation.
+    """
+
+    def __init__(
+        self, path: str, directories: Sequence[str] = (), *, retranslate: bool = False, translated: Sequence[str] = ()
+    ) -> None:
+        self._path, self._retranslate, self._translated = path, retranslate, translated
+        self.untranslated: dict[Module, UntranslatedAlgorithm] = {}
+        self._requested_names: dict[Module, str] = {}
         self._directories = [Path(path).parent, *map(Path, directories)]
         self.by_name: dict[str, Module] = {}
         self._added: list[Module] = []
@@ -100,6 +117,12 @@ class Modules:
         """The user's modules that the library extends, and those that they use. TLC's library may not export them."""
         self.root = self._add(read(path), Path(path).stem, in_library=False)
         self._follow(self.root, (self.root.name,))
+
+    def with_translations(self, modules: Iterable[Module]) -> Modules:
+        """Read all again, and also translate the algorithms of these modules."""
+        translated = [*self._translated, *(self._requested_names[module] for module in modules)]
+        directories = [str(directory) for directory in self._directories[1:]]
+        return Modules(self._path, directories, retranslate=self._retranslate, translated=translated)
 
     @property
     def hiding(self) -> list[Span]:
@@ -142,6 +165,7 @@ class Modules:
     def code(self, span: Span) -> str:
         """The text of a span on one line, without comments."""
         module = next(each for each in (*self.by_name.values(), *self._added) if each.contains(span))
+        span = span_in_code(span)
         start, end = module.offset(span.line, span.column), module.offset(span.end_line, span.end_column)
         return on_one_line(module.text.code.encode(), module.node, start, end)
 
@@ -150,7 +174,7 @@ class Modules:
         text = separated(expression)
         check_nesting(text)
         text = replace(text, code=f"---- MODULE {name} ----\n{name} ==\n{text.code}\n====")
-        _check(whole := Module(name, text, _parsed(text.code), False, 2))
+        _check(whole := Module(name, text, parse_code(text.code), False, 2))
         module, *others = (replace(whole, node=each) for each in whole.node.named_children)
         units = [each.type for each in module.node.named_children[3:]]
         if others or units != ["operator_definition", "double_line"] or any(_outside_proofs(module.node, "instance")):
@@ -159,7 +183,11 @@ class Modules:
         return module
 
     def _add(self, source: Source, name: str, *, in_library: bool) -> Module:
-        found = parse_file(source, name, in_library=in_library)
+        translate = name in self._translated
+        found = parse_file(source, name, in_library=in_library, translate=translate, retranslate=self._retranslate)
+        self._requested_names[found[0]] = name
+        if found[0].untranslated:
+            self.untranslated[found[0]] = found[0].untranslated
         self.by_name.update((each.name, each) for each in found)
         return found[0]
 
@@ -202,17 +230,27 @@ class Modules:
         raise MissingModule(name, span)
 
 
-def parse_file(source: Source, name: str, *, in_library: bool) -> list[Module]:
+def parse_file(
+    source: Source, name: str, *, in_library: bool, translate: bool = False, retranslate: bool = False
+) -> list[Module]:
     """The module of this name, or else the first one, and then its nested modules. Raises a Refusal."""
     if not (starts := module_starts(source, re.escape(name)) or module_starts(source)):
         hint = "begin it with `---- MODULE Name ----`"
         raise BadModule(f"`{source.name}` has no module", Span(source, 1, 1, 1, 1), hint)
     text = separated(source, starts[0])
     check_nesting(text)
-    tree = _parsed(text.code)
-    _check(Module(source.name, text, tree, in_library))
-    nodes = _outside_proofs(tree, "module")
-    return [Module(text_of(each.children_by_field_name("name")[0]), text, each, in_library) for each in nodes]
+    reading = Reading(text) if in_library else read_module(text, translate=translate, retranslate=retranslate)
+    whole = replace(parse_reading(reading), in_library=in_library, untranslated=reading.untranslated)
+    nodes = _outside_proofs(whole.node, "module")
+    return [replace(whole, name=text_of(each.children_by_field_name("name")[0]), node=each) for each in nodes]
+
+
+def parse_reading(reading: Reading) -> Module:
+    """Return the syntax tree of a whole file. Raises a Refusal."""
+    text = reading.text
+    tree = parse_code(text.code)
+    _check(whole := Module(text.source.name, text, tree, False, origins=reading.origins, mismatch=reading.mismatch))
+    return whole
 
 
 def _in_library(name: str) -> Traversable:
@@ -225,21 +263,6 @@ def _extended(module: Module) -> list[Node]:
 
 def text_of(node: Node) -> str:
     return (node.text or b"").decode()
-
-
-def _parsed(code: str) -> Node:
-    """The parser gets another word for each misread name. Nodes take their text from the buffer, which is restored."""
-    buffer = bytearray(_MISREAD.sub(lambda found: found[0].lower(), code).encode())
-    tree = _parser().parse(buffer)
-    buffer[:] = code.encode()
-    return tree.root_node
-
-
-@cache
-def _parser() -> Parser:
-    with warnings.catch_warnings():
-        warnings.simplefilter("ignore", DeprecationWarning)  # some versions of the grammar are an integer
-        return Parser(Language(tree_sitter_tlaplus.language()))
 
 
 @cache

@@ -20,6 +20,7 @@ class Request:
     One `for_proof` is only proved, with the `lemmas` in TLA+. Unless it `keeps_limits`, `Nat <- Small` is ignored.
     One that `has_text_order` resumes a search on disk that did not begin with TLC's order of values.
     A search for a proof adds `assumptions` in TLA+. If the module `is_saved` by such a search, this has its options.
+    With `retranslate`, an algorithm of PlusCal is checked in place of a translation that differs from it.
     """
 
     path: str
@@ -40,6 +41,7 @@ class Request:
     has_text_order: bool = False
     assumptions: Sequence[str] = ()
     is_saved: bool = False
+    retranslate: bool = False
 
     @property
     def config_path(self) -> Path:
@@ -56,7 +58,7 @@ class Request:
         pairs = [("--config", each) for each in filter(None, [self.config])]
         pairs += (("--library", each) for each in self.libraries)
         pairs += (("--without", each) for each in self.without)
-        return [self.path, *(word for pair in pairs for word in pair)]
+        return [self.path, *(word for pair in pairs for word in pair), *["--retranslate"] * self.retranslate]
 
 
 @frozen
@@ -70,9 +72,11 @@ class ModuleChoice:
     overrides: Mapping[str, str] = field(default_factory=dict)
     invariants: Sequence[str] = ()
     lemmas: Sequence[str] = ()
+    retranslate: bool = False
 
     def added_to(self, request: Request) -> Request:
         request = replace(request, lemmas=(*request.lemmas, *self.lemmas))
+        request = replace(request, retranslate=request.retranslate or self.retranslate)
         libraries, without = (*self.libraries, *request.libraries), (*request.without, *self.without)
         return replace(
             request, libraries=libraries, without=without, overrides=self.overrides, invariants=self.invariants

@@ -17,6 +17,7 @@ from quorate.verdict.coverage import Coverage
 from quorate.verdict.outcome import Assurance, Cut, Outcome, Status
 from quorate.verdict.proof import ObligationResult, ProofGraph, ProofScope, Validation
 from quorate.verdict.trace import Clause, Place, Trace
+from quorate.verdict.translations import StaleTranslation
 
 ERROR_NAMES = {"undefined": "Undefined", "range": "Range"}
 """For each kind of operation that fails, the name of its result."""
@@ -132,6 +133,8 @@ class Verdict:
     """The formula of a module that bounds `TLCGet("level")`. The instance has no longer runs than it allows."""
     unconfigured: tuple[str, ...] = ()
     """If no violation that the proof of a module has found is with the configured constants: those of the first."""
+    stale_translations: tuple[StaleTranslation, ...] = ()
+    """The translations of PlusCal that were checked, and are not known to be those of their algorithms."""
 
     @property
     def assumption(self) -> str:

@@ -86,6 +86,7 @@ def command(
     configs: tuple[str, ...],
     libraries: tuple[str, ...],
     without: tuple[str, ...],
+    retranslate: bool,
     formats: Formats,
     console: Console,
     **solver: Any,
@@ -106,7 +107,7 @@ def command(
         hint = "declare the invariant in the file, since the proofs of the lemmas can need it"
         raise usage("Q0713", "`--write` cannot be used with `--invariant`", hint)
     refuse_for_modules(files, {"--guesses": guesses}, "name those that are true with `--lemma`")
-    choice = ModuleChoice(configs, libraries, without, invariants=invariants, lemmas=lemmas)
+    choice = ModuleChoice(configs, libraries, without, invariants=invariants, lemmas=lemmas, retranslate=retranslate)
     with ResourceGuard(total or time_to_load(files, solver["timeout"]), memory):
         found = read_with_modules(files, choice, console, for_proof=True)
     console.diagnose_specs(found.errors, found.warnings)

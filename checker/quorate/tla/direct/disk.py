@@ -35,6 +35,7 @@ from quorate.tla.direct.runtime import NoValue, Remark, Row, Runtime
 from quorate.tla.direct.safety import Searched, searched
 from quorate.tla.direct.system import System
 from quorate.tla.errors import BegunWithTextOrder
+from quorate.tla.pluscal.origins import span_in_code
 
 BRIEF_STATES = 100_000
 LEAST_ROOM, MOST_ROOM = 64, 1 << 15
@@ -53,7 +54,7 @@ class DiskSearch:
         self, system: System, runtime: Runtime, stops: Sequence[Stop], goals: Sequence[str], storage: Storage
     ) -> None:
         self._system, self._runtime, self._stops, self._goals, self._storage = system, runtime, stops, goals, storage
-        texts = (f"{n.code.name} {n.span and n.span.text}" for n in runtime.nodes)
+        texts = (f"{n.code.name} {n.span and span_in_code(n.span).text}" for n in runtime.nodes)
         self._node_keys = [zlib.crc32(each.encode()) << _REMARK_BITS for each in texts]
         self._has_text_order = system.model.order.other_ranks is None
         self._clock = Stopwatch()

@@ -90,6 +90,7 @@ class ModuleVerdicts:
             unconfigured=unconfigured[0] if unconfigured and all(unconfigured) else (),
             scope=found.scope and module_scope(self._spec, self._runs, self.printer, self._module),
             agenda=self._runs.renamed_part(tuple(map(self._runs.with_own_name, found.agenda))),
+            stale_translations=self._module.stale_translations,
         )
         if found.assurance is Assurance.VIOLATED and not real:
             reason = "the module does not confirm a run of its translation"

@@ -1,0 +1,236 @@
+"""Modules with PlusCal in the commands and the API, and `quorate pluscal`."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+
+import pytest
+import quorate as api
+from quorate.cli import run
+from quorate.verdict.translations import Staleness, StaleTranslation
+
+from tests.edits import replaced
+
+WARNING = "warning: the translation in Seats.tla differs from its algorithm"
+BUG, REPAIR = "Take:   free", "        free"
+
+
+@pytest.fixture
+def quorate(tmp_path, monkeypatch, capsys):
+    """Runs a command in a directory with the example. It returns the exit code and the output on one line."""
+    monkeypatch.chdir(tmp_path)
+
+    def command(line):
+        code, output = run(line.split()), capsys.readouterr()
+        return code, " ".join((output.out + output.err).split())
+
+    assert command("examples seats --out .")[0] == 0
+    return command
+
+
+def edit(*changes, file="Seats.tla"):
+    Path(file).write_text(replaced(Path(file).read_text(), *changes))
+
+
+@pytest.fixture
+def stale(quorate):
+    """The translation is that of the repaired algorithm, and the algorithm has the bug again."""
+    edit((BUG, REPAIR))
+    assert quorate("pluscal Seats.tla") == (0, "Seats.tla: translated")
+    edit((f"\n{REPAIR} :=", f"\n{BUG} :="))
+
+
+@pytest.mark.slow
+def test_the_example_goes_from_a_counterexample_to_a_proof(quorate):
+    code, output = quorate("check Seats.tla")
+    assert code == 1 and "violated: NotOversold after 4 steps" in output and "Seats.tla:22" in output
+    edit((BUG, REPAIR))
+    code, output = quorate("prove Seats.tla")
+    assert code == 0 and "proved for every size" in output and "warning" not in output
+
+
+@pytest.mark.every_commit
+@pytest.mark.parametrize("command", ["check", "prove", "infer", "simulate --walks 50 --seed 1"])
+def test_the_answer_names_a_stale_translation(command, quorate, stale):
+    code, output = quorate(f"{command} Seats.tla --quiet")
+    assert code != 1 and f"; {WARNING}" in output
+    code, output = quorate(f"{command} Seats.tla --retranslate")
+    assert code in (1, 4) and "warning" not in output
+
+
+def test_json_and_the_api_name_a_stale_translation(quorate, stale):
+    quorate("check Seats.tla --json out.json")
+    (verdict,) = json.loads(Path("out.json").read_text())["verdicts"]
+    assert verdict["stale_translations"] == [{"file": "Seats.tla", "kind": "differs"}]
+    assert WARNING in quorate("show out.json")[1]
+    module = api.load("Seats.tla")
+    assert [each.code for each in module.warnings] == ["Q1131"]
+    assert module.check().stale_translations == (StaleTranslation("Seats.tla", Staleness.DIFFERS),)
+    assert api.load("Seats.tla", retranslate=True).check().violations
+
+
+@pytest.mark.every_commit
+def test_ci_fails_for_a_stale_translation_also_from_its_cache(quorate, stale):
+    settings = '[[module]]\npath = "Seats.tla"\n'
+    Path("quorate.toml").write_text(settings)
+    code, output = quorate("ci")
+    assert code == 0 and WARNING in output
+    Path("quorate.toml").write_text(f"deny-warnings = true\n{settings}")
+    code, output = quorate("ci")
+    assert code == 1 and WARNING in output and "from the cache" in output
+    Path("quorate.toml").write_text(f"{settings}retranslate = true\n")
+    code, output = quorate("ci")
+    assert code == 1 and "NotOversold is violated" in output and WARNING not in output
+
+
+@pytest.mark.parametrize("use", ["EXTENDS Seats", "CONSTANTS Buyer, Capacity VARIABLES pc, free INSTANCE Seats"])
+def test_the_algorithm_of_a_used_module_is_translated_or_compared(use, quorate):
+    Path("MC.tla").write_text(f"---- MODULE MC ----\n{use}\n====\n")
+    assert quorate("check MC.tla --config Seats.cfg")[0] == 1
+    quorate("pluscal Seats.tla")
+    edit((BUG, REPAIR))
+    assert WARNING in quorate("check MC.tla --config Seats.cfg")[1]
+
+
+def test_other_fairness_is_named_only_if_a_property_can_depend_on_it(quorate):
+    edit((BUG, REPAIR), ("process buyer", "fair process buyer"))
+    quorate("pluscal Seats.tla")
+    edit(("fair process", "process"))
+    assert "warning" not in quorate("check Seats.tla")[1]
+    edit(("INVARIANT", "PROPERTY Termination INVARIANT"), file="Seats.cfg")
+    assert "has other fairness than its algorithm" in quorate("check Seats.tla")[1]
+    assert quorate("check Seats.tla --retranslate")[0] == 1
+    edit(("EXTENDS", "\\* PlusCal options (wf)\nEXTENDS"))
+    code, output = quorate("check Seats.tla")
+    assert code == 0 and "warning" not in output
+
+
+@pytest.mark.parametrize("is_written", [False, True])
+@pytest.mark.parametrize("statement", ["assert free = 7", "print <<1>>[free + 5]"])
+def test_an_error_has_its_line_in_the_algorithm(statement, is_written, quorate):
+    edit(("free := free - 1", statement), ("Integers", "Integers, TLC"), ("Capacity;", "Capacity, unset;"))
+    if is_written:
+        quorate("pluscal Seats.tla")
+    code, output = quorate("check Seats.tla")
+    assert code == 1 and "Seats.tla:17" in output
+
+
+@pytest.mark.parametrize(
+    ("encoding", "line_end"), [("utf-8", "\n"), ("utf-8-sig", "\r\n"), ("latin-1", "\n"), ("utf-16", "\r\n")]
+)
+def test_writing_changes_only_the_translation(encoding, line_end, quorate):
+    file = Path("Seats.tla")
+    text = replaced(file.read_text(), ("A shop", "\tA café"))
+    file.write_text(text, encoding, newline=line_end)
+    before = file.read_bytes().decode(encoding)
+    assert quorate("pluscal Seats.tla")[0] == 0
+    head, _, rest = (after := file.read_bytes()).decode(encoding).partition("\\* BEGIN TRANSLATION")
+    translation, _, tail = rest.partition(f"\\* END TRANSLATION{line_end}")
+    assert head + tail == before and translation.count("\n") == translation.count(line_end) > 10
+    assert quorate("pluscal Seats.tla") == (0, "Seats.tla: the translation is current") and file.read_bytes() == after
+
+
+def test_writing_removes_the_checksums_of_the_earlier_translation(quorate, stale):
+    edit(("BEGIN TRANSLATION", 'BEGIN TRANSLATION (chksum(pcal) = "5ac5344b" /\\ chksum(tla) = "afba445c")'))
+    quorate("pluscal Seats.tla")
+    assert "\\* BEGIN TRANSLATION\n" in Path("Seats.tla").read_text()
+    code, output = quorate("check Seats.tla")
+    assert code == 1 and "warning" not in output
+
+
+ALGORITHM = "(* --algorithm U\nvariable x = 0;\nbegin a: x := 7;\nend algorithm *)\n"
+SKETCH = "(* --algorithm Sketch\n  repeat: add one, modulo three *)\n"
+BEGIN, END = "\\* BEGIN TRANSLATION\n", "\\* END TRANSLATION\n"
+BY_HAND = "VARIABLE y\nI == y = 0\nN == y' = 1 - y\nS == I /\\ [][N]_y\nInv == y < 2\n"
+USUAL_NAMES = BY_HAND + "Init == I\nNext == N\nSpec == S\n"
+
+
+def write_model(body, config="SPECIFICATION Spec INVARIANT Inv", **others):
+    for name, text in {"M": body, **others}.items():
+        text = text if text.startswith("EXTENDS") else f"EXTENDS Naturals\n{text}"
+        Path(f"{name}.tla").write_text(f"---- MODULE {name} ----\n{text}\n====\n")
+    Path("M.cfg").write_text(config)
+
+
+@pytest.mark.every_commit
+@pytest.mark.parametrize(
+    "body",
+    [
+        f"\\* BEGIN TRANSLATION and END TRANSLATION enclose generated code.\nLimit == 2\n{ALGORITHM}{BEGIN}{END}",
+        f"{ALGORITHM}\\* BEGIN TRANSLATION comes below.\nLimit == 2\n{BEGIN}{END}",
+        f"{BEGIN}{ALGORITHM}{END}",
+        f"{BEGIN}{ALGORITHM}{END}{ALGORITHM.replace('7', '8')}",
+        f"{ALGORITHM}{BEGIN}(* my notes\n go on *) {END}",
+        f"{ALGORITHM}(* BEGIN TRANSLATION *) (* my notes\n go on *)\n{END}(* more *)",
+        f"{ALGORITHM}{BEGIN}\\* PlusCal options (label)\n{END}",
+    ],
+    ids=["prose before", "prose after", "algorithm", "first algorithm", "comment end", "comment start", "options"],
+)
+def test_writing_refuses_to_change_more_than_the_translation(body, quorate):
+    write_model(body)
+    before = Path("M.tla").read_bytes()
+    code, output = quorate("pluscal M.tla")
+    assert code == 2 and "Q1130" in output and Path("M.tla").read_bytes() == before
+
+
+@pytest.mark.parametrize(
+    ("body", "library", "config"),
+    [
+        (f"EXTENDS L\n{USUAL_NAMES}", SKETCH, "SPECIFICATION Spec"),
+        (f"EXTENDS L\n{USUAL_NAMES}", ALGORITHM, "SPECIFICATION Spec"),
+        (f"EXTENDS L\n{BY_HAND}", ALGORITHM, "SPECIFICATION S"),
+        (ALGORITHM + BEGIN + END + USUAL_NAMES, "", "SPECIFICATION Spec"),
+        (f"{ALGORITHM}{BY_HAND}Unused == x < 2", "", "INIT I NEXT N"),
+        (f"EXTENDS L\n{ALGORITHM}", USUAL_NAMES, "SPECIFICATION Spec"),
+    ],
+    ids=["sketch", "library", "other names", "empty markers", "root", "spec in a library"],
+)
+def test_an_algorithm_that_the_model_does_not_need_is_not_translated(body, library, config, quorate):
+    write_model(body, f"{config} INVARIANT Inv", L=library)
+    code, output = quorate("check M.tla")
+    assert code == 0 and "2 states" in output and "warning" not in output
+    write_model(body, f"{config} INVARIANT Typo", L=library)
+    assert "`Typo` is not defined" in quorate("check M.tla")[1]
+
+
+def test_a_model_of_assumptions_needs_no_algorithm(quorate):
+    write_model("(* We once had an\n --algorithm here, but it is gone. *)\nASSUME 1 + 1 = 2", "")
+    assert quorate("check M.tla")[0] == 0
+
+
+@pytest.mark.parametrize(
+    ("body", "library"),
+    [
+        (f"{ALGORITHM}Inv == x < 2\n---- MODULE Inner ----\nVARIABLE x\nInit == x = 0\n====", ""),
+        (f"EXTENDS L\n{ALGORITHM}Inv == x < 2", SKETCH),
+        (f"EXTENDS L\n{ALGORITHM}Inv == x < 2", ALGORITHM),
+        ("EXTENDS Naturals\nVARIABLES y, pc\nA == INSTANCE L WITH x <- y\nSpec == A!Spec\nInv == y < 2", ALGORITHM),
+        ("EXTENDS Naturals\nVARIABLES x, pc\nA == INSTANCE L\nSpec == A!Spec\nInv == x < 2", ALGORITHM),
+        ("EXTENDS Naturals\nVARIABLES y, pc\nINSTANCE L WITH x <- y\nInv == y < 2", ALGORITHM),
+        (f"{ALGORITHM}A == INSTANCE L\nInv == A!Init", ALGORITHM),
+    ],
+    ids=["nested module", "sketch", "two algorithms", "substitution", "instance", "unnamed instance", "both"],
+)
+def test_the_algorithms_that_the_model_needs_are_translated(body, library, quorate):
+    write_model(body, L=library)
+    code, output = quorate("check M.tla")
+    assert code == 1 and "violated: Inv" in output and "warning" not in output
+
+
+@pytest.mark.every_commit
+@pytest.mark.parametrize(
+    "body",
+    ["EXTENDS K, L\nInv == TRUE", f"EXTENDS L\n{ALGORITHM.replace(':=', '=')}Inv == TRUE"],
+    ids=["two", "invalid"],
+)
+def test_no_other_algorithm_is_checked_in_place_of_the_one_that_is_meant(body, quorate):
+    write_model(body, K=ALGORITHM.replace("x", "z"), L=ALGORITHM)
+    assert quorate("check M.tla")[0] == 2
+
+
+def test_a_bad_algorithm_is_not_written(quorate):
+    edit(("free - 1", "free -"))
+    before = Path("Seats.tla").read_bytes()
+    code, output = quorate("pluscal Seats.tla")
+    assert code == 2 and "Seats.tla:17" in output and Path("Seats.tla").read_bytes() == before
