@@ -56,3 +56,8 @@ def result_of(verdict: Verdict) -> str:
     if any(each.is_error and each.trace for each in verdict.properties):
         return "perhaps an error"
     return str(verdict.census.states) if verdict.assurance is Assurance.EXHAUSTIVE else verdict.reason
+
+
+def apart_from_overflow(text: str) -> str:
+    """Return the last line of a proof without its remark on overflow, which each module with a counter gets."""
+    return re.sub(r"(?:; not covered:|,) 32-bit overflow(?!,)|32-bit overflow, ", "", text)

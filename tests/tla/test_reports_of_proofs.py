@@ -5,7 +5,7 @@ from quorate.cli import run
 from quorate.tla.loading import LoadedModule
 from quorate.tla.request import Request
 
-from tests.tla.importing import written
+from tests.tla.importing import apart_from_overflow, written
 
 pytestmark = [pytest.mark.slow, pytest.mark.every_commit]
 
@@ -67,7 +67,24 @@ PAIR = "CONSTANTS A, B\nVARIABLE x\nInit == x = 0\nNext == x' = x\n-- INVARIANT 
 def test_the_last_line_names_what_the_configuration_violates(text, options, uncovered, quorate):
     assert quorate("check", text)[0] == 1
     code, said = quorate("prove", text, *options)
-    assert code == 0 and f"proved for every size; not covered: {uncovered} what the proof relies on" in said
+    assert (
+        code == 0
+        and f"proved for every size; not covered: {uncovered} what the proof relies on" in apart_from_overflow(said)
+    )
+
+
+@pytest.mark.compiler
+@pytest.mark.parametrize(
+    ("step", "uncovered"),
+    [
+        ("x' = x + 1000000 /\\ y' = y", "32-bit overflow"),
+        ("x' = x + 1 /\\ y' = IF x = 3000 THEN \"done\" ELSE 0", "comparisons of different kinds, 32-bit overflow"),
+    ],
+)
+def test_the_last_line_names_the_errors_that_only_tlc_has(step, uncovered, quorate):
+    text = f"VARIABLES x, y\nInit == x = 0 /\\ y = 0\nNext == {step}\nInv == x >= 0 /\\ y # 7\n-- INVARIANT Inv"
+    assert quorate("check", text)[0] == 1
+    assert f"proved for every size; not covered: {uncovered} what" in quorate("prove", text)[1]
 
 
 @pytest.mark.parametrize(

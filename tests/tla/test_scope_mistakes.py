@@ -46,6 +46,7 @@ CASES = {
     "RECURSIVE F(_), G(_)\nF(n) == G(n)\nG(n) == F(n)": "",
     "F == LET RECURSIVE R(_) R(a) == R(a) IN R(1)": "",
     "f[n \\in Nat] == f[n]": "",
+    "f[n \\in DOMAIN f] == 1": "`f` is used before",
     "RECURSIVE F(_)": "no definition of `F(_)` follows",
     "RECURSIVE F(_)\nF(a, b) == 1": "`F(_)` is defined with 2 parameters",
     "EXTENDS Naturals\nF == Len(<<>>)": "`Len` is defined in `Sequences`",

@@ -231,6 +231,7 @@ MoreInv == Inv /\\ TRUE
         ("Level' < 4", "ACTION_CONSTRAINT", True),
         (r"Level \in 1..3 \/ Level = 5", "CONSTRAINT", False),
         ("Level # 4", "CONSTRAINT", False),
+        (r'Print(TLCGet("stats"), Level + 1) \in 1..4', "CONSTRAINT", False),
         ("0 - Level > -4", "CONSTRAINT", False),
         (r"Level < 4 /\ x < Level + 9", "CONSTRAINT", False),
         ("Level < 4", "INVARIANT Shallow CONSTRAINT", False),

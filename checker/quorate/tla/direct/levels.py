@@ -50,7 +50,8 @@ class LevelBounds:
             case Code.IN if parts[1].code is Code.RANGE:
                 first, last = parts[1].parts
                 starts_low = first in (self._graph.literal(0), self._graph.literal(1))
-                return starts_low and parts[0].code is Code.OPAQUE and self._rises_above(parts[0], last)
+                is_level = parts[0].code is Code.OPAQUE and parts[0].parts[0] is self._level
+                return starts_low and is_level and not self.reads_level(last)
         return False
 
     def _rises_above(self, number: Node, limit: Node) -> bool:

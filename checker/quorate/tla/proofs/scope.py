@@ -46,8 +46,7 @@ def _uncovered(runs: Runs, module: LoadedModule) -> Iterator[str]:
             yield f"the value that the configuration gives to {setting.name.text}"
     yield from module.dropped_checks
     yield from (f"whether {x.subject} gives `{x.variable}` a value" for x in runs.translation.find_omissions())
-    if runs.translation.drops_printed_values():
-        yield "errors in printed values"
+    yield from runs.translation.ignored_errors()
     yield from sorted(runs.translation.left_out & module.claims)
 
 

@@ -171,7 +171,7 @@ class _ModuleCheck:
                 )
                 return {name_of(names[0]): _declaration_of(unit)}
             case "function_definition":
-                self._check_parts(unit, visible.new_child(_declared(names)))
+                self._check_parts(unit, visible, names)
                 return _declared(names)
             case "assumption" | "theorem":
                 self._check_parts(unit, visible)
@@ -249,13 +249,13 @@ class _ModuleCheck:
             case kind if kind not in ("except_update_record_field", "operator_declaration", "string", *PROOFS):
                 self._check_parts(node, visible)
 
-    def _check_parts(self, node: Node, visible: _Visible) -> None:
-        """The names that a node binds are visible in its parts, but not in the sets that they are from."""
+    def _check_parts(self, node: Node, visible: _Visible, defined: Sequence[Node] = ()) -> None:
+        """The names that a node binds or has `defined` are visible in its parts, but not in the sets of its bounds."""
         parts = node.named_children
         bounds = [part for part in parts if part.type == "quantifier_bound"] or [node]
         patterns = [pattern for bound in bounds for pattern in children(bound, "intro")]
         sets = [among for bound in bounds for among in children(bound, "set")] if patterns else []
-        names = [name for pattern in patterns for name in children(pattern) or [pattern]]
+        names = [*defined, *(name for pattern in patterns for name in children(pattern) or [pattern])]
         inner = visible.new_child(_declared(names)) if names else visible
         for among in sets:
             self._check_expression(among, visible)

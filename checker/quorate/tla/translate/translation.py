@@ -84,11 +84,19 @@ class Translation:
         """Return the actions that may leave out a variable of a subscript."""
         return [*dict.fromkeys(find_omissions(self._translated_formulas()))]
 
-    def drops_printed_values(self) -> bool:
-        """Whether a `Print` or a `PrintT` shows more than a literal. TLC evaluates that, and the spec does not."""
-        parts = reachable_from([formula.expr for formula in self._translated_formulas()])
-        calls = (x for x in parts if isinstance(x, Expr) and isinstance(x.data, Definition) and not x.data.span)
-        return any(x.data.name in PRINTING and not (x.args and x.args[0].op is Op.LITERAL) for x in calls)
+    def ignored_errors(self) -> list[str]:
+        """Return the kinds of errors on which TLC may stop, and which the spec does not have."""
+        reachable = reachable_from([formula.expr for formula in self._translated_formulas()])
+        parts = [each for each in reachable if isinstance(each, Expr)]
+        library_calls = (x for x in parts if isinstance(x.data, Definition) and not x.data.span)
+        prints = any(x.data.name in PRINTING and not (x.args and x.args[0].op is Op.LITERAL) for x in library_calls)
+        computes = any(x.op is Op.ARITHMETIC and x.data in "+-*^" and (x.facts.level or x.facts.free) for x in parts)
+        kinds = {
+            "errors in printed values": prints,
+            "comparisons of different kinds": bool(self.ty.clashes),
+            "32-bit overflow": computes,
+        }
+        return [words for words, may_occur in kinds.items() if may_occur]
 
     def _translated_formulas(self) -> list[Closure]:
         model, config, behaviour = self.model, self.model.config, self.model.behaviour()
