@@ -30,7 +30,7 @@ from quorate.tla.translate.terms import (
     same,
     subterms,
 )
-from quorate.tla.translate.types import INT, Seq, SetOf, Types
+from quorate.tla.translate.types import BOOL, INT, Seq, SetOf, Types
 
 _OPPOSITES = {"<": ">=", "<=": ">", ">": "<=", ">=": "<"}
 _MIRRORED = {"<": ">", "<=": ">=", ">": "<", ">=": "<="}
@@ -240,7 +240,11 @@ class _Recursion:
         )
         if not value or value.open or not (are_keys := self._all_are_keys(is_key)):
             return None
-        return logic.conditional(ty, logic.conjunction([traversal.has_end, are_keys]), value, UNDEFINED)
+        reaches_base = logic.conjunction([traversal.has_end, are_keys])
+        may_stop_early = cases.step.type == BOOL and not changed
+        if may_stop_early and not ty.for_proof and (reaches_base is not TRUE or base.can_fail):
+            return None
+        return logic.conditional(ty, reaches_base, value, UNDEFINED)
 
     def _in_first_call(self, term: Term, meanings: _Meanings) -> Term | None:
         """The value that a term has in a later call, or None if it has other uses of the parameter."""

@@ -10,6 +10,7 @@ from enum import Enum, auto
 from functools import reduce
 
 from quorate.tla.translate import logic, sets
+from quorate.tla.translate.definedness import with_operands
 from quorate.tla.translate.sets import Fold
 from quorate.tla.translate.substitution import Substitution
 from quorate.tla.translate.terms import TRUE, UNDEFINED, Form, Local, Term, number, same, subterms, truth
@@ -26,9 +27,14 @@ _JUNCTIONS = {_Operator.AND: Form.AND, _Operator.OR: Form.OR}
 
 
 def reduce_fold(ty: Types, fold: Fold, first: Term) -> Term | None:
-    """Returns the result of the fold from a `first` value, or None if its step has no such form."""
+    """Returns the result of the fold from a `first` value, or None if its step has no such form.
+
+    A quantifier also evaluates the items after the deciding one. Only a proof may be undefined where the module is not.
+    """
     for operator in _operators(ty, fold):
         if part := _Step(ty, operator, fold.result).contribution(fold.step):
+            if operator in _JUNCTIONS and part.can_fail and not ty.for_proof:
+                return None
             return _combine(ty, operator, first, _collect(operator, fold, part))
     return None
 
@@ -64,7 +70,7 @@ def _operators(ty: Types, fold: Fold) -> list[_Operator]:
     if fold.result.type == INT:
         return [_Operator.SUM, _Operator.MAX, _Operator.MIN]
     if fold.result.type == BOOL:
-        return [] if ty.cautious else [*_JUNCTIONS]  # a quantifier also evaluates the items after the deciding one
+        return [] if ty.cautious else [*_JUNCTIONS]
     return [_Operator.UNION] if [*map(type, fold.result.type)] == [SetOf] else []
 
 
@@ -88,6 +94,8 @@ def _collect(operator: _Operator, fold: Fold, part: Term) -> Term:
 def _combine(ty: Types, operator: _Operator, first: Term, rest: Term) -> Term:
     if operator in (_Operator.MAX, _Operator.MIN):
         return _extreme(operator, sets.union(ty, sets.enumeration(ty, [first]), rest))
+    if operator in _JUNCTIONS:  # the module can evaluate items although `first` decides
+        return with_operands(ty, [rest], _joined(ty, operator, first, rest))
     return _joined(ty, operator, first, rest)
 
 
