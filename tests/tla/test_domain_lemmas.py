@@ -2,6 +2,7 @@
 
 import pytest
 from quorate.check.module_proofs import ModuleProof
+from quorate.prove.solver.discharge import ProofOptions
 from quorate.tla.request import Request
 
 from tests.tla.importing import written
@@ -33,3 +34,10 @@ def test_a_variable_gets_the_lemma_if_each_step_keeps_its_domain(new, is_kept, t
     spec = ModuleProof(Request(written(tmp_path, MODULE.replace("NEW", new)))).spec
     lemmas = {each.name for each in spec.properties if each.kind == "lemma"}
     assert lemmas - {"old_keeps_its_domain"} == ({"pc_keeps_its_domain"} if is_kept else set())
+
+
+def test_only_a_lemma_of_the_user_is_reported_as_unused(tmp_path):
+    text = MODULE.replace("NEW", "[p \\in All |-> 2]").replace("Inv ==", "Spare == pc = pc\nInv ==")
+    proof = ModuleProof(Request(written(tmp_path, text), lemmas=["Spare"]))
+    assert "pc_keeps_its_domain" in proof.spec.source.text
+    assert proof.prove(ProofOptions(jobs=1)).graph.unused == ("Spare",)

@@ -75,8 +75,7 @@ class Module(Spec):
         return Module([*map(_reloaded, self._loaded, added)], self.warnings)
 
     def _prove(self, options: ProofOptions, prover: Callable[[ir.Spec, ProofOptions], Verdict]) -> Verdict:
-        proof = self._proof()
-        return proof.verdict(proof.prepared(options), options, prover)
+        return self._proof().prove_widest(options, lambda proof, own: proof.verdict(proof.prepared(own), own, prover))
 
     def _repair(self, options: ProofOptions, search: Callable[[ir.Spec], ProofRepair]) -> ProofRepair:
         from quorate.check.module_repairs import repair_module

@@ -6,7 +6,7 @@ A configuration gives the constants their types, and names the behaviour and the
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from dataclasses import replace
 
 from quorate.language import ir
@@ -17,6 +17,7 @@ from quorate.prove.prove import prove
 from quorate.prove.solver.cache import HintCache
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.source import Diagnostic, Source, SpecError
+from quorate.support.budget import Budget, Stopped
 from quorate.tla.errors import BadConfiguration, Unsupported, UnsupportedProperty
 from quorate.tla.importer import Import
 from quorate.tla.loading import deep_calls
@@ -25,7 +26,7 @@ from quorate.tla.proofs.verdicts import ModuleVerdicts
 from quorate.tla.request import Request
 from quorate.tla.runs import Runs
 from quorate.tla.watching import ModuleWatcher
-from quorate.verdict import Status, Verdict
+from quorate.verdict import Assurance, Status, Verdict
 
 _Prover = Callable[[ir.Spec, ProofOptions], Verdict]
 Tick = Callable[[], None]
@@ -33,6 +34,13 @@ Tick = Callable[[], None]
 
 def no_tick() -> None:
     pass
+
+
+def is_safety_proved(verdict: Verdict) -> bool:
+    """Whether the proof has done all that it was asked to, except for liveness, which it never covers."""
+    properties = () if verdict.assurance is Assurance.SELECTED else verdict.properties
+    statuses = {each.status for each in verdict.obligations} | {x.status for x in properties if x.kind != "liveness"}
+    return verdict.assurance is Assurance.PROVED or (statuses == {Status.HOLDS} and not verdict.cut)
 
 
 class ModuleProof:
@@ -89,7 +97,40 @@ class ModuleProof:
         request = replace(self.request, lemmas=(*self.request.lemmas, *lemmas), keeps_limits=False)
         return ModuleProof(replace(request, assumptions=(*request.assumptions, *assumptions)))
 
-    def prove(
+    @property
+    def has_identifier_sorts(self) -> bool:
+        """Whether a set of strings or numbers is a sort, so that the proof is about other values of it too."""
+        return self._import.has_identifier_sorts
+
+    def with_configured_sets(self) -> ModuleProof:
+        """Return the proof that is only about the configured value of each set of strings or numbers."""
+        return ModuleProof(replace(self.request, keeps_sets=True, keeps_limits=False), self._watches)
+
+    def prove_widest(self, options: ProofOptions, attempt: Callable[[ModuleProof, ProofOptions], Verdict]) -> Verdict:
+        """Return the verdict of an `attempt` with this proof, or else with the configured sets if that proves more.
+
+        The first attempt gets half of the time. If it is refused or stopped, the result is that of the second.
+        """
+        if not self.has_identifier_sorts:
+            return attempt(self, options)
+        seconds, wide = options.total.seconds_left, None
+        with suppress(SpecError, Stopped):
+            wide = attempt(self, replace(options, total=Budget(seconds and seconds / 2, options.total.memory)))
+        if wide and (wide.cut == "interrupted" or is_safety_proved(wide)):
+            return wide
+        if not wide or wide.cut:
+            return attempt(self.with_configured_sets(), options)
+        with suppress(SpecError, Stopped):
+            narrow = attempt(self.with_configured_sets(), replace(options, explore=0.0))
+            if narrow.cut == "interrupted" or is_safety_proved(narrow):
+                return narrow
+        return wide
+
+    def prove(self, options: ProofOptions, tick: Tick = no_tick, *, has_liveness: bool | None = None) -> Verdict:
+        """The verdict of the prover alone, for the widest scope."""
+        return self.prove_widest(options, lambda proof, own: proof.prove_once(own, tick, has_liveness=has_liveness))
+
+    def prove_once(
         self,
         options: ProofOptions,
         tick: Tick = no_tick,
@@ -97,7 +138,7 @@ class ModuleProof:
         has_liveness: bool | None = None,
         hints: HintCache | None = None,
     ) -> Verdict:
-        """The verdict of the prover alone."""
+        """The verdict of the prover alone, about this translation."""
 
         def prover(spec: ir.Spec, own: ProofOptions) -> Verdict:
             verdict = prove(spec, own, lambda _: tick(), hints)

@@ -13,7 +13,7 @@ from dataclasses import replace
 from itertools import count
 from typing import Literal, TypeAlias
 
-from quorate.check.module_proofs import ModuleProof, Tick, no_tick
+from quorate.check.module_proofs import ModuleProof, Tick, is_safety_proved, no_tick
 from quorate.language import ir
 from quorate.language.load import reload
 from quorate.prove.missing_intersections import missing_intersections
@@ -25,6 +25,7 @@ from quorate.support.cache_directory import directory
 from quorate.tla.proofs.assumptions import Alternatives, propose_assumptions
 from quorate.tla.proofs.saved import saved_text
 from quorate.verdict import Assurance, ProofGraph, Status, Verdict
+from quorate.verdict.check import UNSUPPORTED
 from quorate.verdict.repair import NewLemma, ProofRepair
 
 Stage: TypeAlias = Literal["checking", "proving", "weakening"]
@@ -46,7 +47,33 @@ def repair_module(
     search: Callable[[ir.Spec], ProofRepair],
     enter: _EnterStage = lambda _: nullcontext(no_tick),
 ) -> ProofRepair:
-    """Return what the module lacks. `search` finds the lemmas of a spec. Raises SpecError and Stopped."""
+    """Return what the module lacks. `search` finds the lemmas of a spec. Raises SpecError and Stopped.
+
+    A second search has the sets of strings or numbers as configured, but only after a violation or a refusal.
+    """
+    if not proof.has_identifier_sorts:
+        return _find_repair(proof, options, search, enter)
+    clock, brief = Stopwatch(), replace(options, explore=0.0, hasty=True)
+    with enter("checking") as tick, suppress(SpecError):
+        if is_safety_proved(proof.with_configured_sets().prove_once(brief, tick)):
+            return ProofRepair(proof.prove(options, tick), proof.sources[0].text, seconds=clock.seconds)
+    try:
+        wide = _find_repair(proof, options, search, enter)
+    except SpecError:
+        return _find_repair(proof.with_configured_sets(), options, search, enter)
+    is_refused = any(each.code == UNSUPPORTED and each.kind != "liveness" for each in wide.verdict.properties)
+    if not (wide.verdict.violations or is_refused) or wide.verdict.cut:
+        return wide
+    with suppress(SpecError, Stopped):
+        narrow = _find_repair(proof.with_configured_sets(), options, search, enter)
+        if narrow.verdict.cut or is_safety_proved(narrow.repaired or narrow.verdict):
+            return replace(narrow, seconds=clock.seconds)
+    return wide
+
+
+def _find_repair(
+    proof: ModuleProof, options: ProofOptions, search: Callable[[ir.Spec], ProofRepair], enter: _EnterStage
+) -> ProofRepair:
     clock = Stopwatch()
     with enter("checking") as tick:
         proposals = [*_proposals(proof)]
@@ -73,7 +100,7 @@ def repair_module(
         prover.weaken(proposals, tick)
     if not (prover.lemmas or prover.assumptions):
         with enter("proving") as tick:
-            verdict = proof.prove(options, tick, hints=prover.hints) if prover.verdict.left_out else prover.verdict
+            verdict = proof.prove_once(options, tick, hints=prover.hints) if prover.verdict.left_out else prover.verdict
         return replace(unrepaired, verdict=verdict, candidates=(), seconds=clock.seconds)
     return replace(
         unrepaired,
@@ -188,7 +215,7 @@ class _Prover:
 
     def _verdict(self, assumptions: Sequence[str], options: ProofOptions, tick: Tick) -> Verdict:
         proof = self._proof.extended(assumptions=assumptions, lemmas=self._bodies)
-        return proof.prove(options, tick, has_liveness=False, hints=self.hints)
+        return proof.prove_once(options, tick, has_liveness=False, hints=self.hints)
 
 
 def _define_lemmas(proof: ModuleProof, bodies: Sequence[str], taken: Sequence[str]) -> Iterator[NewLemma]:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable, Iterable, Iterator, Mapping
+from contextlib import contextmanager
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
@@ -103,9 +104,9 @@ class ProofRequest:
 
 def _prove(path: str, loaded: Loaded, request: ProofRequest, console: Console, watcher: Watcher | None) -> Result:
     def new_verdict() -> Verdict:
-        options = proof_options(**request.solver, total=Budget(request.time_limit))
-        options = options if watcher is None else replace(options, failures=None)  # a stored run lacks its `Origin`
-        return _new_verdict(loaded.spec, options, request, console)
+        with _profiled_options(request, console) as options:
+            own = options if watcher is None else replace(options, failures=None)  # a stored run lacks its `Origin`
+            return _new_verdict(loaded.spec, own, request, console)
 
     verdict, is_cached = _cached(digests((*loaded.sources, *loaded.spec.source.invariants)), request, new_verdict)
     _print(verdict := verdict if watcher is None else watcher.verdict(verdict), request, console)
@@ -113,23 +114,36 @@ def _prove(path: str, loaded: Loaded, request: ProofRequest, console: Console, w
 
 
 def _prove_module(proof: ModuleProof, request: ProofRequest, console: Console) -> Result:
-    def new_verdict() -> Verdict:
-        options = proof_options(**request.solver, total=Budget(request.time_limit))
+    def attempt(current: ModuleProof, options: ProofOptions) -> Verdict:
         limits = ProofLimits(replace(options.total, memory=request.memory))
-        line = ProofProgressLine(console, f"{proof.spec.name} obligations")
+        line = ProofProgressLine(console, f"{current.spec.name} obligations")
 
         def tick() -> None:
             limits.tick()
             line.prepare()
 
         with line.promptly(), ResourceGuard(None, tick=tick):
-            spec = proof.prepared(options, limits.check)
-        shown = proof.verdicts().obligation
-        return proof.verdict(spec, options, partial(_new_verdict, request=request, console=console, shown=shown))
+            spec = current.prepared(options, limits.check)
+        shown = None if proof.has_identifier_sorts else current.verdicts().obligation  # another attempt may succeed
+        return current.verdict(spec, options, partial(_new_verdict, request=request, console=console, shown=shown))
+
+    def new_verdict() -> Verdict:
+        with _profiled_options(request, console) as options:
+            return proof.prove_widest(options, attempt)
 
     verdict, is_cached = _cached((digests(proof.sources), proof.request), request, new_verdict)
     _print(verdict, request, console)
     return replace(of_verdict(verdict, proof.request.path), name=proof.request.proof_name, cached=is_cached)
+
+
+@contextmanager
+def _profiled_options(request: ProofRequest, console: Console) -> Iterator[ProofOptions]:
+    """Yields the options for the proof of one file, and then prints its profile if that is requested."""
+    options = proof_options(**request.solver, total=Budget(request.time_limit))
+    options.profile.add("start and front end", time.process_time())
+    yield options
+    if request.solver["profile"] and request.printed:
+        console.out(options.profile.table() + "\n")
 
 
 def _cached(inputs: object, request: ProofRequest, new_verdict: Callable[[], Verdict]) -> tuple[Verdict, bool]:
@@ -155,14 +169,14 @@ def _new_verdict(
     options: ProofOptions,
     request: ProofRequest,
     console: Console,
-    shown: Callable[[ObligationResult], ObligationResult] = lambda each: each,
+    shown: Callable[[ObligationResult], ObligationResult] | None = lambda each: each,
 ) -> Verdict:
+    """Proves a spec. The progress names each failure as it is `shown`, or else only counts."""
     from quorate.prove.missing_intersections import with_intersections
     from quorate.prove.prove import ProofProgress, for_proof, prove
     from quorate.prove.solver.budget import patience, steps
 
     limits = ProofLimits(replace(options.total, memory=request.memory))
-    options.profile.add("start and front end", time.process_time())
     # `timeout` is the time for each obligation. The time to generate obligations and check premises is not limited.
     hanging = _PREPARING + patience(steps(options.timeout))
     line = ProofProgressLine(console, f"{spec.name} obligations")
@@ -177,9 +191,9 @@ def _new_verdict(
             guard.renew()
             limits.check()
             if now.refused:
-                line.refuse(tuple(map(shown, now.refused)))
+                line.refuse(tuple(map(shown, now.refused)) if shown else ())
                 return
-            line.note(now.latest and shown(now.latest))
+            line.note(shown(now.latest) if shown and now.latest else None)
             line(now.decided, now.obligations)
 
         def hunting(_: object) -> None:
@@ -215,8 +229,6 @@ def _new_verdict(
                 verdict = replace(verdict, notes=(f"this is the instance {decl.name} with {changes}", *verdict.notes))
     if verdict.outcome is Outcome.PASSED:
         limits.check()  # a search that tests the proof may have caught the stop
-    if request.solver["profile"] and request.printed:
-        console.out(options.profile.table() + "\n")
     return verdict
 
 

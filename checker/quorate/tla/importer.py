@@ -68,6 +68,7 @@ class Import:
             )
             self._model.behaviour()
             choices = Choices(request.without, request.is_kept, request.unbounded, symmetric=self._symmetric())
+            choices = replace(choices, has_identifiers=request.for_proof and not request.keeps_sets)
             self._choices = replace(choices, for_proof=request.for_proof, lemmas=self.module.lemmas)
             self._translation = translate(self._model, self._choices)  # its refusals need no samples
             self._samples.explore(request.without)
@@ -75,7 +76,24 @@ class Import:
             is_reported = bool(self._samples.reference.ambiguous)  # one warning is enough
             finds_ties = not (request.is_kept or is_reported or self._translation.ty.has_known_order())
             self._style = Style(request.unbounded, self._choices.symmetric is not None, finds_ties, request.for_proof)
+            self._settle_with_any_sets()
+
+    def _settle_with_any_sets(self) -> None:
+        """Keeps the sets of strings or numbers as they are configured if the spec with their sorts is refused."""
+        choices = self._choices
+        try:
             self._settle()
+        except Refusal:
+            if not self.has_identifier_sorts:
+                raise
+            self._choices = replace(choices, has_identifiers=False)
+            self._translate()
+            self._settle()
+
+    @property
+    def has_identifier_sorts(self) -> bool:
+        """Whether a set of strings or numbers has become a sort."""
+        return bool(self._translation.parameters.identifiers)
 
     @property
     def _is_for_user(self) -> bool:

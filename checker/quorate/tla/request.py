@@ -18,6 +18,7 @@ class Request:
     configuration in reports, and `expected` has the properties that it must violate.
     A spec that `is_kept` is for the user to edit and prove. Otherwise it has TLC's states, also under symmetry.
     One `for_proof` is only proved, with the `lemmas` in TLA+. Unless it `keeps_limits`, `Nat <- Small` is ignored.
+    Unless it `keeps_sets`, a set of strings or numbers can become a sort.
     One that `has_text_order` resumes a search on disk that did not begin with TLC's order of values.
     A search for a proof adds `assumptions` in TLA+. If the module `is_saved` by such a search, this has its options.
     """
@@ -40,6 +41,7 @@ class Request:
     has_text_order: bool = False
     assumptions: Sequence[str] = ()
     is_saved: bool = False
+    keeps_sets: bool = False
 
     @property
     def config_path(self) -> Path:

@@ -28,6 +28,7 @@ from quorate.verdict import (
     Diagnosis,
     InductionFailure,
     ObligationResult,
+    ProofGraph,
     PropertyResult,
     Status,
     Trace,
@@ -88,6 +89,7 @@ class ModuleVerdicts:
                 found.size_limit, self._spec, self._runs, self.printer, is_saved=self._request.is_saved
             ),
             unconfigured=unconfigured[0] if unconfigured and all(unconfigured) else (),
+            graph=found.graph and self._without_domain_lemmas(found.graph),
             scope=found.scope and module_scope(self._spec, self._runs, self.printer, self._module),
             agenda=self._runs.renamed_part(tuple(map(self._runs.with_own_name, found.agenda))),
         )
@@ -95,6 +97,11 @@ class ModuleVerdicts:
             reason = "the module does not confirm a run of its translation"
             verdict = replace(verdict, assurance=Assurance.INCONCLUSIVE, reason=reason)
         return self._with_liveness(verdict, is_open=has_liveness)
+
+    def _without_domain_lemmas(self, graph: ProofGraph) -> ProofGraph:
+        """The user cannot remove a lemma that the translation adds, so it does not count as unused."""
+        names, added = self._runs.property_names, self._runs.translation.domain_lemmas
+        return replace(graph, unused=tuple(name for name in graph.unused if names.get(name, name) not in added))
 
     def _is_undefined_alike(self) -> bool:
         """Whether a claim about the defined steps of the translation is one about those of the module.

@@ -34,6 +34,7 @@ class Parameters:
         identifiers: Collection[Definition] = (),
     ) -> None:
         self._ty, self._model, self.values, self.for_proof = ty, model, Constants(model.order), for_proof
+        self.identifiers = identifiers
         self.fixed: dict[Definition, None] = {}
         self.inhabited: dict[Interval, None] = {}
         self._terms: dict[Definition, Term | None] = {}

@@ -43,6 +43,7 @@ class Choices:
     assumptions, and fairness without liveness. A `cautious` one evaluates no more than TLC does, and is harder to read.
     Values of different kinds are unequal in one that is kept, and in the comparisons that are `relaxed`.
     One `for_proof` has the `lemmas` among its invariants, but no liveness or fairness, and can list `Nat`.
+    If it `has_identifiers`, a set of strings or numbers can become a sort.
     """
 
     without: Collection[str] = ()
@@ -54,6 +55,7 @@ class Choices:
     relaxed: frozenset[Span | None] = frozenset()
     for_proof: bool = False
     lemmas: frozenset[str] = frozenset()
+    has_identifiers: bool = False
 
     def is_strict(self, comparison: Span | None) -> bool:
         return not (self.is_kept or comparison in self.relaxed)
@@ -79,6 +81,7 @@ class Translation:
     numbers: NumberUses = field(default_factory=NumberUses)
     unproved: dict[str, Span | None] = field(default_factory=dict)
     """The properties whose liveness a translation for a proof lacks."""
+    domain_lemmas: list[str] = field(default_factory=list)
 
     def find_omissions(self) -> list[Omission]:
         """Return the actions that may leave out a variable of a subscript."""
@@ -100,7 +103,7 @@ class Translation:
 
 def translate(model: Model, choices: Choices) -> Translation:
     """Raises a Refusal for what has no translation."""
-    candidates = identifiers.find_candidates(model) if choices.for_proof else []
+    candidates = identifiers.find_candidates(model) if choices.has_identifiers else []
     while True:
         ty = Types(model.order, cautious=choices.cautious, for_proof=choices.for_proof)
         parameters = Parameters(model, ty, choices.symmetric, choices.for_proof, candidates)
@@ -189,7 +192,8 @@ class _Pass:
         statements = [statement for _, block in result.actions for statement in block]
         for name, clauses in find_domain_lemmas(result.ty, [*spans], result.start, statements).items():
             goals = [Goal(Literal(Mode.ALWAYS, each), spans[name]) for each in clauses]
-            result.properties.append(Property(Kind.LEMMA, f"{name}_keeps_its_domain", "", spans[name], goals))
+            result.domain_lemmas.append(word := f"{name}_keeps_its_domain")
+            result.properties.append(Property(Kind.LEMMA, word, "", spans[name], goals))
 
     def _temporal_property(self, name: str, formula: Closure) -> list[Property]:
         parts = [*conjuncts(formula)]
