@@ -108,10 +108,10 @@ def plan_models(
 
 def _sources(request: Request) -> tuple[tuple[str, str], ...]:
     """They are found anew in each run, because a new file can hide a module of a library."""
-    from quorate.tla.loading import deep_calls, read_configuration, read_modules, sources_of
+    from quorate.tla.loading import deep_calls, read_model, sources_of
 
     with deep_calls(request.path):
-        return digests(sources_of(read_modules(request), read_configuration(request)))
+        return digests(sources_of(*read_model(request)))
 
 
 def _may_differ(source: Path, changed: frozenset[Path]) -> bool:

@@ -19,10 +19,8 @@ from quorate.ci.spec_files import configurations_in, files_in, modules_with_conf
 from quorate.source import SpecError, is_module
 from quorate.tla.configuration import Configuration
 from quorate.tla.errors import MissingModule
-from quorate.tla.loading import deep_calls, read_configuration
-from quorate.tla.modules import Modules
+from quorate.tla.loading import deep_calls, read_configuration, read_model
 from quorate.tla.request import Request
-from quorate.tla.resolve.algorithms import translate_for_model
 from quorate.tla.resolve.model import Model
 from quorate.tla.values import Order
 
@@ -71,8 +69,7 @@ class Proposal:
         request = Request(str(module), str(config), libraries)
         try:
             with deep_calls(request.path):
-                found = read_configuration(request)
-                modules = translate_for_model(Modules(request.path, libraries), found)
+                modules, found = read_model(request)
                 model = Model(modules, found, Order([]))
                 for word in filter(None, (found.specification, found.init, *found.invariants, *found.properties)):
                     model.named(word)

@@ -62,8 +62,7 @@ class LoadedModule:
     def __init__(
         self, request: Request, *, is_exact: bool = False, work: int = sys.maxsize, last_number: int = LAST_NUMBER
     ) -> None:
-        modules, config = read_modules(request), read_configuration(request)
-        modules = translate_for_model(modules, config, request.without)
+        modules, config = read_model(request)
         self._mismatches = relevant_mismatches(modules, config)
         self.stale_translations = tuple(mismatch.summary for mismatch in self._mismatches)
         self.sources = sources_of(modules, config)
@@ -142,14 +141,20 @@ def deep_calls(path: str) -> Iterator[None]:
             raise TooLarge(message, None, f"simplify them; {stack_limit()}") from None
 
 
-def read_modules(request: Request) -> Modules:
+def read_model(request: Request) -> tuple[Modules, Configuration]:
+    """Return the modules, with the translations of PlusCal that the configuration needs. Raises a Refusal."""
+    modules, config = _read_modules(request), read_configuration(request)
+    return translate_for_model(modules, config, request.without), config
+
+
+def _read_modules(request: Request) -> Modules:
     return Modules(request.path, request.libraries, retranslate=request.retranslate)
 
 
 def check_syntax(request: Request) -> list[Diagnostic]:
     """Returns the warnings that need no configuration, and raises a Refusal for such an error."""
     with deep_calls(request.path):
-        check_hidden_names(modules := translate_for_definitions(read_modules(request)))
+        check_hidden_names(modules := translate_for_definitions(_read_modules(request)))
         return find_scope_mistakes(modules)
 
 

@@ -131,10 +131,19 @@ def test_writing_changes_only_the_translation(encoding, line_end, quorate):
     assert quorate("pluscal Seats.tla") == (0, "Seats.tla: the translation is current") and file.read_bytes() == after
 
 
-def test_writing_removes_the_checksums_of_the_earlier_translation(quorate, stale):
-    edit(("BEGIN TRANSLATION", 'BEGIN TRANSLATION (chksum(pcal) = "5ac5344b" /\\ chksum(tla) = "afba445c")'))
+@pytest.mark.parametrize("note", ["", ' ask Ann (see "notes")'])
+@pytest.mark.parametrize(
+    "checksums",
+    [
+        '(chksum(pcal) = "5ac5344b" /\\ chksum(tla) = "afba445c")',
+        '(chksum(pcal) = "5ac5344b" /\\ chksum(tla) \\in STRING)',
+        "- the hash of the PCal code: PCal-5ac5344b",
+    ],
+)
+def test_writing_removes_the_checksums_of_the_earlier_translation(checksums, note, quorate, stale):
+    edit(("BEGIN TRANSLATION", f"BEGIN TRANSLATION {checksums}{note}"))
     quorate("pluscal Seats.tla")
-    assert "\\* BEGIN TRANSLATION\n" in Path("Seats.tla").read_text()
+    assert f"\\* BEGIN TRANSLATION{note}\n" in Path("Seats.tla").read_text()
     code, output = quorate("check Seats.tla")
     assert code == 1 and "warning" not in output
 
@@ -194,6 +203,43 @@ def test_an_algorithm_that_the_model_does_not_need_is_not_translated(body, libra
     assert "`Typo` is not defined" in quorate("check M.tla")[1]
 
 
+@pytest.mark.every_commit
+@pytest.mark.parametrize("option", ["", "--retranslate"])
+@pytest.mark.parametrize(
+    ("body", "library", "file"),
+    [("EXTENDS K\n{algorithm}", "", "M"), ("EXTENDS L\n{spec}", ALGORITHM, "L"), ("EXTENDS K, L", ALGORITHM, "L")],
+    ids=["in a base", "in the root", "in a sibling"],
+)
+def test_an_algorithm_whose_variables_another_module_declares_gets_a_warning(body, library, file, option, quorate):
+    spec = USUAL_NAMES.replace("y", "x")
+    write_model(body.format(algorithm=ALGORITHM, spec=spec), K=spec, L=library)
+    code, output = quorate(f"check M.tla {option}")
+    assert code == 0 and f"warning: the translation in {file}.tla cannot be compared" in output and "Q1131" in output
+
+
+def test_the_nearer_of_two_equal_algorithms_is_checked_and_the_other_gets_a_warning(quorate):
+    write_model(f"EXTENDS L\n{ALGORITHM}Inv == x < 2", L=ALGORITHM.replace("7", "1"))
+    code, output = quorate("check M.tla")
+    assert code == 1 and "violated: Inv" in output and "the module `M` declares `pc`" in output
+
+
+def test_a_constant_with_a_longer_name_is_not_the_default_value(quorate):
+    config = "SPECIFICATION Spec INVARIANT Inv CONSTANT defaultInitValues = 1"
+    write_model(f"CONSTANT defaultInitValues\n{ALGORITHM}Inv == x < 8", config)
+    assert quorate("check M.tla")[0] == quorate("pluscal M.tla")[0] == quorate("check M.tla")[0] == 0
+
+
+@pytest.mark.every_commit
+def test_ci_follows_an_instance_in_an_untranslated_algorithm(quorate):
+    algorithm = replaced(ALGORITHM, ("begin", "define H == INSTANCE L end define; begin"), ("7", "H!Step"))
+    write_model(f"{algorithm}Inv == x < 2", L="Step == 1")
+    Path("quorate.toml").write_text('[[module]]\npath = "M.tla"\n')
+    assert quorate("ci")[0] == 0
+    edit(("1", "5"), file="L.tla")
+    code, output = quorate("ci")
+    assert code == 1 and "Inv is violated" in output
+
+
 def test_a_model_of_assumptions_needs_no_algorithm(quorate):
     write_model("(* We once had an\n --algorithm here, but it is gone. *)\nASSUME 1 + 1 = 2", "")
     assert quorate("check M.tla")[0] == 0
@@ -204,7 +250,10 @@ def test_a_model_of_assumptions_needs_no_algorithm(quorate):
     [
         (f"{ALGORITHM}Inv == x < 2\n---- MODULE Inner ----\nVARIABLE x\nInit == x = 0\n====", ""),
         (f"EXTENDS L\n{ALGORITHM}Inv == x < 2", SKETCH),
-        (f"EXTENDS L\n{ALGORITHM}Inv == x < 2", ALGORITHM),
+        (
+            f"EXTENDS L\n{ALGORITHM}Inv == x < 2",
+            ALGORITHM.replace("x", "z").replace("a: z := 7;", "a: while TRUE do z := 7 end while"),
+        ),
         ("EXTENDS Naturals\nVARIABLES y, pc\nA == INSTANCE L WITH x <- y\nSpec == A!Spec\nInv == y < 2", ALGORITHM),
         ("EXTENDS Naturals\nVARIABLES x, pc\nA == INSTANCE L\nSpec == A!Spec\nInv == x < 2", ALGORITHM),
         ("EXTENDS Naturals\nVARIABLES y, pc\nINSTANCE L WITH x <- y\nInv == y < 2", ALGORITHM),

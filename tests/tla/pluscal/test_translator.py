@@ -90,6 +90,18 @@ EXPECTED = {
         main("x := 1; x := 2"),
         'Lbl_1 == pc = "Lbl_1" /\\ x\' = 1 /\\ pc\' = "Lbl_2" /\\ y\' = y',
     ),
+    "a set can follow the box of a case": (
+        main("a: x := CASE y = {} -> 0 [] {1} \\subseteq y -> 1"),
+        'a == pc = "a" /\\ x\' = (CASE y = {} -> 0 [] {1} \\subseteq y -> 1) /\\ pc\' = "Done" /\\ y\' = y',
+    ),
+    "stack and self are free without procedures and processes": (
+        "--algorithm A { variables stack = 0, self = 0; { a: while (TRUE) { stack := self; self := stack } } }",
+        "Next == stack' = self /\\ self' = stack'",
+    ),
+    "a process can have its own stack": (
+        "--algorithm A { process (Done \\in S) variable stack = 0; { a: while (TRUE) { stack := 1 - stack } } }",
+        "Done(self) == stack' = [stack EXCEPT ![self] = 1 - stack[self]]",
+    ),
     "an endless loop needs no pc": (main("a: while (TRUE) { x := 1 - x }"), "Next == x' = 1 - x /\\ y' = y"),
     "the earlier of two equal names changes": (
         f"--algorithm A {{ variables x = 0; {CALLS} }}",
@@ -153,6 +165,11 @@ def test_a_string_keeps_its_characters(before, string):
         (main("a: x := 1 || ^x := 2"), "assigned twice"),
         (main("a: goto ^b"), "no label `b`"),
         (main("a: skip; ^a: skip"), "already a label"),
+        (main("a: skip", "^pc = 0;"), "needs the name `pc`"),
+        (main("a: skip", "procedure P(^stack) { p: return }"), "needs the name `stack`"),
+        ("--algorithm A { variable ^self; process (P = 1) { a: skip } }", "needs the name `self`"),
+        (main("^Error: skip"), "needs the name `Error`"),
+        ("^--algorithm A varaible x; begin a: x := 1 end algorithm", "no valid header"),
         (main("a: ^z := 1"), "not a variable"),
         (main("a: ^return"), "outside of a procedure"),
         (main("a: call ^P(1)", "procedure P() { p: return }"), "takes 0 arguments, but gets 1"),
@@ -310,7 +327,7 @@ def test_an_edit_of_vars_or_termination_is_a_difference(old, new):
         ("--fair+ algorithm", Staleness.NOT_COMPARED),
         ("--Algorithm", Staleness.NOT_COMPARED),
         ("-algorithm", Staleness.NOT_COMPARED),
-        ("-- algorithm", Staleness.DIFFERS),
+        ("-- algorithm", Staleness.NOT_COMPARED),
         ("\\* --algorithm", Staleness.DIFFERS),
         ("--algorithm below is new. *) (* --algorithm", Staleness.DIFFERS),
     ],
@@ -318,6 +335,38 @@ def test_an_edit_of_vars_or_termination_is_a_difference(old, new):
 def test_an_unusual_header_hides_no_stale_translation(header, kind):
     text = replaced(with_translation(main("a: x := 1")), ("--algorithm", header), ("x := 1", "x := 7"))
     assert staleness(text) is kind
+
+
+@pytest.mark.every_commit
+@pytest.mark.parametrize(
+    ("header", "kind"),
+    [
+        ("--algorithm (* v2 *) A", Staleness.DIFFERS),
+        ("--fair (* -- *) algorithm \\* v2\n A (* new *)", Staleness.DIFFERS),
+        ("--algorithm My A", Staleness.NOT_COMPARED),
+        ("--algorithm", Staleness.NOT_COMPARED),
+        ("--Algorithm A", Staleness.NOT_COMPARED),
+        ("algorithm A", Staleness.NOT_COMPARED),
+        ("\\* --algorithm A", Staleness.NOT_COMPARED),
+    ],
+)
+def test_a_later_copy_is_not_taken_for_the_algorithm(header, kind):
+    old = main("a: x := 1")
+    new = replaced(old, ("--algorithm A", header), ("x := 1", "x := 7"))
+    assert staleness(replaced(with_translation(old), (old, new), ("====", f"(*\n{old} *)\n===="))) is kind
+
+
+@pytest.mark.parametrize("prose", ["--fair scheduling is assumed by this algorithm", "--algorithm below is new."])
+def test_prose_is_not_an_algorithm(prose):
+    assert staleness(module(prose, rest="VARIABLE y\nInit == y = 0")) is None
+    assert staleness(replaced(with_translation(LOOP), (LOOP, prose))) is None
+    assert staleness(replaced(with_translation(LOOP), (LOOP, f"{prose}\n{LOOP}"))) is None
+
+
+def test_a_global_stack_is_shared_by_all_processes():
+    """`pcal` writes `[stack EXCEPT ![self] = …]` here, as if the variable were its own."""
+    algorithm = "--algorithm A { variable stack = 0; process (P \\in S) { a: while (TRUE) { stack := 1 - stack } } }"
+    assert forms(module(algorithm))["P"] == forms(module("", rest="P(self) == stack' = 1 - stack"))["P"]
 
 
 @pytest.mark.every_commit

@@ -21,12 +21,13 @@ class Scope:
     """The variables as the statements of one routine read them.
 
     The `variables` are in the order of their declaration. Those that are `per_process` are functions, and `identity` is
-    the process at which the routine reads them.
+    the process at which the routine reads them. An expression sees the `control_variables` of all processes.
     """
 
     variables: tuple[str, ...]
     per_process: frozenset[str]
     identity: Block | None
+    control_variables: frozenset[str]
 
     def read(self, variable: str, span: Span | None, *, is_primed: bool = False) -> Block:
         """Return the value that a variable has for the running process."""
@@ -37,7 +38,7 @@ class Scope:
 
     def write_expression(self, expression: Expression, assigned: Container[str] = ()) -> Block:
         def write_name(name: Token) -> Block:
-            if name.text in ("pc", "stack"):  # an algorithm sees those of all processes
+            if name.text in self.control_variables:
                 return word(name.text + "'" * (name.text in assigned), name.span)
             return self.read(name.text, name.span, is_primed=name.text in assigned)
 

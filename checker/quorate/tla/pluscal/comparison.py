@@ -53,7 +53,15 @@ def module_at(tree: Node, row: int = -1) -> Node:
 
 
 def declared_variables(module: Node) -> set[str]:
-    declarations = (node for node in _units(module) if node.type == "variable_declaration")
+    return _declared_by(module, "variable_declaration")
+
+
+def declared_constants(module: Node) -> set[str]:
+    return _declared_by(module, "constant_declaration")
+
+
+def _declared_by(module: Node, node_type: str) -> set[str]:
+    declarations = (node for node in _units(module) if node.type == node_type)
     return {_text(name) for node in declarations for name in node.named_children}
 
 

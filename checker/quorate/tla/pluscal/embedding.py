@@ -30,17 +30,28 @@ _GENERATED = _BEHAVIOUR | {"pc", "stack", "vars", "ProcSet", "Terminating", "Ter
 
 
 class EmbeddedAlgorithm:
-    """An algorithm at its `header`. `markers` has the lines of `BEGIN TRANSLATION` and `END TRANSLATION`."""
+    """An algorithm at its `header`. `markers` has the lines of `BEGIN TRANSLATION` and `END TRANSLATION`.
+
+    With a `doubt` that this text is the algorithm, it is treated as an algorithm with that error.
+    """
 
     def __init__(
-        self, text: Text, header: Span, offset: int, comment: Comment | None, markers: tuple[int, int] | None
+        self,
+        text: Text,
+        header: Span,
+        offset: int,
+        comment: Comment | None,
+        markers: tuple[int, int] | None,
+        doubt: BadAlgorithm | None,
     ) -> None:
         self.header, self.markers = header, markers
-        self._text, self._offset, self._comment = text, offset, comment
+        self._text, self._offset, self._comment, self._doubt = text, offset, comment, doubt
         self._code_lines = text.code.split("\n")
 
     @cached_property
     def _algorithm(self) -> Algorithm:
+        if self._doubt:
+            raise self._doubt
         return parse_algorithm(read_tokens(self._text.source, self._offset))
 
     @cached_property
@@ -145,7 +156,8 @@ class EmbeddedAlgorithm:
                         mismatch = Mismatch(self.header, fairness=fairness)
                         return Reading(self._text, self._map_leaves(written, expected, block), mismatch)
         except Refusal as error:
-            return Reading(self._text, mismatch=Mismatch(error.span or self.header, error=error.message))
+            fix = error.hint if error is self._doubt else None
+            return Reading(self._text, mismatch=Mismatch(error.span or self.header, error=error.message, fix=fix))
         if different:
             return Reading(self._text, mismatch=self._describe(different[0], expected, block))
         return Reading(self._text, self._map_leaves(written, expected, block))

@@ -1,43 +1,79 @@
-"""Finds the algorithm of a module, and the markers of its translation."""
+"""Finds the algorithm of a module, and the markers of its translation.
+
+The algorithm begins at the first header that parses as the start of one. Other mentions are prose, unless the comments
+have statements too. Then they may be an algorithm with a damaged header, and no later one is taken in its place.
+"""
 
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator
+from typing import NamedTuple
 
 from quorate.source import Span
+from quorate.tla.errors import BadAlgorithm
 from quorate.tla.lexical import Comment, Places, Text, module_starts
 from quorate.tla.pluscal.embedding import EmbeddedAlgorithm
+from quorate.tla.pluscal.parser import is_start_of_algorithm
+from quorate.tla.pluscal.tokens import read_tokens
 
-_HEADER = re.compile(r"--(?:fair\b(?:(?!--).)*?)?algorithm\b", re.DOTALL)
-_DAMAGED_HEADER = re.compile(r"--\s*(?:fair|algorithm)|\bend\s+algorithm|\balgorithm\s+\w+\s*\{", re.IGNORECASE)
-_PLAIN_START = re.compile(r"\s+\w+\s*(?:[{;]|\\\*|\(\*|(?:variables?|define|macro|procedure|process|fair|begin)\b)")
+_HEADER = r"--(?:fair|algorithm)"
+"""What `pcal` searches for."""
+_MENTION = re.compile(rf"(?P<header>{_HEADER})|(?i:{_HEADER}|\bend\s+algorithm|\balgorithm\s+\w+\s*\{{)")
+_STATEMENT = re.compile(r":=|≔|;\s*(?:\}|end\b)")
 _MARKER = re.compile(r"\s*(?:\\\*|\(\*)[\s*]*(BEGIN|END)\s+TRANSLATION")
 
 
-def find_algorithm(text: Text) -> EmbeddedAlgorithm | None:
-    """Return the first algorithm in a comment of the module.
+class _Mention(NamedTuple):
+    """A place that may belong to an algorithm. It `is_in_place` in a comment of the module, and not after `\\*`."""
 
-    Beside a translation, it can also be outside of the module, or be other text that looks like an algorithm.
+    span: Span
+    offset: int
+    comment: Comment | None
+    is_start: bool
+    is_in_place: bool
+
+
+def find_algorithm(text: Text) -> EmbeddedAlgorithm | None:
+    """Return the algorithm of a module. One that is not in place only counts beside a translation.
+
+    If it is not clear which text is the algorithm, the result can be neither translated nor compared.
     """
-    source = text.source
-    places, markers = Places(source), _find_markers(text)
+    markers = _find_markers(text)
+    mentions = list(_find_mentions(text, has_markers=bool(markers)))
+    starts = [mention for mention in mentions if mention.is_start]
+    start = min(starts, key=lambda mention: not mention.is_in_place, default=None)
+    end = start.offset if start else len(text.source.text)
+    has_statements = any(text.code[x.start()] == " " for x in _STATEMENT.finditer(text.source.text, 0, end))
+    rival = next((x for x in mentions if x.offset < end and (x.is_start or has_statements)), None)
+    if (chosen := start or rival) is None:
+        return None
+    doubt = _describe_doubt(rival, start) if rival else None
+    algorithm = EmbeddedAlgorithm(text, chosen.span, chosen.offset + 2, chosen.comment, markers, doubt)
+    return algorithm if chosen.is_in_place or markers or algorithm.has_translation else None
+
+
+def _find_mentions(text: Text, *, has_markers: bool) -> Iterator[_Mention]:
+    """Yield those outside of code and of other modules. Without markers, only what `pcal` takes for a header counts."""
+    source, places = text.source, Places(text.source)
     module_offsets = range(len(text.code) - len(text.code.lstrip()), len(text.code.rstrip()))
-    candidates = list[tuple[tuple[bool, ...], EmbeddedAlgorithm]]()
-    for header in (*_HEADER.finditer(source.text), *(_DAMAGED_HEADER.finditer(source.text) if markers else ())):
-        start, span = header.start(), places.span(*header.span())
-        is_outside = start not in module_offsets
-        if text.code[start] != " " or (is_outside and _is_in_module(text, start)):
+    for match in _MENTION.finditer(source.text):
+        offset, span = match.start(), places.span(*match.span())
+        if text.code[offset] != " " or (offset not in module_offsets and _is_in_module(text, offset)):
             continue
-        before = source.line(span.line)[: span.column - 1]
-        comment = next((comment for comment in text.comments if _contains(comment.span, span)), None)
-        is_plain = bool(_PLAIN_START.match(source.text, header.end()))
-        is_in_sentence = not (is_plain or re.fullmatch(r"[\s(*]*", before))
-        is_disabled = "\\*" in before
-        algorithm = EmbeddedAlgorithm(text, span, start + 2, comment, markers)
-        is_usual = comment and not is_in_sentence and not is_disabled
-        if is_usual or markers or (is_plain and algorithm.has_translation):
-            candidates.append(((header.re is not _HEADER, is_disabled, not is_plain, is_outside), algorithm))
-    return min(candidates, key=lambda candidate: candidate[0])[1] if candidates else None
+        if match["header"] or has_markers:
+            comment = next((comment for comment in text.comments if _contains(comment.span, span)), None)
+            is_start = bool(match["header"]) and is_start_of_algorithm(read_tokens(source, offset + 2))
+            is_in_place = bool(comment) and "\\*" not in source.line(span.line)[: span.column - 1]
+            yield _Mention(span, offset, comment, is_start, is_in_place)
+
+
+def _describe_doubt(rival: _Mention, start: _Mention | None) -> BadAlgorithm:
+    if start:
+        message = f"it is not clear whether this or line {start.span.line} belongs to the algorithm"
+        return BadAlgorithm(message, rival.span, "if this is the algorithm, correct its header; or else reword it")
+    hint = "begin it with `--algorithm Name` or `--fair algorithm Name`, and then `variables`, `begin` or `{`"
+    return BadAlgorithm("this algorithm has no valid header", rival.span, hint)
 
 
 def marker_comments(text: Text) -> list[tuple[str, Comment]]:

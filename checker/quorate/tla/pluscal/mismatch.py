@@ -15,13 +15,15 @@ class Mismatch:
     """At most one of the details is given.
 
     `name` is the first definition or variable that differs. If only the `fairness` differs, and is that of this option,
-    `pcal` may have had the option on its command line. `error` says why the algorithm cannot be translated.
+    `pcal` may have had the option on its command line. `error` says why the two cannot be compared.
+    It has a `fix` unless the algorithm is invalid.
     """
 
     span: Span
     name: str = ""
     fairness: FairnessOption | None = None
     error: str = ""
+    fix: str | None = None
 
     @property
     def summary(self) -> StaleTranslation:
@@ -42,5 +44,5 @@ class Mismatch:
             hint = f"if you want that fairness, add the comment `PlusCal options ({self.fairness.value})`; or {hint}"
         elif self.error:
             message = f"the translation cannot be compared with its algorithm: {self.error}"
-            hint = f"correct the algorithm, and run `{command}`"
+            hint = self.fix or f"correct the algorithm, and run `{command}`"
         return Diagnostic("Q1131", message, self.span, hint, severity=Severity.WARNING)

@@ -15,7 +15,6 @@ from quorate.tla.pluscal.expressions import Expression
 from quorate.tla.pluscal.tokens import Token
 
 _AnyRoutine = TypeVar("_AnyRoutine", bound=s.Routine)
-_RESERVED = ("pc", "stack", "self")
 
 
 class _Kind(IntEnum):
@@ -46,7 +45,7 @@ class _Symbol:
 def rename(algorithm: s.Algorithm) -> tuple[s.Algorithm, list[str]]:
     """Return the algorithm with unique names, and a sentence for each change. Raises BadAlgorithm."""
     symbols = _list_symbols(algorithm)
-    _check_declarations(symbols)
+    _check_declarations(symbols, {*algorithm.control_variables, *(["self"] if algorithm.processes else [])})
     uses = Counter(symbol.name.text for symbol in symbols)
     new_names, notes = dict[_Symbol, str](), list[str]()
     for symbol in sorted(symbols, key=lambda symbol: symbol.kind):
@@ -91,11 +90,11 @@ def _is_variable(symbol: _Symbol) -> bool:
     return symbol.kind not in (_Kind.LABEL, _Kind.PROCEDURE, _Kind.PROCESS)
 
 
-def _check_declarations(symbols: list[_Symbol]) -> None:
+def _check_declarations(symbols: list[_Symbol], reserved_variables: set[str]) -> None:
     declared = set[tuple[str, str, _Kind]]()
     for symbol in symbols:
         name, kind = symbol.name.text, _Kind.GLOBAL if _is_variable(symbol) else symbol.kind
-        if name in (_RESERVED if _is_variable(symbol) else (s.DONE, s.ERROR)):
+        if (_is_variable(symbol) and name in reserved_variables) or (kind is _Kind.LABEL and name in (s.DONE, s.ERROR)):
             raise BadAlgorithm(f"the translation needs the name `{name}`", symbol.name.span, "rename this")
         if (name, symbol.owner, kind) in declared or (_is_variable(symbol) and (name, "", kind) in declared):
             raise BadAlgorithm(f"there is already a {kind.noun} `{name}`", symbol.name.span, "rename one of them")

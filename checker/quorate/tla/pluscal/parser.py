@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable
 from dataclasses import replace
+from itertools import islice
 from typing import TypeVar
 
 from quorate.tla.errors import BadAlgorithm, TooLarge
@@ -16,12 +17,20 @@ MAX_DEPTH = 100
 
 _Item = TypeVar("_Item")
 _MEMBER = ("\\in", "∈")
+_AFTER_NAME = ("{", ";", "variable", "variables", "define", "macro", "procedure", "fair", "process", "begin")
 _LABEL_FAIRNESS = {"+": s.Fairness.STRONG, "-": s.Fairness.NONE}
 
 
 def parse_algorithm(tokens: Iterable[Token]) -> s.Algorithm:
     """Parse the tokens that begin after the `--` of an algorithm. Raises a Refusal."""
     return _Parser(tokens).read_algorithm()
+
+
+def is_start_of_algorithm(tokens: Iterable[Token]) -> bool:
+    """Whether the tokens after a `--` are a header with a name, and then the first token of an algorithm."""
+    cursor = Cursor(islice(tokens, 4))
+    cursor.accept("fair")
+    return bool(cursor.accept("algorithm")) and cursor.is_at_name and cursor.peek(1).text in _AFTER_NAME
 
 
 class _Parser(Cursor):

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import Protocol
 
+from quorate.source import Span
 from quorate.support.frozen import frozen
 from quorate.tla.lexical import Text
 from quorate.tla.pluscal.mismatch import Mismatch
@@ -15,6 +16,8 @@ DEFAULT_VALUE = "defaultInitValue"
 
 class UntranslatedAlgorithm(Protocol):
     """An algorithm without a translation between markers."""
+
+    header: Span
 
     @property
     def names(self) -> set[str]:

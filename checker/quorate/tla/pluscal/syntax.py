@@ -199,6 +199,11 @@ class Algorithm:
     end: Span
 
     @property
+    def control_variables(self) -> frozenset[str]:
+        """The names that the translation keeps for the control state."""
+        return frozenset({"pc", "stack"} if self.procedures else {"pc"})
+
+    @property
     def threads(self) -> tuple[Routine, ...]:
         """The routines that run from the start."""
         return (self.main,) if self.main else self.processes

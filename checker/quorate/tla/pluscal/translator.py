@@ -65,11 +65,12 @@ class _Translator:
         self._globals += [Token("stack", self._span)] if algorithm.procedures else []
         self._locals = [name for routine in algorithm.routines for name in _names(routine.declarations)]
         shared = (routine for routine in algorithm.routines if not isinstance(routine, s.Process) or routine.is_set)
-        per_process = {"pc", "stack", *(name.text for routine in shared for name in _names(routine.declarations))}
-        self._per_process = frozenset(per_process if algorithm.processes else ())
+        per_process = {name.text for routine in shared for name in _names(routine.declarations)}
+        self._per_process = algorithm.control_variables | per_process if algorithm.processes else frozenset[str]()
 
     def _scope(self, identity: Block | None) -> Scope:
-        return Scope(tuple(name.text for name in self._globals + self._locals), self._per_process, identity)
+        variables = tuple(name.text for name in self._globals + self._locals)
+        return Scope(variables, self._per_process, identity, self._algorithm.control_variables)
 
     def _scope_of(self, routine: s.Routine) -> Scope:
         if isinstance(routine, s.Process) and not routine.is_set:

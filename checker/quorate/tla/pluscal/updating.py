@@ -16,7 +16,9 @@ from quorate.tla.pluscal.options import read_options
 from quorate.tla.pluscal.reading import Reading
 from quorate.verdict.repair import TextChange
 
-_CHECKSUMS = re.compile(r"\s*(?:\(chksum\(p\w*cal\).*\"\)|-\s*the hash of the .*?code.*?: (?:PCal|TLA)-[0-9a-f]+)")
+_CHECKSUMS = re.compile(
+    r"\s*(?:\(chksum\(p\w*cal\)[^()]*(?:\(tla\)[^()]*)?\)|-\s*the hash of the [^:]*code[^:]*: (?:PCal|TLA)-[0-9a-f]+)"
+)
 
 
 def update_translation(source: Source) -> list[TextChange]:

@@ -11,6 +11,7 @@ from quorate.source import Diagnostic
 from quorate.tla.configuration import Configuration, Setting, Word
 from quorate.tla.errors import Refusal, UnknownName
 from quorate.tla.modules import Module, Modules
+from quorate.tla.pluscal.comparison import declared_constants, declared_variables
 from quorate.tla.pluscal.mismatch import Mismatch
 from quorate.tla.pluscal.reading import DEFAULT_VALUE
 from quorate.tla.resolve.expressions import Definition, Expr
@@ -120,7 +121,7 @@ def _set_default_value(modules: Modules, config: Configuration) -> None:
     if any(setting.name.text == DEFAULT_VALUE for setting in config.settings):
         return
     for module in modules.bases(modules.root):
-        if module.origins and f"CONSTANT {DEFAULT_VALUE}" in module.text.code:
+        if module.origins and DEFAULT_VALUE in declared_constants(module.node):
             name = Word(DEFAULT_VALUE, module.origins.header)
             config.settings.append(Setting(name, None, ModelValue(DEFAULT_VALUE), None))
             return
@@ -129,4 +130,19 @@ def _set_default_value(modules: Modules, config: Configuration) -> None:
 def relevant_mismatches(modules: Modules, config: Configuration) -> list[Mismatch]:
     """Return those that can change a result. Fairness can only do so for a `PROPERTY`."""
     mismatches = dict.fromkeys(module.mismatch for module in modules.by_name.values() if module.mismatch)
-    return [mismatch for mismatch in mismatches if config.properties or not mismatch.fairness]
+    relevant = [mismatch for mismatch in mismatches if config.properties or not mismatch.fairness]
+    return [*relevant, *_translations_elsewhere(modules)]
+
+
+def _translations_elsewhere(modules: Modules) -> Iterator[Mismatch]:
+    """Yield one for each untranslated algorithm whose variables another module of an `EXTENDS` closure declares."""
+    for module, algorithm in modules.untranslated.items():
+        if algorithm.has_translation:
+            continue
+        closures = [bases for bases in map(modules.bases, modules.by_name.values()) if module in bases]
+        for other in (other for other in modules.by_name.values() if any(other in bases for bases in closures)):
+            if names := declared_variables(other.node) & algorithm.names:
+                error = f"the module `{other.name}` declares `{min(names)}`, so this algorithm is not checked"
+                fix = "keep an algorithm and its translation in one module, or remove the algorithm that is not used"
+                yield Mismatch(algorithm.header, error=error, fix=fix)
+                break
