@@ -152,6 +152,13 @@ def test_remarks_end_at_their_limit_of_work_and_say_so(monkeypatch: pytest.Monke
 
 
 @pytest.mark.every_commit
+def test_the_answer_names_a_refinement_whose_image_was_not_tested(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("quorate.prove.reporting.remarks._SECONDS", 0.0)
+    found = headline("refinement Grows of growing\n    known = {}")
+    assert found == f"{PROVED}; Grows: it was not decided whether any step changes its image"
+
+
+@pytest.mark.every_commit
 def test_a_proof_that_is_cut_short_before_its_remarks_still_has_them(monkeypatch: pytest.MonkeyPatch) -> None:
     calls = iter([mock.Mock(side_effect=KeyboardInterrupt), remarks_on])
     monkeypatch.setattr("quorate.prove.prove.remarks_on", lambda *given: next(calls)(*given))

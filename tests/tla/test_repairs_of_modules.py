@@ -12,9 +12,13 @@ from quorate.prove.solver.discharge import ProofOptions
 from quorate.tla import importer
 from quorate.tla.comparison import Comparison
 from quorate.tla.errors import Difference, Refusal
+from quorate.tla.proofs.assumptions import unconfigured_constants
 from quorate.tla.proofs.printer import ModulePrinter
+from quorate.tla.proofs.saved import with_saved_options
 from quorate.tla.request import Request
 from quorate.tla.samples import Samples
+from quorate.tla.translate.terms import Constant
+from quorate.tla.values import Function, ModelValue
 
 from tests.edits import replaced
 from tests.tla.importing import written
@@ -141,8 +145,6 @@ def test_a_saved_proof_follows_its_configuration_and_can_grow(quorate):
     assert quorate("prove MainProved.tla", f"{SEATS} Paid\nPaid == paid >= 0")[0] == 1
     assert quorate("infer MainProved.tla --write")[0] == 0
     assert re.findall("ASSUME (.*)", Path("MainProved.tla").read_text()) == ["Capacity >= 0", "Price >= 0"]
-    assert quorate("infer Main.tla --write", SEATS)[0] == 0
-    assert "Price" not in Path("MainProved.tla").read_text()
 
 
 def test_prove_names_a_saved_proof_and_ci_takes_none_of_another_module(quorate):
@@ -152,7 +154,107 @@ def test_prove_names_a_saved_proof_and_ci_takes_none_of_another_module(quorate):
     saved = Path("MainProved.tla")
     saved.write_text(replaced(saved.read_text(), ("EXTENDS Main", "EXTENDS Integers")))
     code, said = quorate("ci")
-    assert code == 2 and "does not extend `Main`" in said
+    assert code == 2 and "extends no module beside it" in said
+
+
+def _settings(*lines):
+    Path("quorate.toml").write_text("\n".join(["[[module]]", 'path = "Main.tla"', *lines]))
+
+
+def test_reports_for_tools_name_the_assumptions_and_what_is_not_covered(quorate):
+    _, said = quorate("infer Main.tla --json --brief", SEATS)
+    assert '"written": false, "assumptions": ["Capacity >= 0"]' in said
+    assert quorate("infer Main.tla --write --junit=report.xml")[0] == 0
+    report = Path("report.xml").read_text()
+    assert '"assumption" value="it assumes Capacity &gt;= 0"' in report and '"not covered" value="deadlocks"' in report
+
+
+@pytest.mark.every_commit
+def test_ci_finds_a_renamed_proof_and_refuses_one_that_fits_no_model(quorate):
+    assert quorate("infer Main.tla --write", SEATS)[0] == 0
+    Path("Mine.tla").write_text(Path("MainProved.tla").read_text().replace("MainProved", "Mine"))
+    code, said = quorate("ci")
+    assert code == 2 and "are both saved proofs" in said
+    Path("MainProved.tla").unlink()
+    code, said = quorate("ci")
+    assert code == 0 and "proved, but it assumes" in said
+    Path("Main.cfg").rename("moved.cfg")
+    _settings('configs = ["moved.cfg"]')
+    code, said = quorate("ci")
+    assert code == 2 and "`Mine.tla` is for `Main.cfg`, which is not listed for `Main.tla`" in said
+
+
+def test_the_proof_of_another_configuration_is_never_replaced(quorate):
+    config = Path(written(Path.cwd(), SEATS)).with_suffix(".cfg")
+    for directory in map(Path, "xy"):
+        directory.mkdir()
+        (directory / "MC.cfg").write_text(config.read_text())
+    config.unlink()
+    _settings('configs = ["*/MC.cfg"]')
+    assert quorate("infer Main.tla --write")[0] == 0
+    before = {path.name: path.read_text() for path in Path().glob("MainProved*")}
+    assert "x/MC.cfg" in before["MainProved_MC.tla"] and "y/MC.cfg" in before["MainProved_MC_2.tla"]
+    code, said = quorate("infer MainProved_MC.tla --config y/MC.cfg --write")
+    assert code == 2 and "quorate infer Main.tla --config y/MC.cfg --write" in said
+    assert quorate("infer Main.tla --config y/MC.cfg --write")[0] == 0
+    assert before == {path.name: path.read_text() for path in Path().glob("MainProved*")}
+    code, said = quorate("ci x/MC.cfg")
+    assert code == 0 and "1 proof" in said
+
+
+@pytest.mark.every_commit
+def test_a_saved_proof_cannot_leave_out_what_the_settings_want_proved(quorate):
+    _settings('assurance = "proved"', 'without = ["Small"]')
+    text = f"{SEATS} Small Paid\nSmall == taken < 9\nPaid == paid < 9"
+    assert quorate("infer Main.tla --write --without Paid --retranslate", text)[0] == 0
+    assert "prove --config Main.cfg --without Paid --retranslate\n" in Path("MainProved.tla").read_text()
+    assert with_saved_options(Request("MainProved.tla")).retranslate
+    for command in ("ci", "ci MainProved.tla"):
+        code, said = quorate(command)
+        assert code == 2 and "`MainProved.tla` has `--without Paid`" in said
+    _settings('assurance = "proved"', 'without = ["Small", "Paid"]')
+    assert quorate("ci")[0] == 0
+    _settings('assurance = "proved"', 'without = ["Paid"]')
+    assert quorate("ci")[0] != 0
+
+
+def test_an_unedited_proof_is_replaced(quorate):
+    assert quorate("infer Main.tla --write", f"{SEATS} Paid\nPaid == paid >= 0")[0] == 0
+    assert quorate("infer Main.tla --write", SEATS)[0] == 0
+    assert "Price" not in Path("MainProved.tla").read_text()
+
+
+def test_an_edited_proof_keeps_each_byte(quorate):
+    assert quorate("infer Main.tla --write", SEATS)[0] == 0
+    saved = Path("MainProved.tla")
+    text = saved.read_bytes().replace(b"EXTENDS Main", b"EXTENDS\tMain \\* caf\xe9 ====") + b"notes\n====\n"
+    saved.write_bytes(edited := b"\xef\xbb\xbf" + text.replace(b"\n", b"\r\n"))
+    code, said = quorate("infer Main.tla --write", f"{SEATS} Paid\nPaid == paid >= 0")
+    assert code == 2 and "`quorate infer MainProved.tla --write`" in said and saved.read_bytes() == edited
+    assert quorate("infer MainProved.tla --write --lemma Inv")[0] == 0
+    expected = edited.replace(b"Main.cfg", b"Main.cfg --lemma Inv")
+    assert saved.read_bytes() == expected.replace(b"====\r\nnotes", b"ASSUME Price >= 0\r\n\r\n====\r\nnotes")
+
+
+@pytest.mark.parametrize(("faulty", "is_configured"), [("{b}", False), ("{a}", True)])
+def test_prove_blames_the_protocol_only_for_the_configured_model_values(faulty, is_configured, quorate):
+    text = r"""CONSTANTS Node, Faulty, Leader
+VARIABLE bad
+Init == bad = FALSE
+Next == bad' = (Faulty = {Leader})
+Inv == ~bad
+-- CONSTANTS Node = {a, b} Leader = a INVARIANT Inv CONSTANT Faulty = """
+    code, said = quorate("prove Main.tla", text + faulty)
+    assert code == 1 and ("an `ASSUME` is missing" in said) != is_configured
+    assert bool(re.search(r"with Faulty = \{(\w+)\} and Leader = \1, which", said)) != is_configured
+
+
+def test_constants_are_as_configured_up_to_one_renaming():
+    a, b, c = map(ModelValue, "abc")
+    sorts = {Constant("Node", frozenset({a, b}), None): frozenset({a, b, c})}
+    first, others = Constant("First", a, None), Constant("Others", Function({b: (a,)}), None)
+    assert unconfigured_constants({first: c, others: Function({a: (c,)})}, sorts) == []
+    assert unconfigured_constants({first: a, others: Function({a: (c,)})}, sorts) == [first, others]
 
 
 def test_only_a_saved_proof_is_replaced(quorate):

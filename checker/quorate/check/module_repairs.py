@@ -23,7 +23,8 @@ from quorate.source import SpecError
 from quorate.support.budget import Stopped, Stopwatch
 from quorate.support.cache_directory import directory
 from quorate.tla.proofs.assumptions import Alternatives, propose_assumptions
-from quorate.tla.proofs.saved import saved_text
+from quorate.tla.proofs.saved import Additions
+from quorate.tla.request import ModuleChoice
 from quorate.verdict import Assurance, ProofGraph, Status, Verdict
 from quorate.verdict.repair import NewLemma, ProofRepair
 
@@ -198,9 +199,9 @@ def _define_lemmas(proof: ModuleProof, bodies: Sequence[str], taken: Sequence[st
     return (NewLemma(name, f"{name} ==\n{body}") for body, name in zip(bodies, names, strict=False))
 
 
-def text_to_save(proof: ModuleProof, found: ProofRepair) -> str:
-    """Return the module that extends the user's with a repair, and with the lemmas of the request."""
-    model, given = proof.runs.translation.model, proof.request.lemmas
+def additions_to_save(proof: ModuleProof, found: ProofRepair, choice: ModuleChoice) -> Additions:
+    """Return a repair with the lemmas and options of the command line. Those of the settings are not saved."""
+    model, given = proof.runs.translation.model, choice.lemmas
     named = [each.strip() for each in given if model.has_definition(each.strip())]
     formulas = (each for each in given if each.strip() not in named)
     bodies = [re.sub(r"(?m)^", "    ", each.rstrip()) for each in formulas]
@@ -208,7 +209,7 @@ def text_to_save(proof: ModuleProof, found: ProofRepair) -> str:
     assumptions = "\n".join(f"ASSUME {each}" for each in found.assumptions)
     declarations = [*filter(None, [assumptions]), *(each.text for each in lemmas)]
     libraries = _missing_libraries(proof, "\n".join(declarations))
-    return saved_text(proof.request, libraries, declarations, [*named, *(each.name for each in lemmas)])
+    return Additions(libraries, declarations, replace(choice, lemmas=[*named, *(each.name for each in lemmas)]))
 
 
 def _missing_libraries(proof: ModuleProof, text: str) -> list[str]:

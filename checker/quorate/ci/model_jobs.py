@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 from dataclasses import replace
 from pathlib import Path
 
@@ -11,6 +11,7 @@ from quorate.ci.git_changes import is_affected
 from quorate.ci.jobs import Job, Outline
 from quorate.ci.models import ProjectModel, listed_models, models_of
 from quorate.ci.plan import JobPlan, find_specs, from_root
+from quorate.ci.saved_proofs import refuse_stray_proofs, require_all_properties
 from quorate.ci.settings import ProjectSettings, matches
 from quorate.ci.spec_files import configurations_in, modules_with_configuration, shown_path
 from quorate.report.formats.cache import VerdictCache
@@ -42,7 +43,7 @@ def models_at(models: Sequence[ProjectModel], paths: Sequence[str]) -> list[Proj
         own = [x for x in models if is_affected(x.request.path, place) or is_affected(x.request.config_path, place)]
         if not own and is_of_tla(path):
             module = path if is_module(path) else path.with_suffix(".tla")
-            own = models_of(shown_path(module), ())
+            own = models_of(shown_path(module), models)
         found += [each for each in own if each not in found]
     return found
 
@@ -69,24 +70,29 @@ def unchecked_configurations(
 
 def plan_models(
     settings: ProjectSettings,
-    models: Iterable[ProjectModel],
+    models: Sequence[ProjectModel],
     cache: VerdictCache,
     changed: frozenset[Path] | None = None,
 ) -> JobPlan:
     """A job for each model. With `changed`, only for those that may depend on one of these absolute paths."""
     jobs, refused, names = list[Job](), list[Result](), set[str]()
+    may_refuse = changed is None or any(is_of_tla(each) or not each.suffix for each in changed)
     for model in models:
         request, path = model.request, from_root(settings, model.request.path)
         names.add(name := request.instance)
         limits, known = settings.limits_of(path, name, model.limits), settings.known_in(path, name)
         skipped = any(matches(pattern, path, name) for pattern in settings.skip)
+        proof, proving = request.proof_name, settings.limits_of(path, request.proof_name, model.limits)
+        proving = replace(proving, assurance="proved") if limits.assurance == "proved" else proving
         place = Place(str(request.config_path), 1, 1)
         try:
             outline = Outline(() if skipped else _sources(request), ((name, place),), False)
             saved = None if skipped or request.expected else find_saved_proof(request)
+            if saved and proving.assurance == "proved":
+                require_all_properties(saved)
             of_saved = saved and replace(outline, sources=_sources(saved))
         except SpecError as error:
-            if changed is None or any(is_of_tla(each) or not each.suffix for each in changed):
+            if may_refuse:
                 refused.append(invalid(error.diagnostics, request.path, name))
             continue
         sources = (*outline.sources, *(of_saved.sources if of_saved else ()))
@@ -94,16 +100,20 @@ def plan_models(
             continue
         key = cache.key("model", request, limits.depth, limits.hunt, known, outline.digest)
         jobs.append(Job(request.path, name, "instance", limits, outline, key, known, place, skipped, request=request))
-        proof, proving = request.proof_name, settings.limits_of(path, request.proof_name, model.limits)
-        is_wanted = saved or request.lemmas or "proved" in (limits.assurance, proving.assurance)
+        is_wanted = saved or request.lemmas or proving.assurance == "proved"
         if is_wanted and not (skipped or request.expected):
             names.add(proof)
-            proving = replace(proving, assurance="proved") if limits.assurance == "proved" else proving
             key = cache.key(key, proof, proving.assurance == "proved", saved, sources)
             is_skipped = any(matches(pattern, path, proof) for pattern in settings.skip)
             job = replace(jobs[-1], name=proof, kind="proof", limits=proving, key=key, known=(), skipped=is_skipped)
             jobs.append(replace(job, request=saved, outline=of_saved) if of_saved else job)
+    if may_refuse:
+        refused += (x for x in refuse_stray_proofs(settings, models) if not _repeats(x, refused))
     return JobPlan(tuple(jobs), tuple(refused), (), None if refused else frozenset(names), ())
+
+
+def _repeats(result: Result, earlier: Sequence[Result]) -> bool:
+    return any(each.message == result.message for each in earlier)
 
 
 def _sources(request: Request) -> tuple[tuple[str, str], ...]:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import glob
 import os
 from collections import Counter
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import field, replace
 from pathlib import Path
 from typing import Any
@@ -14,7 +14,7 @@ from quorate.ci.settings import ModuleTable, ProjectSettings, find_settings
 from quorate.ci.spec_files import shown_path
 from quorate.source import INSTANCE_OF_MODULES, Diagnostic, Severity, SpecError, did_you_mean
 from quorate.support.frozen import frozen
-from quorate.tla.proofs.saved import is_saved_proof, saved_path, with_saved_options
+from quorate.tla.proofs.saved import extended_modules, is_proof_of, is_saved_proof, with_saved_options
 from quorate.tla.request import ModuleChoice, Request
 
 
@@ -79,14 +79,16 @@ def _instance_name(request: Request) -> str:
     return INSTANCE_OF_MODULES if stem == Path(request.path).stem else stem
 
 
-def models_of(path: str, listed: Iterable[ProjectModel]) -> list[ProjectModel]:
+def models_of(path: str, listed: Sequence[ProjectModel]) -> list[ProjectModel]:
     """The listed models of a module, or else the one with the configuration of its name.
 
     A saved proof has the settings of the model that it proves.
     """
     if is_saved_proof(path):
-        own = [x for x in listed if _is_same_file(x.request.path, path) or _is_same_file(saved_path(x.request), path)]
-        own = own or [ProjectModel(Request(path))]
+        own = [x for x in listed if _is_same_file(x.request.path, path) or is_proof_of(path, x.request)]
+        bases = (x.request for x in listed for base in extended_modules(path) if _is_same_file(x.request.path, base))
+        base = next(bases, Request(path))
+        own = own or [ProjectModel(Request(path, libraries=base.libraries, retranslate=base.retranslate))]
         return [replace(x, request=with_saved_options(replace(x.request, path=path))) for x in own]
     own = [replace(x, request=replace(x.request, path=path)) for x in listed if _is_same_file(x.request.path, path)]
     return own or [ProjectModel(Request(path))]

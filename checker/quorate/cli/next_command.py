@@ -259,11 +259,13 @@ def _after_proof(verdict: Verdict, file: str, context: click.Context) -> Next | 
         word for name, option in options.items() for each in context.params.get(name, ()) for word in (option, each)
     )
     if is_module(file) and not has_searched and not context.params.get("configs"):
-        from quorate.tla.proofs.saved import is_saved_proof, saved_path
+        from quorate.tla.proofs.saved import find_saved_proof
         from quorate.tla.request import Request
 
-        if context.info_name != "ci" and is_saved_proof(saved := saved_path(Request(file))):
-            return Next("use the saved assumptions and lemmas", ["prove", str(saved)])
+        with suppress(SpecError):
+            saved = None if context.info_name == "ci" else find_saved_proof(Request(file))
+            if saved and Path(saved.path) != Path(file):
+                return Next("use the saved assumptions and lemmas", ["prove", saved.path])
     if verdict.unconfigured and not has_searched:
         return Next("look for a proof with constants like the configured ones", infer)
     if any(p.kind != "lemma" for p in verdict.violations):

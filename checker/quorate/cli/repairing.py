@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import json
 import os
+import shlex
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
-from dataclasses import replace
+from dataclasses import field, replace
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
@@ -19,7 +20,7 @@ from quorate.cli.output.console import Console
 from quorate.cli.output.output_files import save_bytes
 from quorate.cli.output.progress import ProgressLine
 from quorate.cli.output.report_files import Formats, report_of
-from quorate.cli.output.spec_files import edit_in_place, is_current, require_editable
+from quorate.cli.output.spec_files import changed, edit_in_place, is_current, require_editable
 from quorate.cli.proof_limits import ProofLimits
 from quorate.cli.proving import proof_options
 from quorate.language import ir
@@ -39,8 +40,8 @@ from quorate.support.frozen import frozen
 from quorate.support.plurals import count
 from quorate.support.resource_limits import ResourceGuard
 from quorate.support.store import Store
-from quorate.tla.proofs.saved import is_saved_proof, saved_path, with_saved_options
-from quorate.tla.request import Request
+from quorate.tla.proofs import saved
+from quorate.tla.request import ModuleChoice, Request
 from quorate.verdict import Assurance, Verdict
 from quorate.verdict.repair import ProofRepair
 
@@ -64,7 +65,7 @@ _STAGES = {
 
 @frozen
 class RepairRequest:
-    """The options for the search in each file. `solver`: those of the solver, by name."""
+    """The options for the search in each file. `solver`: those of the solver, by name. `choice`: those for modules."""
 
     solver: dict[str, Any]
     total: float | None
@@ -73,6 +74,7 @@ class RepairRequest:
     resume: bool
     full: bool
     guesses: Source | None = None
+    choice: ModuleChoice = field(default_factory=ModuleChoice)
 
 
 def repair_files(found: LoadedSpecs, request: RepairRequest, formats: Formats, console: Console) -> Exit:
@@ -252,14 +254,18 @@ class _ModuleSearch(_FileSearch):
 
     def _write(self, found: ProofRepair, settled: set[str]) -> tuple[str, ProofRepair]:
         """Saves a complete proof. The verdict is that of the new module, which stays only if it is proved."""
-        from quorate.check.module_repairs import text_to_save
+        from quorate.check.module_repairs import additions_to_save
 
         if not found.proved:
             return "", found
-        _require_savable(self.proof.request)
-        path = saved_path(self.proof.request)
+        own, additions = self.proof.request, additions_to_save(self.proof, found, self.request.choice)
+        _require_savable(own)
+        path = saved.saved_path(own)
         before = path.read_bytes() if path.exists() else None
-        save_bytes(text_to_save(self.proof, found).encode(), str(path))
+        if own.is_saved and before is not None:
+            save_bytes(changed(before, saved.insertions(own.path, additions)), str(path))
+        else:
+            save_bytes(saved.new_text(path, own, additions).encode(), str(path))
         try:
             return str(path), replace(found, repaired=self._prove_saved(str(path)))
         except BaseException:
@@ -270,10 +276,11 @@ class _ModuleSearch(_FileSearch):
         """Raises SpecError (Q0715) unless the proof succeeds."""
         from quorate.check.module_proofs import ModuleProof
 
-        request = replace(self.proof.request, path=path, lemmas=(), keeps_limits=False, is_saved=False)
+        unsaved = tuple(each for each in self.proof.request.lemmas if each not in self.request.choice.lemmas)
+        request = replace(self.proof.request, path=path, lemmas=unsaved, keeps_limits=False, is_saved=False)
         try:
             with self._stage("proving") as tick:
-                verdict = ModuleProof(with_saved_options(request)).prove(self._options(), tick)
+                verdict = ModuleProof(saved.with_saved_options(request)).prove(self._options(), tick)
             if verdict.assurance is Assurance.PROVED:
                 return verdict
             reason = verdict.reason
@@ -289,7 +296,7 @@ class _ModuleSearch(_FileSearch):
         if found.repaired is None:
             return super().advice(found)
         if found.proved and not own.invariants:
-            return Next(f"save this in {saved_path(own)}", command_line.adding("--write"))
+            return Next("save this in a module that extends yours", command_line.adding("--write"))
         added = [("--lemma", each.name) for each in found.lemmas]
         pairs = (*(("--invariant", x) for x in own.invariants), *(("--lemma", x) for x in own.lemmas), *added)
         words = ["prove", *own.words, *(word for pair in pairs for word in pair)]
@@ -297,10 +304,18 @@ class _ModuleSearch(_FileSearch):
 
 
 def _require_savable(request: Request) -> None:
-    """Raises SpecError (Q0715) unless the file for the proof of a module is new, or is such a proof already."""
-    path = saved_path(request)
-    if os.path.lexists(path) and (path.is_symlink() or not is_saved_proof(path)):
+    """Raises SpecError (Q0715) if saving the proof of a module is not possible, or would lose something."""
+    path = saved.saved_path(request)
+    if os.path.lexists(path) and (path.is_symlink() or not saved.is_saved_proof(path)):
         raise usage("Q0715", f"`{path}` is not written: it is not a saved proof", "rename it, or leave out `--write`")
+    if request.is_saved and not saved.is_proof_of(request.path, request):
+        module = next(iter(saved.extended_modules(request.path)), "MODULE")
+        command = shlex.join(["quorate", "infer", module, "--config", str(request.config_path), "--write"])
+        message = f"`{path}` is not written: it is the proof for `{saved.saved_config(request.path)}`"
+        raise usage("Q0715", message, f"save another proof with `{command}`")
+    if not request.is_saved and path.exists() and not saved.is_as_saved(str(path)):
+        hint = f"add to it with `{shlex.join(['quorate', 'infer', str(path), '--write'])}`, or delete it to start again"
+        raise usage("Q0715", f"`{path}` is not replaced: it has changed since it was first saved", hint)
     if not os.access(path.parent, os.W_OK):
         raise usage("Q0715", f"`{path}` cannot be written", "check that its directory is writable")
 

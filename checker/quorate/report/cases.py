@@ -155,8 +155,13 @@ def numbers(result: Result) -> Iterator[tuple[str, str]]:
     if verdict is None:
         return
     yield "assurance", verdict.assurance.value
-    if verdict.assumes_view:
-        yield "assumption", verdict.assumption
+    limits = {
+        "assumption": verdict.assumption or verdict.size_limit,
+        "not proved": ", ".join(item.name for item in verdict.left_out),
+        "not covered": ", ".join(verdict.scope.uncovered if verdict.scope else ()),
+        "warning": ", and ".join(translation.sentence for translation in verdict.stale_translations),
+    }
+    yield from ((name, text) for name, text in limits.items() if text)
     yield "engine", verdict.engine
     if verdict.obligations:
         yield "obligations", str(len(verdict.obligations))

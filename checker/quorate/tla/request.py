@@ -19,7 +19,8 @@ class Request:
     A spec that `is_kept` is for the user to edit and prove. Otherwise it has TLC's states, also under symmetry.
     One `for_proof` is only proved, with the `lemmas` in TLA+. Unless it `keeps_limits`, `Nat <- Small` is ignored.
     One that `has_text_order` resumes a search on disk that did not begin with TLC's order of values.
-    A search for a proof adds `assumptions` in TLA+. If the module `is_saved` by such a search, this has its options.
+    A search for a proof adds `assumptions` in TLA+. If the module `is_saved` by such a search, this has its options,
+    and `saved_without` is the part of `without` that only they have.
     With `retranslate`, an algorithm of PlusCal is checked in place of a translation that differs from it.
     """
 
@@ -42,6 +43,7 @@ class Request:
     assumptions: Sequence[str] = ()
     is_saved: bool = False
     retranslate: bool = False
+    saved_without: Sequence[str] = ()
 
     @property
     def config_path(self) -> Path:

@@ -114,4 +114,5 @@ def command(
     if found.errors:
         return conclude(console, formats, found.results, found.warnings)
     guessed = None if guesses is None else read_source(guesses)
-    return repair_files(found, RepairRequest(solver, total, memory, write, resume, full, guessed), formats, console)
+    request = RepairRequest(solver, total, memory, write, resume, full, guessed, choice)
+    return repair_files(found, request, formats, console)

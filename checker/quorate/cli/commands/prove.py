@@ -125,9 +125,8 @@ def command(
     if repair:
         from quorate.cli.repairing import RepairRequest, repair_files
 
-        return repair_files(
-            found, RepairRequest(solver, total or time_limit, memory, write, resume, full), formats, console
-        )
+        search = RepairRequest(solver, total or time_limit, memory, write, resume, full, choice=choice)
+        return repair_files(found, search, formats, console)
     if overrides and instance is None:
         raise usage(
             "Q0713", "`--set` needs `--finite`", "add `--finite INSTANCE`; without it, the proof is for all sizes"

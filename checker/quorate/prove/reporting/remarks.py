@@ -33,7 +33,8 @@ class Remarks:
     """`is_contradictory`: no state satisfies all properties. `idle`: the actions that no such state enables.
 
     `size_limit`: how the assumptions limit the sizes, or empty. `unchanged`: the refinements whose image no step
-    changes in such a state. `is_partial`: the work has not been enough to look for all of them.
+    changes in such a state. `is_partial`: the work has not been enough to look for all of them. It has ended before the
+    test of the `untested` refinements has.
     """
 
     is_contradictory: bool = False
@@ -41,11 +42,14 @@ class Remarks:
     size_limit: str = ""
     unchanged: tuple[str, ...] = ()
     is_partial: bool = False
+    untested: tuple[str, ...] = ()
 
     def qualified(self, result: PropertyResult) -> PropertyResult:
-        """The result of a property with a message, if it is a proved refinement whose image never changes."""
+        """The result of a property with a message, if it is a proved refinement whose image may never change."""
         if result.status is Status.HOLDS and result.name in self.unchanged:
             return replace(result, message="no step changes its image in any small state")
+        if result.status is Status.HOLDS and result.name in self.untested:
+            return replace(result, message="it was not decided whether any step changes its image")
         return result
 
 
@@ -53,7 +57,8 @@ def remarks_on(plan: ProofPlan, checks: Sequence[FiniteCheck], starts: Starts) -
     """The remarks for a spec that has an initial state. Derived properties follow from the others."""
     derived = {proof.name for proof in plan.spec.proofs}
     premises = (*plan.axioms, *plan.ranges, *(fact for fact in plan.invariants if fact.source not in derived))
-    found = Remarks(size_limit=size_limit(plan, starts))
+    image_changes = dict(_image_changes(plan))
+    found = Remarks(size_limit=size_limit(plan, starts), untested=tuple(image_changes))
     guards: dict[str, list[tuple[Assumption, ...]]] = {}
     for transition in plan.transitions:
         guards.setdefault(transition.path.action, []).append((*premises, *transition.guards))
@@ -61,12 +66,13 @@ def remarks_on(plan: ProofPlan, checks: Sequence[FiniteCheck], starts: Starts) -
     try:
         if not queries.seems_possible(premises):
             return replace(found, is_contradictory=queries.has_contradiction(premises))
+        for name, changes in image_changes.items():
+            if queries.are_impossible([(*premises, *facts) for facts in changes]):
+                found = replace(found, unchanged=(*found.unchanged, name))
+            found = replace(found, untested=found.untested[1:])
         for name, ways in guards.items():
             if queries.are_impossible(ways):
                 found = replace(found, idle=(*found.idle, name))
-        for name, changes in _image_changes(plan):
-            if queries.are_impossible([(*premises, *facts) for facts in changes]):
-                found = replace(found, unchanged=(*found.unchanged, name))
     except TooCostly:
         return replace(found, is_partial=True)
     return found

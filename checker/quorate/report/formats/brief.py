@@ -142,6 +142,7 @@ def _repair(found: ProofRepair, result: Result) -> JsonObject:
         "answer": repair.answer(found, result.file if is_written else "")[0],
         "written": is_written,
         **_filled(
+            assumptions=found.assumptions,
             lemmas=[lemma.text for lemma in found.lemmas],
             proofs=found.proofs,
             dropped=found.dropped,

@@ -57,7 +57,9 @@ class FoundInstance:
     def unconfigured(self) -> tuple[str, ...]:
         """The settings, such as `N = -1`, in which it differs most clearly from the configuration."""
         values = {each: self._settings[each] for each in self._configured.written.constants.values()}
-        return tuple(f"{each.word} = {self._order.text(values[each])}" for each in unconfigured_constants(values))
+        sorts = {each: self._settings[each] for each in self._configured.written.sorts.values()}
+        names = unconfigured_constants(values, sorts)
+        return tuple(f"{each.word} = {self._order.text(values[each])}" for each in names)
 
     @cached_property
     def module(self) -> LoadedModule:

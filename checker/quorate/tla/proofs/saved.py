@@ -1,6 +1,7 @@
 """A saved proof: a module that extends the user's with assumptions and lemmas. Importing this file loads no parser.
 
 One of its comments has the options of the proof. It names the user's configuration, so no copy of that gets old.
+A saved proof belongs to the module that it extends and to that configuration, whatever the name of its file is.
 """
 
 from __future__ import annotations
@@ -8,32 +9,55 @@ from __future__ import annotations
 import os
 import re
 import shlex
-from collections.abc import Sequence
+import zlib
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
+from itertools import count
 from pathlib import Path
 
-from quorate.source import Source, Span
+from quorate.source import Source, SpecError
+from quorate.support.frozen import frozen
 from quorate.tla.errors import BadModule
-from quorate.tla.lexical import read
-from quorate.tla.request import Request
+from quorate.tla.lexical import Places, module_starts, read, separated
+from quorate.tla.request import ModuleChoice, Request
+from quorate.verdict.repair import TextChange
 
 _MARK = "\\* quorate: prove"
 _OPTIONS_LINE = re.compile(rf"^{re.escape(_MARK)}\b(.*)$", re.MULTILINE)
-_OPTIONS = ("--config", "--lemma", "--without")
-_HEADING = "\\* `quorate infer --write` has saved this proof, and can replace it. The next line has its options."
+_OPTIONS, _RETRANSLATE = ("--config", "--lemma", "--without"), "--retranslate"
+_HEADING = "\\* `quorate infer --write` has saved this proof, and replaces it only while its checksum is "
+_CHECKSUM = re.compile(rf"(?<={re.escape(_HEADING)})\w*")
+_EXTENDS = re.compile(r"\bEXTENDS\s+(\w+(?:\s*,\s*\w+)*)")
 
 
-def saved_path(request: Request) -> Path:
-    """Return the file for the proof of a request: `LockProved.tla`, or `LockProved_five.tla` for `five.cfg`."""
-    module, config = Path(request.path), request.config_path.stem
-    if request.is_saved:
-        return module
-    suffix = "" if config == module.stem else "_" + re.sub(r"\W", "_", config, flags=re.ASCII)
-    return module.with_name(f"{module.stem}Proved{suffix}.tla")
+@frozen
+class Additions:
+    """What a search adds to a saved proof: modules to extend, declarations, and the options that apply to them."""
+
+    libraries: Sequence[str]
+    declarations: Sequence[str]
+    options: ModuleChoice
+
+
+# --- reading ----------------------------------------------------------------------------------------
 
 
 def is_saved_proof(path: str | Path) -> bool:
-    return os.path.isfile(path) and _OPTIONS_LINE.search(read(str(path)).text) is not None
+    try:
+        return os.path.isfile(path) and _OPTIONS_LINE.search(read(str(path)).text) is not None
+    except SpecError:
+        return False
+
+
+def saved_proofs_in(directory: Path) -> list[str]:
+    return [str(path) for path in sorted(directory.glob("*.tla")) if is_saved_proof(path)]
+
+
+def extended_modules(proof: str) -> list[str]:
+    """Return the files beside a saved proof that it extends."""
+    clause = _EXTENDS.search(_code(read(proof)))
+    paths = (Path(proof).with_name(f"{name}.tla") for name in re.findall(r"\w+", clause[1] if clause else ""))
+    return [str(path) for path in paths if path.is_file()]
 
 
 def with_saved_options(request: Request) -> Request:
@@ -41,58 +65,117 @@ def with_saved_options(request: Request) -> Request:
     if request.is_saved or not is_saved_proof(request.path):
         return request
     options = _read_options(read(request.path))
-    configs = [os.path.normpath(Path(request.path).parent / each) for each in options["--config"]]
+    configs = [os.path.normpath(Path(request.path).parent / each) for each in options.configs]
+    saved_without = tuple(name for name in dict.fromkeys(options.without) if name not in request.without)
     return replace(
         request,
         config=request.config or next(iter(configs), None),
-        lemmas=tuple(dict.fromkeys([*options["--lemma"], *request.lemmas])),
-        without=tuple(dict.fromkeys([*options["--without"], *request.without])),
+        lemmas=tuple(dict.fromkeys([*options.lemmas, *request.lemmas])),
+        without=(*saved_without, *request.without),
+        saved_without=saved_without,
+        retranslate=request.retranslate or options.retranslate,
         is_saved=True,
     )
 
 
+def saved_config(proof: str) -> Path:
+    return with_saved_options(Request(proof)).config_path
+
+
+def is_proof_of(proof: str, request: Request) -> bool:
+    """Whether a saved proof is or extends the module of a request, and names its configuration."""
+    modules = map(os.path.realpath, (proof, *extended_modules(proof)))
+    if os.path.realpath(request.path) not in modules:
+        return False
+    return os.path.realpath(saved_config(proof)) == os.path.realpath(request.config_path)
+
+
 def find_saved_proof(request: Request) -> Request | None:
-    """Return the request for the saved proof of a module with this configuration, if there is one."""
+    """Return the request for the saved proof of a module with this configuration. Raises a Refusal if it has two."""
     if request.is_saved:
         return request
-    saved = with_saved_options(replace(request, path=str(saved_path(request)), config=None))
-    is_same = os.path.realpath(saved.config_path) == os.path.realpath(request.config_path)
-    if not (saved.is_saved and is_same):
-        return None
-    if not re.search(rf"(?m)^EXTENDS {re.escape(base := Path(request.path).stem)}\b", read(saved.path).text):
-        raise BadModule(f"`{saved.path}` does not extend `{base}`", None, f"begin a line with `EXTENDS {base}`")
-    return saved
+    proofs = [proof for proof in saved_proofs_in(Path(request.path).parent) if is_proof_of(proof, request)]
+    if proofs[1:]:
+        message = f"`{proofs[0]}` and `{proofs[1]}` are both saved proofs for `{request.config_path}`"
+        raise BadModule(message, None, "delete one of them")
+    return with_saved_options(replace(request, path=proofs[0], config=None)) if proofs else None
 
 
-def _read_options(source: Source) -> dict[str, list[str]]:
+def _read_options(source: Source) -> ModuleChoice:
     line = _OPTIONS_LINE.search(source.text)
     assert line is not None
     try:
         words = shlex.split(line[1])
     except ValueError:
         words = [line[1]]
-    if len(words) % 2 or not {*words[::2]} <= {*_OPTIONS}:
-        number = source.text.count("\n", 0, line.start()) + 1
-        hint = f"write only {', '.join(f'`{each}`' for each in _OPTIONS)}, each with one value"
-        raise BadModule(
-            "these options of a proof are not valid", Span(source, number, 1, number, len(line[0]) + 1), hint
-        )
-    pairs = [*zip(words[::2], words[1::2], strict=True)]
-    return {option: [value for name, value in pairs if name == option] for option in _OPTIONS}
+    paired = [word for word in words if word != _RETRANSLATE]
+    if len(paired) % 2 or not {*paired[::2]} <= {*_OPTIONS}:
+        hint = f"write only `{_RETRANSLATE}`, and {', '.join(f'`{each}`' for each in _OPTIONS)}, each with one value"
+        raise BadModule("these options of a proof are not valid", Places(source).span(*line.span()), hint)
+    pairs = [*zip(paired[::2], paired[1::2], strict=True)]
+    configs, lemmas, without = ([value for name, value in pairs if name == option] for option in _OPTIONS)
+    return ModuleChoice(configs, without=without, lemmas=lemmas, retranslate=_RETRANSLATE in words)
 
 
-def saved_text(request: Request, libraries: Sequence[str], declarations: Sequence[str], lemmas: Sequence[str]) -> str:
-    """Return the module that has these declarations and names these lemmas. A saved proof keeps what it has."""
-    path = saved_path(request)
-    pairs = [("--config", Path(os.path.relpath(request.config_path, path.parent)).as_posix())]
-    pairs += (("--lemma", each) for each in lemmas)
-    pairs += (("--without", each) for each in request.without)
-    options = f"{_MARK} {shlex.join(word for pair in pairs for word in pair)}"
-    if request.is_saved:
-        text = _OPTIONS_LINE.sub(lambda _: options, read(request.path).text, count=1)
-        text = re.sub(r"(?m)^EXTENDS [^\n]*\w$", lambda line: ", ".join([line[0], *libraries]), text, count=1)
-    else:
-        bases = ", ".join([Path(request.path).stem, *libraries])
-        text = f"---- MODULE {path.stem} ----\n{_HEADING}\n{options}\nEXTENDS {bases}\n\n====\n"
-    end = [*re.finditer("={4,}", text)][-1].start()
-    return text[:end] + "".join(f"{each}\n\n" for each in declarations) + text[end:]
+def _code(source: Source) -> str:
+    """Return the text with blanks in place of all that is not the code of its module. Each offset stays."""
+    narrow = Source(source.name, re.sub(r"[^\n -~]", " ", source.text))
+    return separated(narrow, next(iter(module_starts(narrow)), 0)).code
+
+
+# --- writing ----------------------------------------------------------------------------------------
+
+
+def saved_path(request: Request) -> Path:
+    """Return the file for the proof of a request: the one that it has, or else one that no other proof has."""
+    if saved := find_saved_proof(request):
+        return Path(saved.path)
+    return next(path for path in _usual_paths(request) if not is_saved_proof(path))
+
+
+def _usual_paths(request: Request) -> Iterator[Path]:
+    """Yield `LockProved.tla`, or `LockProved_five.tla` for `five.cfg`, and then this name with numbers."""
+    module, config = Path(request.path), request.config_path.stem
+    suffix = "" if config == module.stem else "_" + re.sub(r"\W", "_", config, flags=re.ASCII)
+    for number in count(1):
+        yield module.with_name(f"{module.stem}Proved{suffix}{f'_{number}' if number > 1 else ''}.tla")
+
+
+def is_as_saved(proof: str) -> bool:
+    """Whether a saved proof still has the text that `new_text` has returned."""
+    text = read(proof).text
+    return _CHECKSUM.search(text) is not None and text == _with_checksum(text)
+
+
+def _with_checksum(text: str) -> str:
+    return _CHECKSUM.sub(f"{zlib.crc32(_CHECKSUM.sub('', text).encode()):08x}", text)
+
+
+def new_text(path: Path, request: Request, additions: Additions) -> str:
+    """Return the text of a saved proof that extends the module of a request."""
+    config = Path(os.path.relpath(request.config_path, path.parent)).as_posix()
+    options = shlex.join(["--config", config, *_new_words(additions.options, ModuleChoice())])
+    bases = ", ".join([Path(request.path).stem, *additions.libraries])
+    head = f"---- MODULE {path.stem} ----\n{_HEADING}.\n{_MARK} {options}\nEXTENDS {bases}"
+    return _with_checksum("\n\n".join([head, *additions.declarations, "====\n"]))
+
+
+def insertions(proof: str, additions: Additions) -> list[TextChange]:
+    """Return the changes that add to a saved proof, in order. They delete nothing."""
+    source = read(proof)
+    code, places = _code(source), Places(source)
+    words = _new_words(additions.options, _read_options(source))
+    texts = {len(code.rstrip().rstrip("=")): "".join(f"{each}\n\n" for each in additions.declarations)}
+    if words and (line := _OPTIONS_LINE.search(source.text)):
+        texts[line.end()] = f" {shlex.join(words)}"
+    if clause := _EXTENDS.search(code):
+        texts[clause.end()] = "".join(f", {name}" for name in additions.libraries)
+    spans = ((places.span(offset, offset), text) for offset, text in sorted(texts.items()))
+    return [TextChange(at.line, at.column, at.line, at.column, text) for at, text in spans]
+
+
+def _new_words(options: ModuleChoice, saved: ModuleChoice) -> list[str]:
+    pairs = [("--lemma", name) for name in options.lemmas if name not in saved.lemmas]
+    pairs += (("--without", name) for name in options.without if name not in saved.without)
+    flags = [_RETRANSLATE] if options.retranslate and not saved.retranslate else []
+    return [*(word for pair in dict.fromkeys(pairs) for word in pair), *flags]
