@@ -164,9 +164,10 @@ def _settings(*lines):
 def test_reports_for_tools_name_the_assumptions_and_what_is_not_covered(quorate):
     _, said = quorate("infer Main.tla --json --brief", SEATS)
     assert '"written": false, "assumptions": ["Capacity >= 0"]' in said
-    assert quorate("infer Main.tla --write --junit=report.xml")[0] == 0
+    assert quorate("infer Main.tla --write --junit=report.xml --without Low", f"{SEATS} Low\nLow == paid < 9")[0] == 0
     report = Path("report.xml").read_text()
-    assert '"assumption" value="it assumes Capacity &gt;= 0"' in report and '"not covered" value="deadlocks"' in report
+    assert '"assumption" value="it assumes Capacity &gt;= 0"' in report
+    assert '"not covered" value="32-bit overflow, Low"' in report
 
 
 @pytest.mark.every_commit
