@@ -72,6 +72,19 @@ Symmetry == Permutations(Node)
 
 
 @pytest.mark.compiler
+def test_a_choice_that_is_undefined_in_another_order_keeps_the_symmetry_an_assumption(tmp_path):
+    text = r"""CONSTANT Node
+VARIABLE q
+Init == q = [n \in Node |-> <<>>]
+Next == \E m, n \in Node : m # n /\ q = [k \in Node |-> <<>>] /\ q' = [q EXCEPT ![m] = <<1>>]
+Inv == (\A n \in Node : q[n] = <<>>) \/ q[CHOOSE n \in Node : Head(q[n]) = 1] # <<>>
+Symmetry == Permutations(Node)
+-- CONSTANT Node = {a, b} SYMMETRY Symmetry INVARIANT Inv"""
+    verdict, _ = check_directly(written(tmp_path, text))
+    assert verdict.assumes_view
+
+
+@pytest.mark.compiler
 def test_a_value_from_the_command_line_has_the_place_of_its_setting(tmp_path):
     text = r"""CONSTANT Node, Last
 VARIABLE x

@@ -95,15 +95,15 @@ HOT bool seeks_tie(Machine *m, const Node *n, Value set, bool is_sorted)
     return !has_remark(n, TIE) || !(has_remark(n, AMBIGUOUS) || (is_sorted && has_known_order(m, set)));
 }
 
-/* Tests an element after the chosen one, and returns whether it has caused a new remark. */
+/* Tests an element after the chosen one, and returns whether it has caused a new remark. One for which the body is
+ * undefined is a rival too, because it is an error in another order. */
 static bool note_rival(Machine *m, const Node *n, Value chosen, Value rival, const Node *body)
 {
     bool may_be_tie = !has_remark(n, TIE), may_precede = !has_remark(n, AMBIGUOUS) && !is_known_less(m, chosen, rival);
     if (!may_be_tie && !may_precede) return false;
-    Value fits = attempt(m, evaluate_part, body);
-    uint8_t what = (may_be_tie && fits == TRUE_VALUE ? TIE : 0) | (may_precede && fits != FALSE_VALUE ? AMBIGUOUS : 0);
-    if (what) remark(n, what);
-    return what;
+    if (attempt(m, evaluate_part, body) == FALSE_VALUE) return false;
+    remark(n, may_precede ? TIE | AMBIGUOUS : TIE);
+    return true;
 }
 
 BINDER(choose)
