@@ -71,3 +71,30 @@ Inv == Has(1)
 def test_a_proof_needs_defined_items_even_if_the_base_decides(body, is_proved, tmp_path):
     proof = ModuleProof(Request(written(tmp_path, SEARCH.replace("BODY", body))))
     assert (proof.prove(ProofOptions(jobs=1, explore=0.0)).assurance is Assurance.PROVED) is is_proved
+
+
+EMPTIED = r"""EXTENDS Integers, Sequences
+VARIABLES c, s, t
+DEFINITION
+Init == c = 0 /\ s = <<2>> /\ t = <<0, FALSE>>
+Next == c < 3000 /\ c' = c + 1 /\ s' = (IF c = 2500 THEN LAST ELSE s) /\ UNCHANGED t
+Inv == CLAIM
+Later == LAST = <<>> \/ s # <<>>
+-- INVARIANTS Inv Later"""
+
+
+@pytest.mark.every_commit
+@pytest.mark.parametrize("last", ["<<>>", "<<1>>"])
+@pytest.mark.parametrize(
+    ("body", "claim"),
+    [
+        (r"IF i > s[1] THEN TRUE ELSE i \in Int /\ F(i + 1)", "F(1)"),
+        (r"IF i > s[1] THEN {1} ELSE F(i + 1)", r"1 \in F(1)"),
+        (r"i <= s[1] /\ (i \notin Int \/ F(i + 1))", "~F(1)"),
+        ("", "[t EXCEPT ![1] = s[1], ![2] = TRUE, ![1] = 0][1] = 0"),
+    ],
+)
+def test_a_proof_needs_an_operand_that_the_result_does_not_depend_on(body, claim, last, tmp_path):
+    text = EMPTIED.replace("DEFINITION", body and f"RECURSIVE F(_)\nF(i) == {body}").replace("CLAIM", claim)
+    verdict = ModuleProof(Request(written(tmp_path, text.replace("LAST", last)))).prove(ProofOptions(jobs=1, explore=0))
+    assert (verdict.assurance is Assurance.PROVED) is (last != "<<>>")

@@ -14,6 +14,7 @@ from typing import NamedTuple, TypeAlias
 
 from quorate.support.frozen import frozen_by_identity
 from quorate.tla.translate import functions, logic, sets
+from quorate.tla.translate.definedness import with_operands
 from quorate.tla.translate.reductions import reduce_fold, reduce_nonempty, unfold
 from quorate.tla.translate.sets import Fold
 from quorate.tla.translate.substitution import Substitution
@@ -244,7 +245,7 @@ class _Recursion:
         may_stop_early = cases.step.type == BOOL and not changed
         if may_stop_early and not ty.for_proof and (reaches_base is not TRUE or base.can_fail):
             return None
-        return logic.conditional(ty, reaches_base, value, UNDEFINED)
+        return with_operands(ty, [traversal.among], logic.conditional(ty, reaches_base, value, UNDEFINED))
 
     def _in_first_call(self, term: Term, meanings: _Meanings) -> Term | None:
         """The value that a term has in a later call, or None if it has other uses of the parameter."""

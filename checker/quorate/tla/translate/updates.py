@@ -76,7 +76,7 @@ def _apply_updates(ty: Types, updates: Sequence[_Update], whole: Term) -> Term:
             case (Map() | Seq() as member,) if len(updates) > _MAX_PLAIN_ENTRIES and ty.values(member):
                 return logic.shared(whole, partial(_new_function, ty, updates), "changed")
     for key, new_value in updates:
-        whole = functions.replaced(ty, whole, key, new_value)
+        whole = with_operands(ty, [whole], functions.replaced(ty, whole, key, new_value))
     return whole
 
 
