@@ -45,6 +45,18 @@ Init == x = 0
 Next == x < 3000 /\ PrintT(1 \div (2900 - x)) /\ x' = x + 1
 Inv == x >= 0
 -- INVARIANT Inv"""
+UNFAIR = r"""VARIABLES x, y
+Init == x = FALSE /\ y = FALSE
+Set == x' = TRUE
+Spec == Init /\ [][Set /\ UNCHANGED y]_<<x, y>> /\ WF_<<x, y>>(Set)
+Stays == ~y => [](~y)
+-- SPECIFICATION Spec PROPERTY Stays"""
+KINDS = r"""CONSTANT Worker
+VARIABLES n, owner
+Init == n = 0 /\ owner \in Worker
+Next == n < 3000 /\ n' = n + 1 /\ UNCHANGED owner
+Inv == n = 2000 => owner # <<>>
+-- INVARIANT Inv CONSTANT Worker = """
 PAIR = "CONSTANTS A, B\nVARIABLE x\nInit == x = 0\nNext == x' = x\n-- INVARIANT Inv\n"
 
 
@@ -61,8 +73,9 @@ PAIR = "CONSTANTS A, B\nVARIABLE x\nInit == x = 0\nNext == x' = x\n-- INVARIANT 
         (ONCE + "CONSTRAINT Bound\nBound == 1 \\div (1 - x) > 0", [], "errors in Bound"),
         (OMITS, [], "whether `Step` gives `y` a value"),
         (PRINTS, [], "errors in printed values"),
+        (UNFAIR, [], "errors in fairness"),
     ],
-    ids=["definition", "Nat", "value", "Seq", "deadlock", "without", "constraint", "omission", "print"],
+    ids=["definition", "Nat", "value", "Seq", "deadlock", "without", "constraint", "omission", "print", "fairness"],
 )
 def test_the_last_line_names_what_the_configuration_violates(text, options, uncovered, quorate):
     assert quorate("check", text)[0] == 1
@@ -180,3 +193,9 @@ def test_a_formula_on_one_line_keeps_its_meaning(lines, line, tmp_path):
     text = f"VARIABLES a, b, c\nInit == a = b\nNext == a' = b\nInv ==\n{body}\n\nOther == TRUE\n-- INVARIANT Inv"
     model = LoadedModule(Request(written(tmp_path, text))).model
     assert model.modules.code(model.root.find("Inv").body.span) == line
+
+
+@pytest.mark.parametrize(("workers", "is_named"), [('{"w1", "w2"}', True), ("{1, 2}", True), ("{w1, w2}", False)])
+def test_identifiers_keep_their_kind_in_a_comparison(workers, is_named, quorate):
+    code, said = quorate("prove", KINDS + workers)
+    assert code == 0 and ("comparisons of different kinds" in said) is is_named

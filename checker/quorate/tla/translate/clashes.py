@@ -30,6 +30,7 @@ from quorate.tla.translate.types import (
 from quorate.tla.values import ModelValue
 
 _ELEMENTS = dict.fromkeys(UNLISTED, Map) | {Op.NAT: Integer, Op.INT: Integer, Op.STRINGS: Enum, Op.SUBSETS: SetOf}
+_KINDS_OF_IDENTIFIERS: dict[type, type] = {str: Enum, int: Integer}
 
 
 def clash_of(ty: Types, a: Term, b: Term) -> Term:
@@ -71,7 +72,9 @@ def for_some(among: Term, test: Callable[[Term], Term]) -> Term:
 
 def _kind(ty: Types, member: Member) -> type | None:
     """None if it has only model values."""
-    if isinstance(member, Sort | Enum):
+    if isinstance(member, Sort):
+        return _KINDS_OF_IDENTIFIERS.get(type(next(iter(ty.sorts[member.name]), None)))
+    if isinstance(member, Enum):
         return Enum if ty.has_strings((member,)) else None
     return Map if isinstance(member, Record | Indexed) else type(member)
 

@@ -98,6 +98,7 @@ class Translation:
             "errors in printed values": prints,
             "comparisons of different kinds": bool(self.ty.clashes),
             "32-bit overflow": computes,
+            "errors in fairness": not self.has_all_fairness and any(x.needs_behaviour for x in self.properties),
         }
         return [words for words, may_occur in kinds.items() if may_occur]
 
