@@ -74,8 +74,21 @@ PAIR = "CONSTANTS A, B\nVARIABLE x\nInit == x = 0\nNext == x' = x\n-- INVARIANT 
         (OMITS, [], "whether `Step` gives `y` a value"),
         (PRINTS, [], "errors in printed values"),
         (UNFAIR, [], "errors in fairness"),
+        (UNFAIR.replace("[](~y)", r"\A n \in {} : [](x = n)"), [], "errors in fairness"),
     ],
-    ids=["definition", "Nat", "value", "Seq", "deadlock", "without", "constraint", "omission", "print", "fairness"],
+    ids=[
+        "definition",
+        "Nat",
+        "value",
+        "Seq",
+        "deadlock",
+        "without",
+        "constraint",
+        "omission",
+        "print",
+        "fairness",
+        "no goal",
+    ],
 )
 def test_the_last_line_names_what_the_configuration_violates(text, options, uncovered, quorate):
     assert quorate("check", text)[0] == 1
@@ -199,3 +212,17 @@ def test_a_formula_on_one_line_keeps_its_meaning(lines, line, tmp_path):
 def test_identifiers_keep_their_kind_in_a_comparison(workers, is_named, quorate):
     code, said = quorate("prove", KINDS + workers)
     assert code == 0 and ("comparisons of different kinds" in said) is is_named
+
+
+@pytest.mark.compiler
+@pytest.mark.parametrize(("value", "claim"), [(100_000, "N * N >= 0"), (-(2**31), r"-y >= 0 \/ y >= 0")])
+def test_the_last_line_names_an_overflow_of_a_constant_or_a_negation(value, claim, quorate):
+    text = rf"""CONSTANT N
+VARIABLES x, y
+Init == x = 0 /\ y = N
+Next == x' \in 0..20000 /\ x = 0 /\ y' = y
+Inv == x = 17777 => {claim}
+-- INVARIANT Inv CONSTANT N = {value}"""
+    assert quorate("check", text)[0] == 1
+    code, said = quorate("prove", text)
+    assert code == 0 and "32-bit overflow" in said

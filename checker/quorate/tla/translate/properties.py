@@ -118,7 +118,7 @@ def temporal(
             found.append(target)
         target.goals.append(goal)
         target.is_fairness = clause.is_fairness
-        target.needs_behaviour |= kind is not Kind.LIVENESS and not _is_written_as_safety(conjunct)
+        target.needs_behaviour |= kind is not Kind.LIVENESS and not is_written_as_safety(conjunct)
     if len(found) == 1 and not (found[0].is_initial and formulas.parameters.for_proof):  # it would read as an invariant
         found[0].word = name
     return found or [Property(Kind.INVARIANT, name, name, formula.expr.span)]
@@ -143,7 +143,7 @@ def _with_premise_inside(clause: Clause, changing: AbstractSet[str]) -> Clause:
     return clause
 
 
-def _is_written_as_safety(conjunct: Closure) -> bool:
+def is_written_as_safety(conjunct: Closure) -> bool:
     """TLC is known to check these forms without the fairness."""
     whole = conjunct.unfolded()
     return (whole.parts[0] if whole.op is Op.ALWAYS else whole).level < Level.TEMPORAL

@@ -76,6 +76,8 @@ class Translation:
     fixed: list[Term] = field(default_factory=list)
     left_out: set[str] = field(default_factory=set)
     has_all_fairness: bool = True
+    has_guarded_properties: bool = False
+    """Whether a proof takes as safety what TLC checks with the fairness, such as `P => []Q`."""
     has_temporal_assumptions: bool = False
     is_machine_closed: bool = True
     numbers: NumberUses = field(default_factory=NumberUses)
@@ -93,12 +95,11 @@ class Translation:
         parts = [each for each in reachable if isinstance(each, Expr)]
         library_calls = (x for x in parts if isinstance(x.data, Definition) and not x.data.span)
         prints = any(x.data.name in PRINTING and not (x.args and x.args[0].op is Op.LITERAL) for x in library_calls)
-        computes = any(x.op is Op.ARITHMETIC and x.data in "+-*^" and (x.facts.level or x.facts.free) for x in parts)
         kinds = {
             "errors in printed values": prints,
             "comparisons of different kinds": bool(self.ty.clashes),
-            "32-bit overflow": computes,
-            "errors in fairness": not self.has_all_fairness and any(x.needs_behaviour for x in self.properties),
+            "32-bit overflow": any(map(_may_overflow, parts)),
+            "errors in fairness": not self.has_all_fairness and self.has_guarded_properties,
         }
         return [words for words, may_occur in kinds.items() if may_occur]
 
@@ -108,6 +109,10 @@ class Translation:
         named = [model.named(word) for word in words if word.text not in self.left_out]
         assumed = behaviour.others if self.fairness or self.has_temporal_assumptions else []
         return [*behaviour.inits, behaviour.next, *assumed, *named]
+
+
+def _may_overflow(e: Expr) -> bool:
+    return e.data != "%" if e.op is Op.ARITHMETIC else e.op is Op.NEGATIVE and e.args[0].op is not Op.LITERAL
 
 
 def translate(model: Model, choices: Choices) -> Translation:
@@ -210,6 +215,7 @@ class _Pass:
         if not self._choices.for_proof:
             return properties.temporal(self._formulas, name, formula, parts, self._init, changing)
         others = [each for each in parts if not self._is_liveness(each)]
+        self._result.has_guarded_properties |= not all(map(properties.is_written_as_safety, others))
         found = properties.temporal(self._formulas, name, formula, others, self._init, changing) if others else []
         safety = [each for each in found if each.kind is not Kind.LIVENESS]
         if len(others) < len(parts) or len(safety) < len(found):
