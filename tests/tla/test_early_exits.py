@@ -91,6 +91,9 @@ Later == LAST = <<>> \/ s # <<>>
         (r"IF i > s[1] THEN TRUE ELSE i \in Int /\ F(i + 1)", "F(1)"),
         (r"IF i > s[1] THEN {1} ELSE F(i + 1)", r"1 \in F(1)"),
         (r"i <= s[1] /\ (i \notin Int \/ F(i + 1))", "~F(1)"),
+        ("", r"\A m \in {s[1]} : m \in Int /\ m = m"),
+        ("", r"s[1] > 0 => c \in Int /\ c = c"),
+        ("", r"\A m \in {s[1]} : m > 0 => \A k \in {m} : k \in Int /\ k = k"),
         ("", "[t EXCEPT ![1] = s[1], ![2] = TRUE, ![1] = 0][1] = 0"),
     ],
 )

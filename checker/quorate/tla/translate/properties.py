@@ -16,7 +16,7 @@ from quorate.tla.resolve.expressions import Level, Op
 from quorate.tla.translate import logic
 from quorate.tla.translate.formulas import Formulas
 from quorate.tla.translate.temporal import Clause, Literal, Mode, NormalForm, Unlisted, as_goal, negated
-from quorate.tla.translate.terms import FALSE, Form, Local, Term
+from quorate.tla.translate.terms import FALSE, TRUE, Form, Local, Term
 
 _INITIAL = "_initially"
 
@@ -90,7 +90,7 @@ def _conjuncts(formulas: Formulas, formula: Closure) -> Iterator[tuple[Term, Spa
         [(name, among)], body = formulas.bounds(inner)
         inside = _conjuncts(formulas, body) if name.type else ()
         parts = [(logic.quantified(Form.FORALL, name, among, each), span) for each, span in inside]
-    if len(parts) > 1:
+    if len(parts) > 1 and any(each is not TRUE for each, _ in parts):  # TRUE has lost the set or the premise
         yield from ((each, span or formula.expr.span) for each, span in parts)
     else:
         yield formulas.formula(formula), inner.expr.span or formula.expr.span
