@@ -300,3 +300,44 @@ def test_the_translation_refuses_before_it_samples(tmp_path, monkeypatch):
     text = "VARIABLE x\nInit == x = {}\nNext == x' = {n \\in Nat : n > 3}\nInv == 0 \\notin x\n-- INVARIANT Inv"
     with pytest.raises(Refusal):
         ModuleProof(Request(written(tmp_path, text)))
+
+
+STEPS = r"""CONSTANT N
+VARIABLE x
+LOCAL Step == 1
+Ballot == Nat
+Small == 0..9
+Init == x = 0
+Next == x' = IF x < N THEN x + Step ELSE 0
+Inv == x <= N
+-- INVARIANT Inv CONSTANT N = 3 """
+
+
+def save_proof(tmp_path, text, body, options="", bases=""):
+    module = Path(written(tmp_path, text))
+    head = f"---- MODULE Saved ----\n\\* quorate: prove --config {module.stem}.cfg {options}\n"
+    Path("Saved.tla").write_text(f"{head}EXTENDS {bases}{module.stem}\n{body}\n====\n")
+
+
+@pytest.mark.every_commit
+@pytest.mark.parametrize(
+    ("settings", "body", "options", "error"),
+    [
+        ("Step = 2", "ASSUME N >= 0", "", "names `Step`, which `Saved.tla` cannot see"),
+        ("Ballot <- Small", r"ASSUME \A b \in Ballot : b <= N", "", "Q1105"),
+        ("", "ASSUME N >= 0", "--config other.cfg", "only one `--config`"),
+    ],
+)
+def test_a_saved_proof_that_does_not_fit_its_model_is_refused(settings, body, options, error, quorate, tmp_path):
+    save_proof(tmp_path, STEPS + settings, body, options)
+    code, said = quorate("prove Saved.tla")
+    assert code == 2 and error in said
+
+
+@pytest.mark.every_commit
+def test_a_saved_proof_names_what_it_takes_from_elsewhere(quorate, tmp_path):
+    module = Path(written(tmp_path, STEPS)).stem
+    Path("Shared.tla").write_text(f"---- MODULE Shared ----\nEXTENDS {module}\nASSUME N > 1\n====\n")
+    save_proof(tmp_path, STEPS + "Unused = 1", "", "--retranslate", "Shared, ")
+    code, said = quorate("prove Saved.tla")
+    assert code == 0 and "proved, but it assumes N > 1; not covered: the translation that `--retranslate`" in said

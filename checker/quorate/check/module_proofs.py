@@ -21,6 +21,7 @@ from quorate.support.budget import Budget, Stopped
 from quorate.tla.errors import BadConfiguration, Unsupported, UnsupportedProperty
 from quorate.tla.importer import Import
 from quorate.tla.loading import deep_calls
+from quorate.tla.proofs.fit import require_fit
 from quorate.tla.proofs.suggestions import drop_false_suggestions
 from quorate.tla.proofs.verdicts import ModuleVerdicts
 from quorate.tla.request import Request
@@ -50,6 +51,8 @@ class ModuleProof:
         self.request, self._watches = replace(request, for_proof=True, is_kept=True, unbounded=True), watches
         self._notes: tuple[str, ...] = ()
         self._signed: set[str] = set()
+        if request.is_saved:
+            require_fit(request)
         try:
             self._import = Import(self.request)
         except (Unsupported, UnsupportedProperty) as error:

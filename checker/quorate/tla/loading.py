@@ -68,6 +68,8 @@ class LoadedModule:
         self.sources = sources_of(modules, config)
         order = (text_order if request.has_text_order else tlc_order)(modules, config)
         self.dropped_checks = drop_search_sections(config) if request.for_proof else []
+        if request.is_saved and request.retranslate:
+            self.dropped_checks.append("the translation that `--retranslate` replaces")
         is_unlimited = request.for_proof and not request.keeps_limits
         self.dropped = drop_limiting_settings(modules, config, order) if is_unlimited else []
         self.model = Model(modules, config, order)

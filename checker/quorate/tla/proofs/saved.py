@@ -108,12 +108,14 @@ def _read_options(source: Source) -> ModuleChoice:
         words = shlex.split(line[1])
     except ValueError:
         words = [line[1]]
-    paired = [word for word in words if word != _RETRANSLATE]
+    paired, place = [word for word in words if word != _RETRANSLATE], Places(source).span(*line.span())
     if len(paired) % 2 or not {*paired[::2]} <= {*_OPTIONS}:
         hint = f"write only `{_RETRANSLATE}`, and {', '.join(f'`{each}`' for each in _OPTIONS)}, each with one value"
-        raise BadModule("these options of a proof are not valid", Places(source).span(*line.span()), hint)
+        raise BadModule("these options of a proof are not valid", place, hint)
     pairs = [*zip(paired[::2], paired[1::2], strict=True)]
     configs, lemmas, without = ([value for name, value in pairs if name == option] for option in _OPTIONS)
+    if configs[1:]:
+        raise BadModule("a saved proof has only one `--config`", place, "save a proof for each configuration")
     return ModuleChoice(configs, without=without, lemmas=lemmas, retranslate=_RETRANSLATE in words)
 
 

@@ -8,7 +8,9 @@ from collections.abc import Iterator
 from quorate.interpret.replay import text
 from quorate.language import ir
 from quorate.tla.loading import ADDED_ASSUMPTION, LoadedModule
+from quorate.tla.modules import Module
 from quorate.tla.proofs.printer import ModulePrinter
+from quorate.tla.resolve.model import Model
 from quorate.tla.runs import Runs
 from quorate.tla.translate.parameters import elements
 from quorate.tla.translate.types import Map, SetOf
@@ -87,16 +89,24 @@ def _assumptions(spec: ir.Spec, runs: Runs, printer: ModulePrinter) -> Iterator[
 def size_limit(of_prover: str, spec: ir.Spec, runs: Runs, printer: ModulePrinter, *, is_saved: bool) -> str:
     """The limit that the prover has found, with each assumption that is not in the user's own modules."""
     limit = re.sub("|".join(map(re.escape, _NOTATION)), lambda found: _NOTATION[found[0]], of_prover)
-    modules, others = runs.translation.model.modules, list[str]()
+    model, others = runs.translation.model, list[str]()
+    modules, own = model.modules, _modules_of_steps(model)
     for clause in (each for each in _assumed(spec) if not _has_phrase(of_prover, text(each.span))):
         if (span := runs.origin(clause.span.line)) is None:
             others += () if _is_distinctness(clause) else [_setting(clause, printer)]
-        elif span.source.name == ADDED_ASSUMPTION or (is_saved and modules.root.contains(span)):
+        elif span.source.name == ADDED_ASSUMPTION or (is_saved and not any(each.contains(span) for each in own)):
             others += () if _has_phrase(limit, formula := modules.code(span)) else [formula]
     if not others:
         return limit
     opening = f"{limit} and " if "it assumes " in limit else f"{limit}, and it assumes " if limit else "it assumes "
     return opening + " and ".join(dict.fromkeys(others))
+
+
+def _modules_of_steps(model: Model) -> set[Module]:
+    """Return the module with the next-state action and those that it extends, unless that is the root."""
+    modules, span = model.modules, model.behaviour().next.expr.span
+    homes = (each for each in modules.bases(modules.root) - {modules.root} if span and each.contains(span))
+    return {base for home in homes for base in modules.bases(home)}
 
 
 def _has_phrase(sentence: str, phrase: str) -> bool:

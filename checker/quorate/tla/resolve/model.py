@@ -207,12 +207,16 @@ class Model(Reader):
             raise BadConfiguration(f"TLC ignores the setting of `{word.text}` here", word.span, hint)
         return found
 
+    def scope_of(self, module: Module) -> Scope:
+        """Return the names within a module, also the `LOCAL` ones."""
+        return self._load(module, self._constant, {}, Instantiation(None))
+
     def _apply(self, setting: Setting) -> None:
         name, home = setting.name.text, self.root
         if setting.module is not None:
             if setting.module not in self.modules.by_name:
                 raise BadConfiguration(f"there is no module `{setting.module}`", setting.name.span, "correct its name")
-            home = self._load(self.modules.by_name[setting.module], self._constant, {}, Instantiation(None))
+            home = self.scope_of(self.modules.by_name[setting.module])
         old = home.find(name) or name
         if is_of_library(old) and (name in home.names or name in BUILT_IN or name in _REPLACEABLE):
             self._check_library_setting(setting, home)
