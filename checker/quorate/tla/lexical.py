@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from bisect import bisect_right
 from collections.abc import Iterator
+from contextlib import suppress
 from itertools import accumulate
 
 from quorate.files import read_bytes, text_of
@@ -72,7 +73,7 @@ def module_starts(source: Source, name: str = r"\w+") -> list[int]:
 
 def separated(source: Source, module: int | None = None) -> Text:
     """The code of a configuration, or of the module at an offset. Raises BadModule if it or a comment does not end."""
-    source = _aligned(source, module)
+    source, module = _aligned(source, module)
     text, places = source.text, Places(source)
     code, comments, done = list[str](), list[Comment](), 0
     for start, end, is_comment in _ignored(text, places, module):
@@ -84,11 +85,11 @@ def separated(source: Source, module: int | None = None) -> Text:
     return Text(source, "".join(code) + text[done:], tuple(comments))
 
 
-def _aligned(source: Source, module: int | None) -> Source:
-    """The file with the columns of TLC's parser, on which the meaning of bulleted lists depends.
+def _aligned(source: Source, module: int | None) -> tuple[Source, int | None]:
+    """The file with the columns of TLC's parser, on which bulleted lists depend, and the module's offset in it.
 
     TLC has a tab stop every eight columns, and counts the units of UTF-16. A string keeps its characters, so blanks
-    after it make up the difference. Elsewhere, a no-break space becomes a space.
+    after it make up the difference. Elsewhere, a no-break space becomes a space. Other modules stay as they are.
     """
     text, parts, done, column = source.text, list[str](), 0, 0
 
@@ -103,14 +104,35 @@ def _aligned(source: Source, module: int | None) -> Source:
         for number, part in enumerate(re.split(f"({string})", stretch)):
             add(part, is_kept=number % 2 == 1)
 
-    for start, end, is_comment in (*_ignored(text, Places(source), module), (len(text), len(text), False)):
-        add_with_strings(text[done:start], STRING)
-        if is_comment and "algorithm" in text[start:end]:
-            add_with_strings(text[start:end], _STRING_IN_COMMENT)
+    def add_prose(stretch: str) -> None:
+        if "algorithm" in stretch:
+            add_with_strings(stretch, _STRING_IN_COMMENT)
         else:
-            add(text[start:end], is_kept=not is_comment)
+            add(stretch, is_kept=False)
+
+    offset = None
+    for start, end, is_comment in _ignored(text, Places(source), module):
+        add_with_strings(text[done:start], STRING)
+        if not is_comment:
+            for first, last in _modules_between(source, start, end):
+                add_prose(text[start:first])
+                add(text[first:last], is_kept=True)
+                start = last
+        add_prose(text[start:end])
+        if offset is None and module is not None:
+            offset = sum(map(len, parts))
         done = end
-    return Source(source.name, "".join(parts))
+    add_with_strings(text[done:], STRING)
+    return Source(source.name, "".join(parts)), offset
+
+
+def _modules_between(source: Source, start: int, end: int) -> Iterator[tuple[int, int]]:
+    """The start and end of each outermost module between two offsets, up to the first that does not end."""
+    text, places = source.text[:end], Places(source)
+    with suppress(BadModule):
+        while header := re.compile(_HEADER).search(text, start):
+            *_, (start, _, _) = _ignored(text, places, header.start())
+            yield header.start(), start
 
 
 def _ignored(text: str, places: Places, module: int | None) -> Iterator[tuple[int, int, bool]]:

@@ -198,7 +198,7 @@ def test_writing_refuses_to_change_more_than_the_translation(body, quorate):
 def test_an_algorithm_that_the_model_does_not_need_is_not_translated(body, library, config, quorate):
     write_model(body, f"{config} INVARIANT Inv", L=library)
     code, output = quorate("check M.tla")
-    assert code == 0 and "2 states" in output and "warning" not in output
+    assert code == 0 and "2 states" in output and ("Q1131" in output) == (library != SKETCH)
     write_model(body, f"{config} INVARIANT Typo", L=library)
     assert "`Typo` is not defined" in quorate("check M.tla")[1]
 
@@ -220,7 +220,7 @@ def test_an_algorithm_whose_variables_another_module_declares_gets_a_warning(bod
 def test_the_nearer_of_two_equal_algorithms_is_checked_and_the_other_gets_a_warning(quorate):
     write_model(f"EXTENDS L\n{ALGORITHM}Inv == x < 2", L=ALGORITHM.replace("7", "1"))
     code, output = quorate("check M.tla")
-    assert code == 1 and "violated: Inv" in output and "the module `M` declares `pc`" in output
+    assert code == 1 and "violated: Inv" in output and "Q1131" in output and "L.tla:3" in output
 
 
 def test_a_constant_with_a_longer_name_is_not_the_default_value(quorate):
@@ -264,7 +264,7 @@ def test_a_model_of_assumptions_needs_no_algorithm(quorate):
 def test_the_algorithms_that_the_model_needs_are_translated(body, library, quorate):
     write_model(body, L=library)
     code, output = quorate("check M.tla")
-    assert code == 1 and "violated: Inv" in output and "warning" not in output
+    assert code == 1 and "violated: Inv" in output and ("warning" in output) == ("while" in library)
 
 
 @pytest.mark.every_commit
@@ -276,6 +276,71 @@ def test_the_algorithms_that_the_model_needs_are_translated(body, library, quora
 def test_no_other_algorithm_is_checked_in_place_of_the_one_that_is_meant(body, quorate):
     write_model(body, K=ALGORITHM.replace("x", "z"), L=ALGORITHM)
     assert quorate("check M.tla")[0] == 2
+
+
+DAMAGED = "(* -- algorithm A \\* the lock\n { variables y = 0; { a: y := 1 } } *)\n"
+
+
+@pytest.mark.every_commit
+@pytest.mark.parametrize("option", ["", "--retranslate"])
+@pytest.mark.parametrize(
+    "body",
+    [
+        f"EXTENDS L\n{ALGORITHM}",
+        f"EXTENDS L\n====\n{ALGORITHM}",
+        f"EXTENDS L\n{DAMAGED}",
+        ALGORITHM + BEGIN + END + USUAL_NAMES,
+        DAMAGED + BEGIN + USUAL_NAMES + END,
+        DAMAGED.replace("algorithm", "algoritm") + BEGIN + USUAL_NAMES + END,
+        f"{DAMAGED}{ALGORITHM}Inv == x < 8",
+        f"{ALGORITHM}Inv == x < 8\n{ALGORITHM.replace('7', '9')}",
+    ],
+    ids=["base", "outside", "damaged", "empty markers", "damaged with markers", "misspelt", "damaged first", "second"],
+)
+def test_all_that_looks_like_an_algorithm_and_is_not_checked_gets_a_warning(body, option, quorate):
+    write_model(body, L=USUAL_NAMES)
+    code, output = quorate(f"check M.tla {option}")
+    assert code == 0 and "Q1131" in output and "warning: the translation in M.tla" in output
+
+
+def test_prose_about_an_algorithm_gets_no_warning(quorate):
+    write_model(f"(* The algorithm sets y := 1 - y, as a sub-algorithm of Algorithm 2. *)\n{USUAL_NAMES}")
+    code, output = quorate("check M.tla")
+    assert code == 0 and "warning" not in output
+
+
+@pytest.mark.every_commit
+@pytest.mark.parametrize("layout", ["{M}{A}", "\t\t{A}{M}", "{M}{K}{A}{L}"])
+def test_tabs_are_expanded_in_an_algorithm_outside_its_module(layout, quorate):
+    condition = "        \\/ x = 0\n        \\/ x = 6\n\t\t/\\ x = 7\n"
+    algorithm = f"--algorithm A {{ variables x = 0; {{ a: if (\n{condition}) {{ x := 1 }} }} }}\n"
+    write_model(f"{BEGIN}{END}Inv == x = 0", K="", L="")
+    modules = {name: Path(f"{name}.tla").read_text() for name in "MKL"}
+    Path("M.tla").write_text(layout.format(A=algorithm, **modules))
+    assert "violated: Inv" in quorate("check M.tla")[1]
+
+
+@pytest.mark.every_commit
+@pytest.mark.parametrize(
+    ("comment", "is_fair"),
+    [
+        (" A PlusCal model. PlusCal options (wf)", True),
+        (" PlusCal, options\n(wf)", True),
+        (" The PlusCal options give fairness. PlusCal options (wf)", False),
+        (" no_PlusCal options (wf)", False),
+        ("PlusCal options (wf)", False),
+    ],
+)
+def test_options_are_found_where_pcal_finds_them(comment, is_fair, quorate):
+    write_model(f"(*{comment} *)\n{ALGORITHM}")
+    assert quorate("pluscal M.tla")[0] == 0 and ("WF_" in Path("M.tla").read_text()) == is_fair
+
+
+def test_a_string_that_is_not_utf8_is_not_written(quorate):
+    write_model(ALGORITHM)
+    Path("M.tla").write_bytes(before := Path("M.tla").read_bytes().replace(b"7", b'"\xe9"'))
+    code, output = quorate("pluscal M.tla")
+    assert code == 2 and "not valid UTF-8" in output and Path("M.tla").read_bytes() == before
 
 
 def test_a_bad_algorithm_is_not_written(quorate):

@@ -21,7 +21,7 @@ from quorate.tla.pluscal.origins import Origins, Position
 from quorate.tla.pluscal.parser import parse_algorithm
 from quorate.tla.pluscal.reading import DEFAULT_VALUE, Reading
 from quorate.tla.pluscal.syntax import Algorithm
-from quorate.tla.pluscal.tokens import read_tokens
+from quorate.tla.pluscal.tokens import Token, read_tokens
 from quorate.tla.pluscal.translator import has_done_step, is_endless, translate
 from quorate.tla.precedence import conflict, misread_prefix
 
@@ -59,9 +59,13 @@ class EmbeddedAlgorithm:
         return module_at(parse_code(self._text.code), (self.markers[0] if self.markers else self.header.line) - 1)
 
     @cached_property
+    def tokens(self) -> list[Token]:
+        """Those up to the end of its comment."""
+        return list(read_tokens(self._text.source, self._offset))
+
+    @property
     def words(self) -> list[str]:
-        """The tokens up to the end of its comment."""
-        return [token.text for token in read_tokens(self._text.source, self._offset)]
+        return [token.text for token in self.tokens]
 
     @cached_property
     def names(self) -> set[str]:

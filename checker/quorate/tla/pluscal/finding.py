@@ -21,6 +21,8 @@ _HEADER = r"--(?:fair|algorithm)"
 """What `pcal` searches for."""
 _MENTION = re.compile(rf"(?P<header>{_HEADER})|(?i:{_HEADER}|\bend\s+algorithm|\balgorithm\s+\w+\s*\{{)")
 _STATEMENT = re.compile(r":=|≔|;\s*(?:\}|end\b)")
+_LOOSE_HEADER = re.compile(rf"{_MENTION.pattern}|(?i:(?<![\w-])(?:--\s*|[-\u2013\u2014])(?:fair\s+)?algorithm\b)")
+_LOOSE_STATEMENT = re.compile(rf"{_STATEMENT.pattern}|(?:\{{|\bbegin\s)\s*\w+:\s*(?:skip|assert|await|while|print)\b")
 _MARKER = re.compile(r"\s*(?:\\\*|\(\*)[\s*]*(BEGIN|END)\s+TRANSLATION")
 
 
@@ -53,15 +55,30 @@ def find_algorithm(text: Text) -> EmbeddedAlgorithm | None:
     return algorithm if chosen.is_in_place or markers or algorithm.has_translation else None
 
 
+def find_lookalikes(text: Text) -> list[Span]:
+    """Return the places of all that looks like an algorithm, whether or not it can be translated.
+
+    These are the valid headers, and statements before them with something like a header. If a module has markers and
+    no valid header, statements are enough.
+    """
+    starts = [mention for mention in _find_mentions(text, has_markers=False) if mention.is_start]
+    end = starts[0].offset if starts else len(text.source.text)
+    statement, header = (
+        next((x for x in pattern.finditer(text.source.text, 0, end) if _is_own_prose(text, x.start())), None)
+        for pattern in (_LOOSE_STATEMENT, _LOOSE_HEADER)
+    )
+    spans = [start.span for start in starts]
+    if statement and (header or (not starts and _find_markers(text))):
+        spans.append(Places(text.source).span(*(header or statement).span()))
+    return spans
+
+
 def _find_mentions(text: Text, *, has_markers: bool) -> Iterator[_Mention]:
     """Yield those outside of code and of other modules. Without markers, only what `pcal` takes for a header counts."""
     source, places = text.source, Places(text.source)
-    module_offsets = range(len(text.code) - len(text.code.lstrip()), len(text.code.rstrip()))
     for match in _MENTION.finditer(source.text):
         offset, span = match.start(), places.span(*match.span())
-        if text.code[offset] != " " or (offset not in module_offsets and _is_in_module(text, offset)):
-            continue
-        if match["header"] or has_markers:
+        if (match["header"] or has_markers) and _is_own_prose(text, offset):
             comment = next((comment for comment in text.comments if _contains(comment.span, span)), None)
             is_start = bool(match["header"]) and is_start_of_algorithm(read_tokens(source, offset + 2))
             is_in_place = bool(comment) and "\\*" not in source.line(span.line)[: span.column - 1]
@@ -90,6 +107,15 @@ def _find_markers(text: Text) -> tuple[int, int] | None:
         elif begin is not None and begin < comment.span.line:
             return begin, comment.span.line
     return None
+
+
+def _is_own_prose(text: Text, offset: int) -> bool:
+    """Whether an offset is outside of code and of other modules."""
+    if text.code[offset] != " ":
+        return False
+    return len(text.code) - len(text.code.lstrip()) <= offset < len(text.code.rstrip()) or not _is_in_module(
+        text, offset
+    )
 
 
 def _is_in_module(text: Text, offset: int) -> bool:

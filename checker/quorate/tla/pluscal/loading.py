@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import re
 from dataclasses import replace
 
 from quorate.tla.lexical import Text
+from quorate.tla.pluscal.mismatch import Mismatch
 from quorate.tla.pluscal.reading import Reading
 
 
@@ -12,15 +14,23 @@ def read_module(text: Text, *, translate: bool = False, retranslate: bool = Fals
     """Compare the translation of a module with its algorithm, or else `translate` the algorithm.
 
     With `retranslate`, the algorithm replaces a translation that is not exactly its own.
+    All else that looks like an algorithm is a mismatch.
     The text has passed `check_nesting`. Raises a Refusal.
     """
-    if "algorithm" not in text.source.text and "TRANSLATION" not in text.source.text:
+    if not re.search(r"(?i:algorithm)|--fair|TRANSLATION", text.source.text):
         return Reading(text)
-    from quorate.tla.pluscal.finding import find_algorithm
+    from quorate.tla.pluscal.finding import find_algorithm, find_lookalikes
 
-    if (algorithm := find_algorithm(text)) is None:
-        return Reading(text)
-    if translate or (retranslate and algorithm.has_translation and not algorithm.is_current):
-        return algorithm.insert_translation()
-    reading = algorithm.compare() if algorithm.has_translation else Reading(text)
-    return reading if algorithm.has_marked_translation else replace(reading, untranslated=algorithm)
+    reading, covered = Reading(text), None
+    if algorithm := find_algorithm(text):
+        if translate or (retranslate and algorithm.has_translation and not algorithm.is_current):
+            reading, covered = algorithm.insert_translation(), algorithm.header
+        else:
+            if algorithm.has_translation:
+                reading, covered = algorithm.compare(), algorithm.header
+            if not algorithm.has_marked_translation:
+                reading = replace(reading, untranslated=algorithm)
+    if reading.mismatch and not reading.mismatch.fairness:
+        return reading
+    unchecked = next((span for span in find_lookalikes(text) if span != covered), None)
+    return replace(reading, mismatch=Mismatch(unchecked, is_unchecked=True)) if unchecked else reading

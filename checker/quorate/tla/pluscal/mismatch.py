@@ -16,7 +16,8 @@ class Mismatch:
 
     `name` is the first definition or variable that differs. If only the `fairness` differs, and is that of this option,
     `pcal` may have had the option on its command line. `error` says why the two cannot be compared.
-    It has a `fix` unless the algorithm is invalid.
+    It has a `fix` unless the algorithm is invalid. Text that `is_unchecked` looks like an algorithm, and no
+    translation was made from it or compared with it.
     """
 
     span: Span
@@ -24,12 +25,13 @@ class Mismatch:
     fairness: FairnessOption | None = None
     error: str = ""
     fix: str | None = None
+    is_unchecked: bool = False
 
     @property
     def summary(self) -> StaleTranslation:
-        kind = (
-            Staleness.OTHER_FAIRNESS if self.fairness else Staleness.NOT_COMPARED if self.error else Staleness.DIFFERS
-        )
+        kind = Staleness.OTHER_FAIRNESS if self.fairness else Staleness.DIFFERS
+        if self.error or self.is_unchecked:
+            kind = Staleness.NOT_COMPARED
         return StaleTranslation(self.span.source.name, kind)
 
     @property
@@ -45,4 +47,10 @@ class Mismatch:
         elif self.error:
             message = f"the translation cannot be compared with its algorithm: {self.error}"
             hint = self.fix or f"correct the algorithm, and run `{command}`"
+        elif self.is_unchecked:
+            message = "this looks like an algorithm, but the model does not use a translation of it"
+            hint = (
+                "to check it, make it the module's only algorithm, in `(* --algorithm Name … *)`, and remove other "
+                "definitions of its `Spec`; or else delete it"
+            )
         return Diagnostic("Q1131", message, self.span, hint, severity=Severity.WARNING)

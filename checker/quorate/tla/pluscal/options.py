@@ -11,7 +11,8 @@ from quorate.support.frozen import frozen
 from quorate.tla.errors import BadAlgorithm
 from quorate.tla.lexical import Places
 
-_STATEMENT = re.compile(r"PlusCal\s+options\s*\(([^()]*)\)")
+_STATEMENT = re.compile(r"(?<!\S)PlusCal(?![^\W\d])\S*\s+options\b(?:\s*\(([^()]*)\))?")
+"""As in `pcal`, a blank must precede it, and only the first `PlusCal options` counts, even if no list follows."""
 _WITHOUT_EFFECT = ("nocfg", "unixEOL", "debug")
 _WITH_VALUE = ("labelRoot", "lineWidth", "version")
 _OTHERS = ("termination", "label", "reportLabels", "noDoneDisjunct")
@@ -39,7 +40,7 @@ class Options:
 def read_options(source: Source) -> Options:
     """Return the options in a file. Raises BadAlgorithm."""
     options, statement = Options(), _STATEMENT.search(source.text)
-    if statement is None:
+    if statement is None or statement[1] is None:
         return options
     words = re.compile(r"[^\s,]+").finditer(source.text, *statement.span(1))
     fairness_options = {option.value: option for option in FairnessOption}

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from typing import Protocol
 
-from quorate.source import Span
 from quorate.support.frozen import frozen
 from quorate.tla.lexical import Text
 from quorate.tla.pluscal.mismatch import Mismatch
@@ -17,15 +16,9 @@ DEFAULT_VALUE = "defaultInitValue"
 class UntranslatedAlgorithm(Protocol):
     """An algorithm without a translation between markers."""
 
-    header: Span
-
     @property
     def names(self) -> set[str]:
         """Those that its translation would declare."""
-
-    @property
-    def has_translation(self) -> bool:
-        """Whether other definitions of the module look like one."""
 
 
 @frozen

@@ -39,6 +39,7 @@ def update_translation(source: Source) -> list[TextChange]:
 
 def _replace_translation(source: Source, algorithm: EmbeddedAlgorithm) -> list[TextChange]:
     parse_reading(algorithm.insert_translation())
+    _check_encoding(algorithm)
     rows, translation = algorithm.replaced_rows(), algorithm.translate().text + "\n"
     if not algorithm.markers:
         translation = f"\\* BEGIN TRANSLATION\n{translation}\\* END TRANSLATION\n"
@@ -47,6 +48,14 @@ def _replace_translation(source: Source, algorithm: EmbeddedAlgorithm) -> list[T
         if checksums := _CHECKSUMS.search(source.line(line)):
             changes.append(TextChange(line, checksums.start() + 1, line, checksums.end() + 1, ""))
     return sorted(changes, key=lambda change: (change.line, change.column))
+
+
+def _check_encoding(algorithm: EmbeddedAlgorithm) -> None:
+    """Raise BadAlgorithm if the translation would have U+FFFD in place of bytes of the algorithm."""
+    for token in algorithm.tokens:
+        if "\ufffd" in token.text:
+            message = "this has a character that is not valid UTF-8, which the translation would lose"
+            raise BadAlgorithm(message, token.span, "save the file as UTF-8, or replace the character")
 
 
 def _check_markers(text: Text) -> None:

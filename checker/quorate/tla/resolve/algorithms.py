@@ -11,7 +11,7 @@ from quorate.source import Diagnostic
 from quorate.tla.configuration import Configuration, Setting, Word
 from quorate.tla.errors import Refusal, UnknownName
 from quorate.tla.modules import Module, Modules
-from quorate.tla.pluscal.comparison import declared_constants, declared_variables
+from quorate.tla.pluscal.comparison import declared_constants
 from quorate.tla.pluscal.mismatch import Mismatch
 from quorate.tla.pluscal.reading import DEFAULT_VALUE
 from quorate.tla.resolve.expressions import Definition, Expr
@@ -128,21 +128,7 @@ def _set_default_value(modules: Modules, config: Configuration) -> None:
 
 
 def relevant_mismatches(modules: Modules, config: Configuration) -> list[Mismatch]:
-    """Return those that can change a result. Fairness can only do so for a `PROPERTY`."""
+    """Return those that can change a result. Fairness needs a `PROPERTY` for that, and an algorithm a behaviour."""
     mismatches = dict.fromkeys(module.mismatch for module in modules.by_name.values() if module.mismatch)
-    relevant = [mismatch for mismatch in mismatches if config.properties or not mismatch.fairness]
-    return [*relevant, *_translations_elsewhere(modules)]
-
-
-def _translations_elsewhere(modules: Modules) -> Iterator[Mismatch]:
-    """Yield one for each untranslated algorithm whose variables another module of an `EXTENDS` closure declares."""
-    for module, algorithm in modules.untranslated.items():
-        if algorithm.has_translation:
-            continue
-        closures = [bases for bases in map(modules.bases, modules.by_name.values()) if module in bases]
-        for other in (other for other in modules.by_name.values() if any(other in bases for bases in closures)):
-            if names := declared_variables(other.node) & algorithm.names:
-                error = f"the module `{other.name}` declares `{min(names)}`, so this algorithm is not checked"
-                fix = "keep an algorithm and its translation in one module, or remove the algorithm that is not used"
-                yield Mismatch(algorithm.header, error=error, fix=fix)
-                break
+    has_behaviour = bool(config.specification or config.init or config.next)
+    return [x for x in mismatches if (config.properties or not x.fairness) and (has_behaviour or not x.is_unchecked)]
