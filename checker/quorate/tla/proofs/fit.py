@@ -5,21 +5,20 @@ from __future__ import annotations
 import re
 from dataclasses import replace
 
+from quorate.tla.direct.assumptions import BRIEF_WORK
 from quorate.tla.errors import BadConfiguration, Unsupported
 from quorate.tla.loading import LoadedModule, deep_calls
 from quorate.tla.request import Request
 from quorate.tla.resolve.model import Model
-
-_WORK_FOR_ASSUMPTION = 100_000
 
 
 def require_fit(saved: Request) -> None:
     """Raises a Refusal if the configuration names what a saved proof cannot see, or falsifies its assumptions."""
     with deep_calls(saved.path):
         try:
-            model = LoadedModule(replace(saved, for_proof=False), work=_WORK_FOR_ASSUMPTION).model
+            model = LoadedModule(replace(saved, for_proof=False), work=BRIEF_WORK).model
         except Unsupported:  # a proof does without some settings that no check accepts
-            model = LoadedModule(replace(saved, for_proof=True), work=_WORK_FOR_ASSUMPTION).model
+            model = LoadedModule(replace(saved, for_proof=True), work=BRIEF_WORK).model
         if names := _hidden_names(model) & {*re.findall(r"\w+", model.config.code)}:
             message = f"`{saved.config_path}` names `{min(names)}`, which `{saved.path}` cannot see"
             raise BadConfiguration(message, None, "remove the `LOCAL` before its definition or its `INSTANCE`")
