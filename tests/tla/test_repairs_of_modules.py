@@ -323,7 +323,7 @@ def save_proof(tmp_path, text, body, options="", bases=""):
 @pytest.mark.parametrize(
     ("settings", "body", "options", "error"),
     [
-        ("Step = 2", "ASSUME N >= 0", "", "names `Step`, which `Saved.tla` cannot see"),
+        ("Step = 2", "ASSUME N >= 0", "", "names `Step`, which `Saved.tla` hides or cannot see"),
         ("Ballot <- Small", r"ASSUME \A b \in Ballot : b <= N", "", "Q1105"),
         ("", "ASSUME N >= 0", "--config other.cfg", "only one `--config`"),
     ],
@@ -332,6 +332,15 @@ def test_a_saved_proof_that_does_not_fit_its_model_is_refused(settings, body, op
     save_proof(tmp_path, STEPS + settings, body, options)
     code, said = quorate("prove Saved.tla")
     assert code == 2 and error in said
+
+
+@pytest.mark.every_commit
+@pytest.mark.parametrize("definition", ["Inv == TRUE", "Next == FALSE"])
+def test_a_saved_proof_cannot_replace_a_definition_of_its_model(definition, quorate, tmp_path):
+    Path("Other.tla").write_text(f"---- MODULE Other ----\n{definition}\n====\n")
+    save_proof(tmp_path, STEPS, "ASSUME N >= 0", bases="Other, ")
+    code, said = quorate("prove Saved.tla")
+    assert code == 2 and "hides or cannot see" in said
 
 
 @pytest.mark.every_commit

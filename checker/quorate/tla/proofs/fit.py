@@ -10,6 +10,7 @@ from quorate.tla.errors import BadConfiguration, Unsupported
 from quorate.tla.loading import LoadedModule, deep_calls
 from quorate.tla.request import Request
 from quorate.tla.resolve.model import Model
+from quorate.tla.resolve.scopes import origin
 
 
 def require_fit(saved: Request) -> None:
@@ -19,12 +20,14 @@ def require_fit(saved: Request) -> None:
             model = LoadedModule(replace(saved, for_proof=False), work=BRIEF_WORK).model
         except Unsupported:  # a proof does without some settings that no check accepts
             model = LoadedModule(replace(saved, for_proof=True), work=BRIEF_WORK).model
-        if names := _hidden_names(model) & {*re.findall(r"\w+", model.config.code)}:
-            message = f"`{saved.config_path}` names `{min(names)}`, which `{saved.path}` cannot see"
-            raise BadConfiguration(message, None, "remove the `LOCAL` before its definition or its `INSTANCE`")
+        for name in re.findall(r"\w+", model.config.code):
+            if _is_hidden(name, model):
+                message = f"`{saved.config_path}` names `{name}`, which `{saved.path}` hides or cannot see"
+                raise BadConfiguration(message, None, "give that name to one definition, and do not make it `LOCAL`")
 
 
-def _hidden_names(model: Model) -> set[str]:
-    """Return the names that the root lacks, although a module that it extends has them."""
-    bases = model.modules.bases(model.modules.root) - {model.modules.root}
-    return {name for base in bases if not base.in_library for name in model.scope_of(base).names} - {*model.root.names}
+def _is_hidden(name: str, model: Model) -> bool:
+    """Whether a module that the root extends has a meaning for a name, and the root has none or another one."""
+    bases = (base for base in model.modules.bases(model.modules.root) if not base.in_library)
+    meanings, own = (model.scope_of(base).find(name) for base in bases), model.root.find(name)
+    return any(each and (not own or origin(each, name) != origin(own, name)) for each in meanings)
