@@ -58,6 +58,8 @@ def result_of(verdict: Verdict) -> str:
     return str(verdict.census.states) if verdict.assurance is Assurance.EXHAUSTIVE else verdict.reason
 
 
-def apart_from_overflow(text: str) -> str:
-    """Return the last line of a proof without its remark on overflow, which each module with a counter gets."""
-    return re.sub(r"(?:; not covered:|,) 32-bit overflow(?!,)|32-bit overflow, ", "", text)
+def without_usual_remarks(text: str) -> str:
+    """Return the last line of a proof without the remarks that each module with a counter or a function gets."""
+    for remark in ("32-bit overflow", "errors in unused values"):
+        text = re.sub(rf"(?:; not covered:|,) {remark}(?!,)|{remark}, ", "", text)
+    return text

@@ -7,7 +7,7 @@ from quorate.tla.request import Request
 
 from tests.fuzz.solvers import solving_here
 from tests.prove.proving import verdict
-from tests.tla.importing import apart_from_overflow, written
+from tests.tla.importing import without_usual_remarks, written
 
 pytestmark = pytest.mark.every_commit
 
@@ -36,6 +36,6 @@ def test_the_last_line_names_what_the_proof_relies_on(init, step, invariant, ass
     path = written(tmp_path, MODULE.format(init, step, invariant, "{1, 2}" if "Ids" in init else "Ids"))
     with solving_here():
         found = verdict(Import(Request(path, is_kept=True)).loaded.spec.source.text)
-    assert apart_from_overflow(answer(found)[0]) == (
+    assert without_usual_remarks(answer(found)[0]) == (
         f"proved, but it assumes {assumed}" if assumed else "proved for every size"
     )

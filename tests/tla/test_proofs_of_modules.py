@@ -17,7 +17,7 @@ from quorate.verdict import Assurance, Status
 
 from tests.catalogue import THOROUGH
 from tests.fuzz.solvers import solving_here
-from tests.tla.importing import apart_from_overflow, direct_verdict_of, models, written
+from tests.tla.importing import direct_verdict_of, models, without_usual_remarks, written
 from tests.tla.random_proofs import INSTANCES, random_module_to_prove
 
 pytestmark = [pytest.mark.slow, pytest.mark.every_commit]
@@ -53,7 +53,7 @@ def quorate(tmp_path, monkeypatch, capfd):
 
 @pytest.mark.parametrize("name", MODELS)
 def test_a_module_is_proved(name, tmp_path):
-    assert apart_from_overflow(answer(proof(tmp_path, MODELS[name].text))[0]) == MODELS[name].result
+    assert without_usual_remarks(answer(proof(tmp_path, MODELS[name].text))[0]) == MODELS[name].result
     assert any(each == name for each, _, _ in MUTANTS)
 
 
@@ -127,7 +127,7 @@ def test_a_small_nat_is_dropped_also_beside_a_local_instance(tmp_path):
     found = proof(
         tmp_path, text + "-- CONSTANT Nat <- Few INVARIANT Inv\n++ Lib\nLOCAL INSTANCE Naturals\nLeast == 1 - 1"
     )
-    assert apart_from_overflow(answer(found)[0]) == "proved for every size; not covered: the setting Nat <- Few"
+    assert without_usual_remarks(answer(found)[0]) == "proved for every size; not covered: the setting Nat <- Few"
 
 
 def test_a_model_value_that_the_types_tell_apart_is_in_the_scope(tmp_path):

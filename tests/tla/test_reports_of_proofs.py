@@ -5,7 +5,7 @@ from quorate.cli import run
 from quorate.tla.loading import LoadedModule
 from quorate.tla.request import Request
 
-from tests.tla.importing import apart_from_overflow, written
+from tests.tla.importing import without_usual_remarks, written
 
 pytestmark = [pytest.mark.slow, pytest.mark.every_commit]
 
@@ -40,11 +40,6 @@ Next == x < 3000 /\ x' = x + 1 /\ y' = y
 Step == IF x = 2900 THEN x' = x + 1 ELSE Next
 Inv == x < 3000 => ENABLED <<Step>>_<<x, y>>
 -- INVARIANT Inv"""
-PRINTS = r"""VARIABLE x
-Init == x = 0
-Next == x < 3000 /\ PrintT(1 \div (2900 - x)) /\ x' = x + 1
-Inv == x >= 0
--- INVARIANT Inv"""
 UNFAIR = r"""VARIABLES x, y
 Init == x = FALSE /\ y = FALSE
 Set == x' = TRUE
@@ -72,7 +67,6 @@ PAIR = "CONSTANTS A, B\nVARIABLE x\nInit == x = 0\nNext == x' = x\n-- INVARIANT 
         (ONCE + "Zero", ["--without=Zero"], "Zero"),
         (ONCE + "CONSTRAINT Bound\nBound == 1 \\div (1 - x) > 0", [], "errors in Bound"),
         (OMITS, [], "whether `Step` gives `y` a value"),
-        (PRINTS, [], "errors in printed values"),
         (UNFAIR, [], "errors in fairness"),
         (UNFAIR.replace("[](~y)", r"\A n \in {} : [](x = n)"), [], "errors in fairness"),
     ],
@@ -85,7 +79,6 @@ PAIR = "CONSTANTS A, B\nVARIABLE x\nInit == x = 0\nNext == x' = x\n-- INVARIANT 
         "without",
         "constraint",
         "omission",
-        "print",
         "fairness",
         "no goal",
     ],
@@ -95,7 +88,7 @@ def test_the_last_line_names_what_the_configuration_violates(text, options, unco
     code, said = quorate("prove", text, *options)
     assert (
         code == 0
-        and f"proved for every size; not covered: {uncovered} what the proof relies on" in apart_from_overflow(said)
+        and f"proved for every size; not covered: {uncovered} what the proof relies on" in without_usual_remarks(said)
     )
 
 
@@ -226,3 +219,33 @@ Inv == x = 17777 => {claim}
     assert quorate("check", text)[0] == 1
     code, said = quorate("prove", text)
     assert code == 0 and "32-bit overflow" in said
+
+
+UNUSED = r"""VARIABLES x, y
+Init == x = 0 /\ y = 0
+Late(bad) == IF x = 3000 THEN bad ELSE 1
+Next == (x < 3000 /\ x' = x + 1 /\ y' = y) \/ (STEP)
+Inv == x >= 0
+-- INVARIANT Inv"""
+
+
+@pytest.mark.compiler
+@pytest.mark.parametrize(
+    "step",
+    [
+        r"y' = <<1>>[Late(2)] /\ x < 3000 /\ x' = x",
+        r"y' = Late(Cardinality(3)) /\ x < 3000 /\ x' = x",
+        r"<<1>>[Late(2)] = 1 /\ \E i \in 1..0 : x' = i /\ y' = y",
+        r"x \in Int \cup {1 \div Late(0)} /\ UNCHANGED <<x, y>>",
+        r"PrintT(1 \div Late(0)) /\ UNCHANGED <<x, y>>",
+    ],
+)
+def test_the_last_line_names_errors_in_unused_values(step, quorate):
+    text = UNUSED.replace("STEP", step)
+    assert quorate("check", text)[0] == 1
+    code, said = quorate("prove", text)
+    assert code == 0 and "not covered: errors in unused values" in said
+
+
+def test_a_module_of_total_operators_has_no_such_errors(quorate):
+    assert "not covered: 32-bit overflow what" in quorate("prove", UNUSED.replace("STEP", "UNCHANGED <<x, y>>"))[1]

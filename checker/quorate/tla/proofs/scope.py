@@ -9,6 +9,7 @@ from quorate.interpret.replay import text
 from quorate.language import ir
 from quorate.tla.loading import ADDED_ASSUMPTION, LoadedModule
 from quorate.tla.modules import Module
+from quorate.tla.proofs.ignored_errors import find_ignored_errors
 from quorate.tla.proofs.printer import ModulePrinter
 from quorate.tla.resolve.model import Model
 from quorate.tla.runs import Runs
@@ -48,7 +49,7 @@ def _uncovered(runs: Runs, module: LoadedModule) -> Iterator[str]:
             yield f"the value that the configuration gives to {setting.name.text}"
     yield from module.dropped_checks
     yield from (f"whether {x.subject} gives `{x.variable}` a value" for x in runs.translation.find_omissions())
-    yield from runs.translation.ignored_errors()
+    yield from find_ignored_errors(runs.translation)
     yield from sorted(runs.translation.left_out & module.claims)
 
 

@@ -12,7 +12,7 @@ from quorate.support.frozen import frozen
 from quorate.tla.configuration import Word
 from quorate.tla.errors import BadConfiguration, Refusal, TooLarge, Unsupported, UnsupportedProperty
 from quorate.tla.resolve.closures import Closure, is_liveness
-from quorate.tla.resolve.expressions import Definition, Expr, Level, Op, reachable_from
+from quorate.tla.resolve.expressions import Level, Op
 from quorate.tla.resolve.model import Model, conjuncts
 from quorate.tla.resolve.omissions import Omission, find_omissions
 from quorate.tla.translate import identifiers, logic, properties
@@ -30,7 +30,7 @@ from quorate.tla.translate.statements import Statement, Verb, nested, writes
 from quorate.tla.translate.temporal import Literal, Mode
 from quorate.tla.translate.terms import TRUE, Term
 from quorate.tla.translate.types import Types
-from quorate.tla.values import PRINTING, Value
+from quorate.tla.values import Value
 
 _MOST_PASSES = 60
 
@@ -87,32 +87,14 @@ class Translation:
 
     def find_omissions(self) -> list[Omission]:
         """Return the actions that may leave out a variable of a subscript."""
-        return [*dict.fromkeys(find_omissions(self._translated_formulas()))]
+        return [*dict.fromkeys(find_omissions(self.translated_formulas()))]
 
-    def ignored_errors(self) -> list[str]:
-        """Return the kinds of errors on which TLC may stop, and which the spec does not have."""
-        reachable = reachable_from([formula.expr for formula in self._translated_formulas()])
-        parts = [each for each in reachable if isinstance(each, Expr)]
-        library_calls = (x for x in parts if isinstance(x.data, Definition) and not x.data.span)
-        prints = any(x.data.name in PRINTING and not (x.args and x.args[0].op is Op.LITERAL) for x in library_calls)
-        kinds = {
-            "errors in printed values": prints,
-            "comparisons of different kinds": bool(self.ty.clashes),
-            "32-bit overflow": any(map(_may_overflow, parts)),
-            "errors in fairness": not self.has_all_fairness and self.has_guarded_properties,
-        }
-        return [words for words, may_occur in kinds.items() if may_occur]
-
-    def _translated_formulas(self) -> list[Closure]:
+    def translated_formulas(self) -> list[Closure]:
         model, config, behaviour = self.model, self.model.config, self.model.behaviour()
         words = (*config.invariants, *config.properties, *config.constraints, *config.action_constraints)
         named = [model.named(word) for word in words if word.text not in self.left_out]
         assumed = behaviour.others if self.fairness or self.has_temporal_assumptions else []
         return [*behaviour.inits, behaviour.next, *assumed, *named]
-
-
-def _may_overflow(e: Expr) -> bool:
-    return e.data != "%" if e.op is Op.ARITHMETIC else e.op is Op.NEGATIVE and e.args[0].op is not Op.LITERAL
 
 
 def translate(model: Model, choices: Choices) -> Translation:
