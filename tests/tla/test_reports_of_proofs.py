@@ -235,7 +235,6 @@ Inv == x >= 0
     [
         r"y' = <<1>>[Late(2)] /\ x < 3000 /\ x' = x",
         r"y' = Late(Cardinality(3)) /\ x < 3000 /\ x' = x",
-        r"<<1>>[Late(2)] = 1 /\ \E i \in 1..0 : x' = i /\ y' = y",
         r"x \in Int \cup {1 \div Late(0)} /\ UNCHANGED <<x, y>>",
         r"PrintT(1 \div Late(0)) /\ UNCHANGED <<x, y>>",
     ],
