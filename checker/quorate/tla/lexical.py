@@ -55,7 +55,7 @@ def read(name: str) -> Source:
 
 
 class Places:
-    """Converts offsets in the text of a source to spans."""
+    """Converts between offsets in the text of a source and its lines and columns."""
 
     def __init__(self, source: Source) -> None:
         self._source = source
@@ -64,6 +64,9 @@ class Places:
     def span(self, start: int, end: int) -> Span:
         first, last = bisect_right(self._starts, start), bisect_right(self._starts, end)
         return Span(self._source, first, start - self._starts[first - 1] + 1, last, end - self._starts[last - 1] + 1)
+
+    def offset(self, line: int, column: int) -> int:
+        return self._starts[line - 1] + column - 1
 
 
 def module_starts(source: Source, name: str = r"\w+") -> list[int]:
@@ -89,7 +92,8 @@ def _aligned(source: Source, module: int | None) -> tuple[Source, int | None]:
     """The file with the columns of TLC's parser, on which bulleted lists depend, and the module's offset in it.
 
     TLC has a tab stop every eight columns, and counts the units of UTF-16. A string keeps its characters, so blanks
-    after it make up the difference. Elsewhere, a no-break space becomes a space. Other modules stay as they are.
+    after it make up the difference, as they do after each other wide character of an algorithm. Outside of strings, a
+    no-break space becomes a space. Other modules stay as they are.
     """
     text, parts, done, column = source.text, list[str](), 0, 0
 
@@ -106,7 +110,7 @@ def _aligned(source: Source, module: int | None) -> tuple[Source, int | None]:
 
     def add_prose(stretch: str) -> None:
         if "algorithm" in stretch:
-            add_with_strings(stretch, _STRING_IN_COMMENT)
+            add_with_strings(stretch, f"{_STRING_IN_COMMENT}|{_WIDE.pattern}")
         else:
             add(stretch, is_kept=False)
 

@@ -303,6 +303,47 @@ def test_all_that_looks_like_an_algorithm_and_is_not_checked_gets_a_warning(body
     assert code == 0 and "Q1131" in output and "warning: the translation in M.tla" in output
 
 
+BRACES = "(* --algorithm U { variable x = 0; process (p = 1) { a: x := 7 } } *)\n"
+
+
+@pytest.mark.every_commit
+@pytest.mark.parametrize(
+    ("algorithm", "rest", "is_dropped"),
+    [
+        (BRACES, "process (q = 2) { b: skip }", True),
+        (BRACES, "}", True),
+        (ALGORITHM, "; fair process q \\in {2} begin b: skip end process", True),
+        (ALGORITHM, "procedure P() begin b: return end procedure", True),
+        (ALGORITHM, "x := 9", True),
+        (BRACES, f"*)\n{DAMAGED}(*", True),
+        (BRACES, "The process follows a procedure for {1, 2}. (* x := 9 *)", False),
+        (ALGORITHM, "*)\n(* The step x := 7 is atomic.", False),
+    ],
+    ids=["process", "brace", "P-syntax", "procedure", "assignment", "damaged later", "prose", "later prose"],
+)
+def test_statements_after_the_end_of_the_algorithm_get_a_warning(algorithm, rest, is_dropped, quorate):
+    write_model(replaced(algorithm, ("*)", f"\n{rest} *)")) + "Inv == x < 8")
+    code, output = quorate("check M.tla")
+    assert code == 0 and ("Q1131" in output) == is_dropped
+
+
+@pytest.mark.every_commit
+@pytest.mark.parametrize(("comment", "width"), [("😀", 2), ("😀a😀", 5), ('"😀" 😀', 7)])
+def test_a_wide_character_has_two_columns_in_an_algorithm(comment, width, quorate):
+    condition = f"(*{comment}*)/\\ x = 1 => x = 2\n{' ' * (width + 4)}/\\ x = 3"
+    write_model(f"(* --algorithm W {{ variables x = 0, r = TRUE; {{ a: r :=\n{condition}\n}} }} *)\nInv == r")
+    assert "violated: Inv" in quorate("check M.tla")[1]
+
+
+@pytest.mark.parametrize("own", ["", "\n", "Mine == 1\n", "\\* my note\n"])
+def test_writing_keeps_the_earlier_file_if_it_replaces_text(own, quorate):
+    write_model(ALGORITHM + BEGIN + own + END)
+    before = Path("M.tla").read_bytes()
+    code, output = quorate("pluscal M.tla")
+    assert code == 0 and ("kept as M.old" in output) == Path("M.old").exists() == bool(own.strip())
+    assert not own.strip() or Path("M.old").read_bytes() == before
+
+
 def test_prose_about_an_algorithm_gets_no_warning(quorate):
     write_model(f"(* The algorithm sets y := 1 - y, as a sub-algorithm of Algorithm 2. *)\n{USUAL_NAMES}")
     code, output = quorate("check M.tla")

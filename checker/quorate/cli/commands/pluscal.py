@@ -22,25 +22,26 @@ from quorate.source import Diagnostic, SpecError, printable
 def command(files: tuple[str, ...], console: Console) -> Exit:
     """Translate the PlusCal in each FILE, and write the result between its BEGIN and END TRANSLATION lines.
 
-    The rest of the file stays as it is, and so does a translation that already agrees with its algorithm. Other
-    commands do not need this: they translate a module without a translation in memory.
+    The rest of the file stays as it is, and so does a translation that already agrees with its algorithm. If text is
+    replaced, the earlier file is kept as NAME.old. Other commands do not need this: they translate a module without a
+    translation in memory.
     """
     errors = list[Diagnostic]()
     for file in files:
         try:
-            is_changed = _translate(file)
+            outcome = _translate(file)
         except SpecError as error:
             console.diagnose(error.diagnostics)
             errors += error.diagnostics
         else:
             if not console.quiet:
-                console.out(f"{printable(file)}: {'translated' if is_changed else 'the translation is current'}")
+                console.out(f"{printable(file)}: {outcome}")
     recommend_page(console, errors)
     return Exit.USAGE if errors else Exit.OK
 
 
-def _translate(file: str) -> bool:
-    """Return whether the file has changed."""
+def _translate(file: str) -> str:
+    """Update the translation in a file, and return what to say about it."""
     from quorate.cli.output.spec_files import changed, require_editable
     from quorate.tla.lexical import read
     from quorate.tla.loading import deep_calls
@@ -51,10 +52,15 @@ def _translate(file: str) -> bool:
     source = read(file)
     with deep_calls(file):
         changes = update_translation(source)
-    if changes:
-        require_editable(file)
-        before = Path(file).read_bytes()
-        if read(file).text != source.text:
-            raise usage("Q0715", f"`{file}` is not written, because it has just changed", "run the command again")
-        save_bytes(changed(before, changes), os.path.realpath(file))
-    return bool(changes)
+    if not changes:
+        return "the translation is current"
+    require_editable(file)
+    before = Path(file).read_bytes()
+    if read(file).text != source.text:
+        raise usage("Q0715", f"`{file}` is not written, because it has just changed", "run the command again")
+    outcome = "translated"
+    if any(line.strip() for change in changes for line in source.lines[change.line - 1 : change.end_line - 1]):
+        save_bytes(before, backup := file.removesuffix(".tla") + ".old")
+        outcome += f"; the earlier file is kept as {printable(backup)}"
+    save_bytes(changed(before, changes), os.path.realpath(file))
+    return outcome

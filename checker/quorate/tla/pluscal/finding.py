@@ -8,14 +8,15 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
+from itertools import islice
 from typing import NamedTuple
 
 from quorate.source import Span
-from quorate.tla.errors import BadAlgorithm
+from quorate.tla.errors import BadAlgorithm, Refusal
 from quorate.tla.lexical import Comment, Places, Text, module_starts
 from quorate.tla.pluscal.embedding import EmbeddedAlgorithm
-from quorate.tla.pluscal.parser import is_start_of_algorithm
-from quorate.tla.pluscal.tokens import read_tokens
+from quorate.tla.pluscal.parser import is_start_of_algorithm, parse_algorithm
+from quorate.tla.pluscal.tokens import Token, read_tokens
 
 _HEADER = r"--(?:fair|algorithm)"
 """What `pcal` searches for."""
@@ -23,6 +24,8 @@ _MENTION = re.compile(rf"(?P<header>{_HEADER})|(?i:{_HEADER}|\bend\s+algorithm|\
 _STATEMENT = re.compile(r":=|≔|;\s*(?:\}|end\b)")
 _LOOSE_HEADER = re.compile(rf"{_MENTION.pattern}|(?i:(?<![\w-])(?:--\s*|[-\u2013\u2014])(?:fair\s+)?algorithm\b)")
 _LOOSE_STATEMENT = re.compile(rf"{_STATEMENT.pattern}|(?:\{{|\bbegin\s)\s*\w+:\s*(?:skip|assert|await|while|print)\b")
+_DROPPED = re.compile(r":=|≔|process (?:\( )?\w+ (?:=|\\in|∈) |procedure \w+ \(")
+"""The start of a statement or a declaration, with a space between its tokens."""
 _MARKER = re.compile(r"\s*(?:\\\*|\(\*)[\s*]*(BEGIN|END)\s+TRANSLATION")
 
 
@@ -58,19 +61,47 @@ def find_algorithm(text: Text) -> EmbeddedAlgorithm | None:
 def find_lookalikes(text: Text) -> list[Span]:
     """Return the places of all that looks like an algorithm, whether or not it can be translated.
 
-    These are the valid headers, and statements before them with something like a header. If a module has markers and
-    no valid header, statements are enough.
+    These are the valid headers, statements that follow the first algorithm in its comment, and statements before or
+    after it with something like a header. If a module has markers and no valid header, statements are enough.
     """
+    source = text.source
     starts = [mention for mention in _find_mentions(text, has_markers=False) if mention.is_start]
-    end = starts[0].offset if starts else len(text.source.text)
+    if not starts:
+        return _find_loose_algorithm(text, 0, len(source.text), needs_header=not _find_markers(text))
+    tokens = list(read_tokens(source, starts[0].offset + 2))
+    try:
+        end = parse_algorithm(tokens).end
+    except Refusal:
+        end = tokens[-1].span
+    places = Places(source)
+    rest = [token for token in tokens if (token.span.line, token.span.column) > (end.line, end.column)]
+    dropped = (span for span in _find_statements(rest) if _is_own_prose(text, places.offset(span.line, span.column)))
+    return [
+        *(start.span for start in starts),
+        *_find_loose_algorithm(text, 0, starts[0].offset),
+        *islice(dropped, 1),
+        *_find_loose_algorithm(text, places.offset(end.end_line, end.end_column), len(source.text)),
+    ]
+
+
+def _find_loose_algorithm(text: Text, start: int, end: int, *, needs_header: bool = True) -> list[Span]:
+    """Return the place of the first text between two offsets that looks like an algorithm, if there is one."""
     statement, header = (
-        next((x for x in pattern.finditer(text.source.text, 0, end) if _is_own_prose(text, x.start())), None)
+        next((x for x in pattern.finditer(text.source.text, start, end) if _is_own_prose(text, x.start())), None)
         for pattern in (_LOOSE_STATEMENT, _LOOSE_HEADER)
     )
-    spans = [start.span for start in starts]
-    if statement and (header or (not starts and _find_markers(text))):
-        spans.append(Places(text.source).span(*(header or statement).span()))
-    return spans
+    if statement and (header or not needs_header):
+        return [Places(text.source).span(*(header or statement).span())]
+    return []
+
+
+def _find_statements(tokens: list[Token]) -> Iterator[Span]:
+    """Yield the places of assignments, processes, procedures, and braces that close nothing."""
+    depth = 0
+    for index, token in enumerate(tokens):
+        depth += (token.text == "{") - (token.text == "}")
+        if depth < 0 or _DROPPED.match(" ".join(each.text for each in tokens[index : index + 5])):
+            yield token.span
 
 
 def _find_mentions(text: Text, *, has_markers: bool) -> Iterator[_Mention]:
