@@ -124,6 +124,8 @@ class _Queries:
         """Whether one of the alternatives is satisfiable in the usual scopes, or with fewer or more elements."""
         if self._has_model(self._checks, *alternatives):
             return True
+        if all(follows(self._plan, facts, t.FALSE) for facts in alternatives):  # other scopes would use up the work
+            return False
         for each in chain(without_slots(self._checks), other_scopes(self._plan, [*chain(*alternatives)])):
             with closing(FiniteCheck(each, _SECONDS, grounding=self._checks[0].grounding)) as check:
                 if self._has_model([check], *alternatives):
