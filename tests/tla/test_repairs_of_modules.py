@@ -350,3 +350,17 @@ def test_a_saved_proof_names_what_it_takes_from_elsewhere(quorate, tmp_path):
     save_proof(tmp_path, STEPS + "Unused = 1", "", "--retranslate", "Shared, ")
     code, said = quorate("prove Saved.tla")
     assert code == 0 and "proved, but it assumes N > 1; not covered: the translation that `--retranslate`" in said
+
+
+@pytest.mark.every_commit
+@pytest.mark.parametrize(("first", "code"), [("aa", 0), ("bb", 1)])
+def test_the_words_of_a_saved_proof_keep_the_order_of_its_model(first, code, quorate, tmp_path):
+    text = rf"""VARIABLE x
+RECURSIVE ToSeq(_)
+ToSeq(S) == IF S = {{}} THEN <<>> ELSE LET e == CHOOSE s \in S : TRUE IN <<e>> \o ToSeq(S \ {{e}})
+Init == x = ToSeq({{"aa", "bb"}})[1]
+Next == UNCHANGED x
+Inv == x = "{first}"
+-- INVARIANT Inv"""
+    save_proof(tmp_path, text, r'Lemmas == \A bb \in {x} : bb # "c"', "--lemma Lemmas")
+    assert quorate("check Main.tla")[0] == quorate("prove Saved.tla")[0] == code

@@ -15,6 +15,7 @@ from quorate.tla.configuration import Configuration, Word, configuration
 from quorate.tla.errors import BadConfiguration, TooLarge
 from quorate.tla.lexical import read
 from quorate.tla.modules import Modules
+from quorate.tla.proofs.saved import proved_module
 from quorate.tla.reference import Evaluator
 from quorate.tla.request import Request
 from quorate.tla.resolve.algorithms import (
@@ -66,7 +67,8 @@ class LoadedModule:
         self._mismatches = relevant_mismatches(modules, config)
         self.stale_translations = tuple(mismatch.summary for mismatch in self._mismatches)
         self.sources = sources_of(modules, config)
-        order = (text_order if request.has_text_order else tlc_order)(modules, config)
+        root = proved_module(request) if request.is_saved else None
+        order = text_order(modules, config) if request.has_text_order else tlc_order(modules, config, root)
         self.dropped_checks = drop_search_sections(config) if request.for_proof else []
         if request.is_saved and request.retranslate:
             self.dropped_checks.append("the translation that `--retranslate` replaces")

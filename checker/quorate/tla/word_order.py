@@ -33,10 +33,15 @@ _LAZY_UNION = re.compile(r"\bUNION\b(?!\s*\{)|\bUNION\s*\{[^:]*(?:\\in\b|∈)|\b
 """A union whose operand is not plainly a list of sets or `{e : x \\in S}`. TLC may not sort its elements."""
 
 
-def tlc_order(modules: Modules, config: Configuration) -> Order:
-    """Return the order of TLC with `-noGenerateSpecTE`, which also knows the ranks without that option."""
-    loader = _Loader(modules)
+def tlc_order(modules: Modules, config: Configuration, root: str | None = None) -> Order:
+    """Return the order of TLC with `-noGenerateSpecTE`, which also knows the ranks without that option.
+
+    If TLC is given another `root`, the words that it does not meet come last.
+    """
+    loader = _Loader(modules, root or modules.root.name)
     ranks = loader.rank_words(config)
+    if root:
+        ranks |= {word: False for word in _Loader(modules, modules.root.name).rank_words(config) if word not in ranks}
     default_ranks = loader.rank_words(config, TRACE_MODULE)
     other_ranks = {
         word: rank for rank, (word, is_known) in enumerate(default_ranks.items(), 1) if is_known and ranks.get(word)
@@ -85,8 +90,8 @@ class _Import(NamedTuple):
 class _Loader:
     """Follows SANY as it loads the files of a model."""
 
-    def __init__(self, modules: Modules) -> None:
-        self._modules, self._root = modules, modules.root.name
+    def __init__(self, modules: Modules, root: str) -> None:
+        self._modules, self._root = modules, root
         self._words: dict[str, ModuleWords] = {}
         self._file_of: dict[str, str] = {}
         self._unknown: set[str] = set()

@@ -60,6 +60,12 @@ def extended_modules(proof: str) -> list[str]:
     return [str(path) for path in paths if path.is_file()]
 
 
+def proved_module(saved: Request) -> str | None:
+    """Return the name of the module that a saved proof is about: that of its configuration, or else its first one."""
+    names = [Path(path).stem for path in extended_modules(saved.path)]
+    return saved.config_path.stem if saved.config_path.stem in names else next(iter(names), None)
+
+
 def with_saved_options(request: Request) -> Request:
     """Return the request with the options in its module, if that is a saved proof. Raises a Refusal for wrong ones."""
     if request.is_saved or not is_saved_proof(request.path):
