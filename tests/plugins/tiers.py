@@ -15,7 +15,7 @@ import pytest
 from tests.plugins.durations import Table, module_of, recorded
 from tests.plugins.rotations import ROTATIONS, rotation, schedule
 
-BUDGET = 48
+BUDGET = 55
 """The recorded CPU seconds of the quick tier. With its installation, it must end within two minutes on two cores."""
 
 ALWAYS_QUICK = "tests/cli/test_every_command.py"
