@@ -246,5 +246,16 @@ def test_the_last_line_names_errors_in_unused_values(step, quorate):
     assert code == 0 and "not covered: errors in unused values" in said
 
 
+@pytest.mark.compiler
+@pytest.mark.parametrize(
+    "value", ['{x, "a"}', r'{x} \cup {"a"}', '{[val |-> x], [val |-> "none"]}', '("a" :> 1) @@ (x :> 1)']
+)
+def test_the_last_line_names_a_collection_of_different_kinds(value, quorate):
+    text = "EXTENDS Integers, TLC\n" + UNUSED.replace("STEP", rf"x = 3000 /\ x' = x /\ y' = {value}")
+    assert quorate("check", text)[0] == 1
+    code, said = quorate("prove", text)
+    assert code == 0 and "not covered: comparisons of different kinds" in said
+
+
 def test_a_module_of_total_operators_has_no_such_errors(quorate):
     assert "not covered: 32-bit overflow what" in quorate("prove", UNUSED.replace("STEP", "UNCHANGED <<x, y>>"))[1]

@@ -7,6 +7,7 @@ evaluates many of these. So a proof excludes such errors only if each operator o
 from __future__ import annotations
 
 from quorate.tla.resolve.expressions import Expr, Op, reachable_from
+from quorate.tla.translate.clashes import has_mixed_collections
 from quorate.tla.translate.translation import Translation
 
 _TOTAL = frozenset({
@@ -25,7 +26,7 @@ def find_ignored_errors(translation: Translation) -> list[str]:
     parts = [each for each in reachable if isinstance(each, Expr)]
     kinds = {
         "errors in fairness": translation.has_guarded_properties and not translation.has_all_fairness,
-        "comparisons of different kinds": bool(translation.ty.clashes),
+        "comparisons of different kinds": bool(translation.ty.clashes) or has_mixed_collections(translation.ty),
         "errors in unused values": translation.ty.has_partial_terms or not all(map(_is_total, parts)),
         "32-bit overflow": any(map(_may_overflow, parts)),
     }

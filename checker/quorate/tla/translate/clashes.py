@@ -66,6 +66,13 @@ def clash_in(ty: Types, among: Term | Closure, item: Term) -> Term:
     return disjunction(clash_in(ty, each, item) for each in among.parts[:count])
 
 
+def has_mixed_collections(ty: Types) -> bool:
+    """Whether some term is a set or a function whose elements or keys may clash with each other."""
+    sets_and_maps = (each for each in ty.of_terms if isinstance(each, SetOf | Map))
+    sorted_types = {each.item if isinstance(each, SetOf) else each.key for each in sets_and_maps}
+    return any(_may_clash(ty, each, each) for each in sorted_types)
+
+
 def for_some(among: Term, test: Callable[[Term], Term]) -> Term:
     return negation(sets.for_all(among, lambda each: negation(test(each)))) if sets.item_type(among) else FALSE
 

@@ -182,6 +182,7 @@ class Types:
         self.refusals: list[Unsupported] = []
         """Those that only count in the last pass, because wider types can remove their cause."""
         self.clashes: dict[Span | None, None] = {}
+        self.of_terms: set[Member] = set()
         self.has_partial_terms = False
         """The comparisons whose operands may be of different kinds."""
         self.inspected_sorts: set[str] = set()
@@ -408,7 +409,7 @@ class Types:
         """Begins a pass."""
         self._table = {key: self._current(type_) for key, type_ in self._table.items()}
         self.changed, self.helpers, self.refusals, self.clashes = False, {}, [], {}
-        self.has_partial_terms = False
+        self.has_partial_terms, self.of_terms = False, set()
 
     def _widen(self, key: Hashable, type_: Type, what: str) -> None:
         old = self._table.get(key, EMPTY)
