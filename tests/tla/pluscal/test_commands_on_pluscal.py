@@ -315,11 +315,22 @@ BRACES = "(* --algorithm U { variable x = 0; process (p = 1) { a: x := 7 } } *)\
         (ALGORITHM, "; fair process q \\in {2} begin b: skip end process", True),
         (ALGORITHM, "procedure P() begin b: return end procedure", True),
         (ALGORITHM, "x := 9", True),
+        (ALGORITHM, "; b: assert x = 5;", True),
         (BRACES, f"*)\n{DAMAGED}(*", True),
         (BRACES, "The process follows a procedure for {1, 2}. (* x := 9 *)", False),
         (ALGORITHM, "*)\n(* The step x := 7 is atomic.", False),
     ],
-    ids=["process", "brace", "P-syntax", "procedure", "assignment", "damaged later", "prose", "later prose"],
+    ids=[
+        "process",
+        "brace",
+        "P-syntax",
+        "procedure",
+        "assignment",
+        "assertion",
+        "damaged later",
+        "prose",
+        "later prose",
+    ],
 )
 def test_statements_after_the_end_of_the_algorithm_get_a_warning(algorithm, rest, is_dropped, quorate):
     write_model(replaced(algorithm, ("*)", f"\n{rest} *)")) + "Inv == x < 8")

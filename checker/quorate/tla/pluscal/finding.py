@@ -24,7 +24,9 @@ _MENTION = re.compile(rf"(?P<header>{_HEADER})|(?i:{_HEADER}|\bend\s+algorithm|\
 _STATEMENT = re.compile(r":=|≔|;\s*(?:\}|end\b)")
 _LOOSE_HEADER = re.compile(rf"{_MENTION.pattern}|(?i:(?<![\w-])(?:--\s*|[-\u2013\u2014])(?:fair\s+)?algorithm\b)")
 _LOOSE_STATEMENT = re.compile(rf"{_STATEMENT.pattern}|(?:\{{|\bbegin\s)\s*\w+:\s*(?:skip|assert|await|while|print)\b")
-_DROPPED = re.compile(r":=|≔|process (?:\( )?\w+ (?:=|\\in|∈) |procedure \w+ \(")
+_DROPPED = re.compile(
+    r":=|≔|process (?:\( )?\w+ (?:=|\\in|∈) |procedure \w+ \(|\w+ : (?:assert|await|when|goto|call|skip)\b"
+)
 """The start of a statement or a declaration, with a space between its tokens."""
 _MARKER = re.compile(r"\s*(?:\\\*|\(\*)[\s*]*(BEGIN|END)\s+TRANSLATION")
 
