@@ -229,7 +229,7 @@ Next == seen' = log[at] /\ at' = at + 1 /\ log' = Append(log, 1)
 Inv == at > 0
 Within == at = Len(log)
 -- INVARIANT Inv"""
-    code, said = quorate("prove Main.tla", text)
+    code, said = quorate("prove Main.tla --no-cache", text)
     assert code == 4 and "Inv invariant proved, but a step may be undefined" in said
     assert quorate("prove Main.tla --lemma Within")[0] == 0
 
