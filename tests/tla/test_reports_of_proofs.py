@@ -257,5 +257,27 @@ def test_the_last_line_names_a_collection_of_different_kinds(value, quorate):
     assert code == 0 and "not covered: comparisons of different kinds" in said
 
 
+@pytest.mark.compiler
+@pytest.mark.parametrize("test", [r'x \in Nat \ {"none"}', r'"a" \notin Nat \cap Int', r'"a" \notin UNION {Nat, {1}}'])
+def test_the_last_line_names_different_kinds_within_an_infinite_set(test, quorate):
+    text = UNUSED.replace("STEP", rf"x = 3000 /\ {test} /\ UNCHANGED <<x, y>>")
+    assert quorate("check", text)[0] == 1
+    code, said = quorate("prove", text)
+    assert code == 0 and "not covered: comparisons of different kinds" in said
+
+
+@pytest.mark.compiler
+def test_the_last_line_names_an_assumption_that_is_not_checked(quorate):
+    text = r"""CONSTANT N
+ASSUME \A k \in Nat : k > 10 => N # k
+VARIABLE x
+Init == x = 0
+Next == x < 3000 /\ x' = x + 1
+Inv == x = 3000 => N # 50
+-- INVARIANT Inv CONSTANT N = 50"""
+    assert quorate("check", text)[0] == 1
+    assert r"proved, but it assumes \A k \in Nat : k > 10 => N # k;" in quorate("prove", text)[1]
+
+
 def test_a_module_of_total_operators_has_no_such_errors(quorate):
     assert "not covered: 32-bit overflow what" in quorate("prove", UNUSED.replace("STEP", "UNCHANGED <<x, y>>"))[1]

@@ -23,11 +23,11 @@ _TOTAL = frozenset({
 def find_ignored_errors(translation: Translation) -> list[str]:
     """Return the words for each kind of error that the module may have."""
     reachable = reachable_from([formula.expr for formula in translation.translated_formulas()])
-    parts = [each for each in reachable if isinstance(each, Expr)]
+    ty, parts = translation.ty, [each for each in reachable if isinstance(each, Expr)]
     kinds = {
         "errors in fairness": translation.has_guarded_properties and not translation.has_all_fairness,
-        "comparisons of different kinds": bool(translation.ty.clashes) or has_mixed_collections(translation.ty),
-        "errors in unused values": translation.ty.has_partial_terms or not all(map(_is_total, parts)),
+        "comparisons of different kinds": bool(ty.clashes) or ty.has_mixed_tests or has_mixed_collections(ty),
+        "errors in unused values": ty.has_partial_terms or not all(map(_is_total, parts)),
         "32-bit overflow": any(map(_may_overflow, parts)),
     }
     return [words for words, may_occur in kinds.items() if may_occur]

@@ -7,6 +7,7 @@ from collections.abc import Iterator
 
 from quorate.interpret.replay import text
 from quorate.language import ir
+from quorate.source import Span
 from quorate.tla.loading import ADDED_ASSUMPTION, LoadedModule
 from quorate.tla.modules import Module
 from quorate.tla.proofs.ignored_errors import find_ignored_errors
@@ -87,15 +88,19 @@ def _assumptions(spec: ir.Spec, runs: Runs, printer: ModulePrinter) -> Iterator[
         yield runs.translation.model.modules.code(span) if span else _setting(clause, printer)
 
 
-def size_limit(of_prover: str, spec: ir.Spec, runs: Runs, printer: ModulePrinter, *, is_saved: bool) -> str:
-    """The limit that the prover has found, with each assumption that is not in the user's own modules."""
+def size_limit(
+    of_prover: str, spec: ir.Spec, runs: Runs, printer: ModulePrinter, module: LoadedModule, *, is_saved: bool
+) -> str:
+    """The limit that the prover has found, with each assumption that is not known to be the user's and true."""
     limit = re.sub("|".join(map(re.escape, _NOTATION)), lambda found: _NOTATION[found[0]], of_prover)
     model, others = runs.translation.model, list[str]()
     modules, own = model.modules, _modules_of_steps(model)
     for clause in (each for each in _assumed(spec) if not _has_phrase(of_prover, text(each.span))):
         if (span := runs.origin(clause.span.line)) is None:
             others += () if _is_distinctness(clause) else [_setting(clause, printer)]
-        elif span.source.name == ADDED_ASSUMPTION or (is_saved and not any(each.contains(span) for each in own)):
+            continue
+        is_added = span.source.name == ADDED_ASSUMPTION or (is_saved and not any(each.contains(span) for each in own))
+        if is_added or any(whole and _shares_line(whole, span) for whole in module.unchecked):
             others += () if _has_phrase(limit, formula := modules.code(span)) else [formula]
     if not others:
         return limit
@@ -108,6 +113,10 @@ def _modules_of_steps(model: Model) -> set[Module]:
     modules, span = model.modules, model.behaviour().next.expr.span
     homes = (each for each in modules.bases(modules.root) - {modules.root} if span and each.contains(span))
     return {base for home in homes for base in modules.bases(home)}
+
+
+def _shares_line(first: Span, second: Span) -> bool:
+    return first.source.name == second.source.name and first.line <= second.end_line and second.line <= first.end_line
 
 
 def _has_phrase(sentence: str, phrase: str) -> bool:

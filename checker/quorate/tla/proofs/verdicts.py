@@ -86,7 +86,7 @@ class ModuleVerdicts:
             obligations=tuple(self.obligation(each, is_real=each.property in real) for each in found.obligations),
             notes=(*self._runs.left_out_notes, *filter(None, map(self._note, found.notes))),
             size_limit=size_limit(
-                found.size_limit, self._spec, self._runs, self.printer, is_saved=self._request.is_saved
+                found.size_limit, self._spec, self._runs, self.printer, self._module, is_saved=self._request.is_saved
             ),
             unconfigured=unconfigured[0] if unconfigured and all(unconfigured) else (),
             graph=found.graph and self._without_domain_lemmas(found.graph),

@@ -34,7 +34,7 @@ _KINDS_OF_IDENTIFIERS: dict[type, type] = {str: Enum, int: Integer}
 
 
 def clash_of(ty: Types, a: Term, b: Term) -> Term:
-    if any(isinstance(each.literal, ModelValue) for each in (a, b)) or not _may_clash(ty, a.type, b.type):
+    if any(isinstance(each.literal, ModelValue) for each in (a, b)) or not may_clash(ty, a.type, b.type):
         return FALSE
 
     def by_members(first: Term, second: Term) -> Term:
@@ -61,7 +61,9 @@ def clash_in(ty: Types, among: Term | Closure, item: Term) -> Term:
     if (following := among.behind()) is not None:
         return clash_in(ty, following, item)
     if kind := _ELEMENTS.get(among.op):
-        return holds_for(ty, item, lambda one: FALSE if _kind(ty, one.type[0]) in (kind, None) else _has_kind(ty, one))
+        return holds_for(
+            ty, item, lambda one: FALSE if kind_of(ty, one.type[0]) in (kind, None) else _has_kind(ty, one)
+        )
     count = {Op.UNION: 2, Op.FILTER: 1, Op.DIFFERENCE: 1}.get(among.op, 0)
     return disjunction(clash_in(ty, each, item) for each in among.parts[:count])
 
@@ -70,14 +72,14 @@ def has_mixed_collections(ty: Types) -> bool:
     """Whether some term is a set or a function whose elements or keys may clash with each other."""
     sets_and_maps = (each for each in ty.of_terms if isinstance(each, SetOf | Map))
     sorted_types = {each.item if isinstance(each, SetOf) else each.key for each in sets_and_maps}
-    return any(_may_clash(ty, each, each) for each in sorted_types)
+    return any(may_clash(ty, each, each) for each in sorted_types)
 
 
 def for_some(among: Term, test: Callable[[Term], Term]) -> Term:
     return negation(sets.for_all(among, lambda each: negation(test(each)))) if sets.item_type(among) else FALSE
 
 
-def _kind(ty: Types, member: Member) -> type | None:
+def kind_of(ty: Types, member: Member) -> type | None:
     """None if it has only model values."""
     if isinstance(member, Sort):
         return _KINDS_OF_IDENTIFIERS.get(type(next(iter(ty.sorts[member.name]), None)))
@@ -92,7 +94,7 @@ def _has_kind(ty: Types, term: Term) -> Term:
     return conjunction(negation(equality(ty, term, logic.atom(ty, x))) for x in atoms if isinstance(x, ModelValue))
 
 
-def _may_clash(ty: Types, first: Type, second: Type) -> bool:
+def may_clash(ty: Types, first: Type, second: Type) -> bool:
     """Unlike a term that compares them, this test joins no types."""
 
     def keys(member: Member) -> Type:
@@ -106,12 +108,12 @@ def _may_clash(ty: Types, first: Type, second: Type) -> bool:
         return (member.value,) if isinstance(member, Map) else components(member)
 
     def of_members(a: Member, b: Member) -> bool:
-        if None in (kinds := {_kind(ty, a), _kind(ty, b)}) or len(kinds) > 1:
+        if None in (kinds := {kind_of(ty, a), kind_of(ty, b)}) or len(kinds) > 1:
             return None not in kinds
         if type(a) is type(b) and isinstance(a, Record | Tuple):
             has_same_keys = a == b if isinstance(a, Record) else len(values(a)) == len(values(b))
-            return has_same_keys and any(map(partial(_may_clash, ty), values(a), values(b)))
-        return _may_clash(ty, keys(a), keys(b)) or any(_may_clash(ty, x, y) for x in values(a) for y in values(b))
+            return has_same_keys and any(map(partial(may_clash, ty), values(a), values(b)))
+        return may_clash(ty, keys(a), keys(b)) or any(may_clash(ty, x, y) for x in values(a) for y in values(b))
 
     return any(of_members(a, b) for a in first for b in second)
 
@@ -121,9 +123,9 @@ def _clash_of_members(ty: Types, a: Term, b: Term) -> Term:
         return disjunction([equality(ty, first, second), clash_of(ty, first, second)])
 
     (one,), (other,) = a.type, b.type
-    if not _may_clash(ty, a.type, b.type):
+    if not may_clash(ty, a.type, b.type):
         return FALSE
-    if _kind(ty, one) != _kind(ty, other):
+    if kind_of(ty, one) != kind_of(ty, other):
         return conjunction([_has_kind(ty, a), _has_kind(ty, b)])
     if isinstance(one, SetOf):
         sizes = equality(ty, sets.size(a), sets.size(b)), logic.comparison(">", sets.size(a), number(0))

@@ -7,6 +7,7 @@ from collections.abc import Callable
 from quorate.tla.resolve.closures import Closure
 from quorate.tla.resolve.expressions import Definition, Level, Op
 from quorate.tla.translate import functions, logic, sets
+from quorate.tla.translate.clashes import kind_of, may_clash
 from quorate.tla.translate.context import Context
 from quorate.tla.translate.definedness import with_operands
 from quorate.tla.translate.logic import conjunction, disjunction, equality
@@ -19,6 +20,7 @@ def member(formulas: Context, item: Term, among: Closure) -> Term:
     ty, definition = formulas.ty, among.expr.data
     if not among.is_unlisted() or not item.type:
         listed = formulas.set(among) if item.type else item
+        ty.has_mixed_tests |= may_clash(ty, item.type, sets.item_type(listed))
         return with_operands(ty, [listed], sets.contains(ty, listed, item))
     if among.op is Op.CALL and isinstance(definition, Definition):
         if formulas.parameters.term(definition):
@@ -107,4 +109,5 @@ def _of_one_kind(formulas: Context, item: Term, among: Closure) -> Term:
             ty.inspect(key)
         case Op.NAT | Op.INT | Op.STRINGS, _:
             ty.inspect(item.type)
+    ty.has_mixed_tests |= kind_of(ty, kind) is not None
     return FALSE
