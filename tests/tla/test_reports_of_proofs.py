@@ -281,3 +281,13 @@ Inv == x = 3000 => N # 50
 
 def test_a_module_of_total_operators_has_no_such_errors(quorate):
     assert "not covered: 32-bit overflow what" in quorate("prove", UNUSED.replace("STEP", "UNCHANGED <<x, y>>"))[1]
+
+
+@pytest.mark.parametrize(("sign", "code"), [(">=", 4), ("<=", 1)])
+def test_the_safety_of_a_property_is_proved_beside_liveness_that_is_false(sign, code, quorate):
+    text = rf"""VARIABLE x
+Init == x = 0
+Next == x < 3 /\ x' = x + 1
+Mixed == <>[](x = 4) /\ [][x' {sign} x]_x
+-- PROPERTY Mixed"""
+    assert quorate("prove", text)[0] == code

@@ -211,12 +211,18 @@ class Comparison:
         def satisfies(parts: Sequence[ir.Property | ir.Liveness]) -> bool:
             return all((start if self._written.properties[p.name].is_initial else lasso).satisfies(p) for p in parts)
 
+        def in_module(name: str) -> bool:
+            """A proof may have only the safety of a property. It must imply the conjuncts that TLC checks as such."""
+            if self._reference.satisfies(name, states, loop_from):
+                return True
+            is_part = name in self._translation.unproved and satisfies(self._of(name))
+            return is_part and all(self._reference.conjuncts(name, states, loop_from, liveness=False))
+
         is_fair = bool(self._spec.liveness) and self._translation.has_all_fairness
         is_fair = is_fair and not self._reference.unfair(states, loop_from)
         for name in (word.text for word in self._config.properties):
             if self._of(name) and (is_fair or not self._translation.has_temporal_assumptions):
-                theirs = partial(self._reference.satisfies, name, states, loop_from)
-                self._agreed(name, run[-1], partial(satisfies, self._of(name)), theirs)
+                self._agreed(name, run[-1], partial(satisfies, self._of(name)), partial(in_module, name))
         if is_fair:
             self._agreed("fairness", run[-1], lambda: lasso.is_fair(self._fair_steps), lambda: True)
 
