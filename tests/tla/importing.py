@@ -59,7 +59,7 @@ def result_of(verdict: Verdict) -> str:
 
 
 def without_usual_remarks(text: str) -> str:
-    """Return the last line of a proof without the remarks that each module with a counter or a function gets."""
+    """Return the last line of a proof without the remarks that each module with a counter gets."""
     for remark in ("32-bit overflow", "errors in unused values"):
         text = re.sub(rf"(?:; not covered:|,) {remark}(?!,)|{remark}, ", "", text)
     return text

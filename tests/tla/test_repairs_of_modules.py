@@ -21,7 +21,7 @@ from quorate.tla.translate.terms import Constant
 from quorate.tla.values import Function, ModelValue
 
 from tests.edits import replaced
-from tests.tla.importing import written
+from tests.tla.importing import without_usual_remarks, written
 
 pytestmark = [pytest.mark.slow, pytest.mark.compiler]
 
@@ -137,7 +137,11 @@ def test_a_saved_proof_keeps_the_options_and_leaves_out_liveness(quorate, capfd)
     (repair,) = json.loads(capfd.readouterr().out)["repairs"]
     assert (repair["file"], repair["assumptions"]) == ("MainProved_two_nodes.tla", ["Checked = TRUE"])
     code, said = quorate("prove MainProved_two_nodes.tla")
-    assert code == 0 and "not proved: Live; not covered: Free" in said and "lemmas Lemmas2, Lemmas" in said
+    assert (
+        code == 0
+        and "not proved: Live; not covered: Free" in without_usual_remarks(said)
+        and "lemmas Lemmas2, Lemmas" in said
+    )
 
 
 def test_a_saved_proof_follows_its_configuration_and_can_grow(quorate):
@@ -167,7 +171,7 @@ def test_reports_for_tools_name_the_assumptions_and_what_is_not_covered(quorate)
     assert quorate("infer Main.tla --write --junit=report.xml --without Low", f"{SEATS} Low\nLow == paid < 9")[0] == 0
     report = Path("report.xml").read_text()
     assert '"assumption" value="it assumes Capacity &gt;= 0"' in report
-    assert '"not covered" value="32-bit overflow, Low"' in report
+    assert '"not covered" value="errors in unused values, 32-bit overflow, Low"' in report
 
 
 @pytest.mark.every_commit

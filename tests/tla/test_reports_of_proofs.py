@@ -96,8 +96,11 @@ def test_the_last_line_names_what_the_configuration_violates(text, options, unco
 @pytest.mark.parametrize(
     ("step", "uncovered"),
     [
-        ("x' = x + 1000000 /\\ y' = y", "32-bit overflow"),
-        ("x' = x + 1 /\\ y' = IF x = 3000 THEN \"done\" ELSE 0", "comparisons of different kinds, 32-bit overflow"),
+        ("x' = x + 1000000 /\\ y' = y", "errors in unused values, 32-bit overflow"),
+        (
+            "x' = x + 1 /\\ y' = IF x = 3000 THEN \"done\" ELSE 0",
+            "comparisons of different kinds, errors in unused values, 32-bit overflow",
+        ),
     ],
 )
 def test_the_last_line_names_the_errors_that_only_tlc_has(step, uncovered, quorate):
@@ -236,6 +239,7 @@ Inv == x >= 0
         r"y' = <<1>>[Late(2)] /\ x < 3000 /\ x' = x",
         r"y' = Late(Cardinality(3)) /\ x < 3000 /\ x' = x",
         r"x \in Int \cup {1 \div Late(0)} /\ UNCHANGED <<x, y>>",
+        r'x = 3000 /\ (y \in Int \/ y > "a") /\ UNCHANGED <<x, y>>',
         r"PrintT(1 \div Late(0)) /\ UNCHANGED <<x, y>>",
     ],
 )
@@ -277,10 +281,6 @@ Inv == x = 3000 => N # 50
 -- INVARIANT Inv CONSTANT N = 50"""
     assert quorate("check", text)[0] == 1
     assert r"proved, but it assumes \A k \in Nat : k > 10 => N # k;" in quorate("prove", text)[1]
-
-
-def test_a_module_of_total_operators_has_no_such_errors(quorate):
-    assert "not covered: 32-bit overflow what" in quorate("prove", UNUSED.replace("STEP", "UNCHANGED <<x, y>>"))[1]
 
 
 @pytest.mark.parametrize(("sign", "code"), [(">=", 4), ("<=", 1)])

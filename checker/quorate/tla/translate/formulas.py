@@ -97,7 +97,6 @@ class Formulas(Context):
             note_operand(self.ty, operator, found.type)
             operands = (self._operands[each] for each in strict_operands(closure.expr) if each in self._operands)
             outer[closure.expr] = found = with_operands(self.ty, operands, found)
-            self.ty.has_partial_terms |= found.can_fail
             self.ty.of_terms.update(found.type)
             return found
         finally:

@@ -87,6 +87,7 @@ def _of_one_kind(formulas: Context, item: Term, among: Closure) -> Term:
             return sets.for_all(item, inside(0))
         case Op.SUBSETS, SetOf():
             whole = formulas.set(parts[0])
+            ty.has_mixed_tests |= may_clash(ty, item.type, whole.type)
             return with_operands(ty, [whole], sets.related(ty, Form.SUBSET, item, whole))
         case Op.SEQUENCES, _ if isinstance(kind, Indexed):
             fits = TRUE if is_sequence(kind) else has_keys(sets.interval(number(1), functions.length(ty, item)))

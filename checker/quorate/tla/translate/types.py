@@ -183,7 +183,7 @@ class Types:
         """Those that only count in the last pass, because wider types can remove their cause."""
         self.clashes: dict[Span | None, None] = {}
         self.of_terms: set[Member] = set()
-        self.has_partial_terms = self.has_mixed_tests = False
+        self.has_mixed_tests = False
         """The comparisons whose operands may be of different kinds."""
         self.inspected_sorts: set[str] = set()
         """Those with an element of which the module asks more than whether it equals another value."""
@@ -409,7 +409,7 @@ class Types:
         """Begins a pass."""
         self._table = {key: self._current(type_) for key, type_ in self._table.items()}
         self.changed, self.helpers, self.refusals, self.clashes = False, {}, [], {}
-        self.has_partial_terms, self.has_mixed_tests, self.of_terms = False, False, set()
+        self.has_mixed_tests, self.of_terms = False, set()
 
     def _widen(self, key: Hashable, type_: Type, what: str) -> None:
         old = self._table.get(key, EMPTY)
