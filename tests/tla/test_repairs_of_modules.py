@@ -92,7 +92,7 @@ def test_infer_assumes_only_what_is_needed_and_does_not_prove_a_mutant(text, ass
 
 def test_a_module_that_needs_no_assumption_gets_none(quorate):
     code, said = quorate("infer Main.tla --write", replaced(SEATS, (r"taken \in 0..Capacity", "taken >= 0")))
-    assert code == 0 and "proved for every size: nothing to add" in said and "assume" not in said
+    assert code == 0 and "proved for every size; nothing to add" in without_usual_remarks(said) and "assume" not in said
     assert not Path("MainProved.tla").exists()
 
 
