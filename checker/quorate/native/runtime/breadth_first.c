@@ -92,17 +92,21 @@ static __attribute__((noinline)) void flush(Worker *w)
     }
 }
 
+HOT void count_step(Worker *w, uint32_t action)
+{
+    w->taken[action] += 1 + TWINS_OF(w);
+    w->steps += 1 + TWINS_OF(w);
+}
+
 HOT void emit_still(Worker *w, uint32_t action)
 {
-    w->taken[action]++;
-    w->steps++;
+    count_step(w, action);
     if (STILL) check_step(w, STILL & sought(w), (const State *)w->state, action, (const State *)w->state);
 }
 
 static void emit(Worker *w, uint32_t action, uint64_t touched, const State *next)
 {
-    w->taken[action]++;
-    w->steps++;
+    count_step(w, action);
     check_step(w, touched & sought(w), (const State *)w->state, action, next);
     if (push_with(w, &((Local *)w->batch)->parts, touched, next, link_of(action, w->parent))) flush(w);
 }
@@ -137,7 +141,8 @@ static inline void expand_state(Worker *w, const State *s)
         keep_finding(w, DEADLOCK, IN_EXPANDED, s, UINT32_MAX, NULL);
     expand_faults(w, s);
     if (w->cuts) check_beyond(w, s);
-    FOR_EACH_BIT(bound, w->cuts) w->bounds[bound]++;
+    FOR_EACH_BIT(bound, w->cuts) w->bounds[bound] += 1 + TWINS_OF(w);
+    if (TWINS_OF(w)) __atomic_store_n(&w->expanded, w->expanded + TWINS_OF(w), __ATOMIC_RELAXED);
 }
 
 static void expand_range(Worker *w, uint64_t first, uint64_t end)

@@ -18,6 +18,7 @@
  *     #define PARTIAL_GOALS 4  // only if some goals may be undefined: their bits. They are checked also after they are found
  *     #define SORTS 2          // only with symmetry: number of permuted sorts, at most MAX_SORTS
  *     #define VIEW_AT 3        // only with a view: its first word in a state
+ *     #define TWINS 1          // only if it sets `twins` and `next_twins` of a worker (search.h)
  *     #define FAIRNESS 1       // only if it calls `fair`
  *     #define WALKS 1          // only if it has `expand_action`, and calls `admits`, `offer`, `accepts` and `begin_step`
  *

@@ -317,7 +317,7 @@ void search_progress(const Search *search, Progress *progress)
         transitions += __atomic_load_n(&search->workers[i].transitions, __ATOMIC_RELAXED);
         expanded += __atomic_load_n(&search->workers[i].expanded, __ATOMIC_RELAXED);
     }
-    progress->states = __atomic_load_n(&search->used, __ATOMIC_RELAXED);
+    progress->states = count_states(search);
     progress->transitions = transitions;
     progress->expanded = expanded;
     progress->bytes = __atomic_load_n(&search->bytes, __ATOMIC_RELAXED);

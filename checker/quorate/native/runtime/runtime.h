@@ -36,7 +36,7 @@ typedef struct {
 
 /* May be read at any time while a search runs. */
 typedef struct {
-    uint64_t states;      /* distinct states stored */
+    uint64_t states;      /* distinct states stored, and their twins (search.h) */
     uint64_t transitions; /* steps taken */
     uint64_t expanded;    /* states whose steps were taken */
     uint64_t bytes;       /* memory in use that grows with the number of states */

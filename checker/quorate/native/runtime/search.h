@@ -99,7 +99,9 @@ struct Worker {
     uint64_t *bounds;
     char *records;       /* a Record for each finding of the current level */
     Pursuit *pursuit;    /* NULL, except while a trace is built */
-    uint64_t transitions, expanded; /* published for `search_progress` */
+    /* With TWINS, a model may store one state in place of several. The others are its twins, and all counts include them. */
+    uint32_t twins, next_twins; /* of the state that is expanded, and of the one that is emitted */
+    uint64_t transitions, expanded, stored_twins; /* published for `search_progress` */
     pthread_t thread;
 } __attribute__((aligned(OWN)));
 
@@ -162,7 +164,7 @@ struct Search {
     uint64_t *witnesses;   /* the least states that show the finding with STOP_TARGET, in order; needs `mutex` */
     uint32_t witness_count;
     uint64_t *samples;     /* needs `mutex` */
-    void (*before_level)(void); /* NULL, or called before each level is expanded; for disk/ */
+    void (*before_level)(void); /* NULL, or called before each level is expanded, while no worker runs */
     Range arena_range, table_range, frontier_ranges[2], segment_range, segment_table_range;
     double start;
     uint64_t bytes;
@@ -183,6 +185,15 @@ static inline double now(void)
     struct timespec t;
     clock_gettime(CLOCK_MONOTONIC, &t);
     return (double)t.tv_sec + 1e-9 * (double)t.tv_nsec;
+}
+
+/* The number of states so far, with the twins of the stored ones. */
+static inline uint64_t count_states(const Search *search)
+{
+    uint64_t states = __atomic_load_n(&search->used, __ATOMIC_RELAXED);
+    for (uint32_t i = 0; i < search->options.threads; i++)
+        states += __atomic_load_n(&search->workers[i].stored_twins, __ATOMIC_RELAXED);
+    return states;
 }
 
 HOT size_t record_bytes(uint32_t words)

@@ -317,7 +317,7 @@ void poll_limits(Search *search)
     double most = search->options.max_seconds;
     if (most > 0 && now() - search->start > most) halt(search, STOPPED_TIME);
     uint64_t states = search->options.max_states, unused = (uint64_t)search->options.threads * (BLOCK + 1); /* at most */
-    if (states && __atomic_load_n(&search->used, __ATOMIC_RELAXED) > states + unused) halt(search, STOPPED_STATES);
+    if (states && count_states(search) > states + unused) halt(search, STOPPED_STATES);
 }
 
 /* The slot of an entry that is in the table. */

@@ -27,6 +27,12 @@ typedef uint32_t Link;
 #define FIRST_COMPARED 0
 #endif
 
+#ifdef TWINS
+#define TWINS_OF(holder) ((holder)->twins)
+#else
+#define TWINS_OF(holder) 0
+#endif
+
 #define ENTRY_BYTES (sizeof(Link) + STORED_BYTES)
 #define INITIAL ACTIONS /* the action in the link of an initial state */
 
@@ -38,6 +44,9 @@ typedef struct {
     uint64_t at;      /* the slot at which the lookup continues */
     uint64_t touched; /* bits of the properties that the step may have changed */
     Link link;
+#ifdef TWINS
+    uint32_t twins;
+#endif
 } Candidate;
 
 HOT uint64_t parent_bits_of(uint64_t hash)
@@ -204,14 +213,14 @@ HOT bool write_entry(Search *search, uint64_t index, const Candidate *c)
 }
 
 /* A state of the new level was reached again. Keep the least link, so that the order of threads does not matter. */
-HOT void lower_link(Worker *w, uint64_t index, Link link)
+HOT void lower_link(Worker *w, uint64_t index, const Candidate *c)
 {
-    Link *at = link_at(w->search, index);
+    Link *at = link_at(w->search, index), link = c->link;
     Link seen = __atomic_load_n(at, __ATOMIC_RELAXED);
     while (link < seen)
         if (EXCHANGE(w->search, at, seen, link, __ATOMIC_RELAXED, __ATOMIC_RELAXED)) {
-            w->discovered[action_of(seen)]--;
-            w->discovered[action_of(link)]++;
+            w->discovered[action_of(seen)] -= 1 + TWINS_OF(c);
+            w->discovered[action_of(link)] += 1 + TWINS_OF(c);
             return;
         }
 }
@@ -232,7 +241,8 @@ HOT bool settle(Worker *w, const Candidate *c)
                 }
             }
             if (EXCHANGE(search, &slots[at], slot, tag | (mine + 1), __ATOMIC_ACQ_REL, __ATOMIC_ACQUIRE)) {
-                w->discovered[action_of(c->link)]++;
+                w->discovered[action_of(c->link)] += 1 + TWINS_OF(c);
+                if (TWINS_OF(c)) __atomic_store_n(&w->stored_twins, w->stored_twins + TWINS_OF(c), __ATOMIC_RELAXED);
                 return true;
             }
         }
@@ -242,7 +252,7 @@ HOT bool settle(Worker *w, const Candidate *c)
                 w->spare = mine;
             }
             /* With a view, the new link may lead to another state than the stored one. */
-            if (!FIRST_COMPARED && index_in(slot) >= search->level_end) lower_link(w, index_in(slot), c->link);
+            if (!FIRST_COMPARED && index_in(slot) >= search->level_end) lower_link(w, index_in(slot), c);
             return false;
         }
     }
@@ -333,6 +343,9 @@ HOT bool push_with(Worker *w, PartMemo *memo UNUSED, uint64_t touched, const Sta
     if (w->state && compare_states(w->state, &c->state) == 0) return false;
 #else
     FOR_EACH_WORD(i, c->state.w[i] = next->w[i]); /* a wider load would wait until the step's writes are complete */
+#endif
+#ifdef TWINS
+    c->twins = w->next_twins;
 #endif
     c->link = link;
     c->touched = touched;

@@ -101,8 +101,9 @@ OPERATION(subset_eq)
 {
     Value a = evaluate_set(m, n->a), b = evaluate_searched_set(m, n, a);
     spend(m, 2 * length_of(a));
-    FOR_EACH_ITEM(item, a) if (!is_element(m, n, b, *item)) return FALSE_VALUE;
-    return TRUE_VALUE;
+    bool is_subset = true;
+    FOR_EACH_ITEM(item, a) if (!(is_subset &= is_element(m, n, b, *item)) && !needs_all_elements(a)) break;
+    return truth(is_subset);
 }
 
 OPERATION(flatten)

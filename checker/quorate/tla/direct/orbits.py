@@ -1,0 +1,206 @@
+"""Finds a symmetry that nobody has declared, and lets a running search store one state of each orbit.
+
+A module names model values and strings only through its constants. Take the permutations that keep each largest
+constant, also those of `Init`. If no operation tells the values apart, they keep each step and each property, and each
+level of the search consists of whole orbits. So the search can begin to merge orbits after any level, and the sizes of
+the orbits add up to the counts of a plain search.
+
+An operation can tell values apart in three ways, and a search that meets one of them is repeated without symmetry:
+
+* The result depends on their order, as with a tie of `CHOOSE`. The evaluator remarks on this.
+* It reads the characters of a string.
+* A loop ends early, before an element for which it is undefined. So loops go on, and any error counts.
+"""
+
+from __future__ import annotations
+
+import ctypes
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from itertools import combinations
+
+from quorate.native.library import Search
+from quorate.support.budget import Stopped
+from quorate.tla.direct.graph import INFINITE, REGISTERS, STATEMENTS, Code, Node
+from quorate.tla.direct.permutations import Permutation, extend_group, rename
+from quorate.tla.direct.runtime import NoValue, Remark, Row, Runtime, type_of
+from quorate.tla.direct.symmetry import is_commutative
+from quorate.tla.errors import Difference
+from quorate.tla.values import Atom, ModelValue, is_same, word
+
+LEAST_STATES = 20_000
+"""A search looks for a symmetry before the first level that follows so many states."""
+_MOST_PERMUTATIONS = 720
+_MOST_ATOMS, _MOST_ATOMS_FOR_DOUBLE_SWAPS = 40, 10
+
+_BLIND_TO_NAMES = frozenset({
+    *REGISTERS, *INFINITE, Code.LITERAL, Code.LIST, Code.UNDEFINED, Code.NOT, Code.AND, Code.OR, Code.OR_OF_ALL,
+    Code.IFF, Code.CASE, Code.EQUAL, Code.SAME, Code.OF_KIND, Code.PERHAPS_OF_KIND, Code.PRIME, Code.ENABLED,
+    Code.ASSIGNED, Code.PLUS, Code.MINUS, Code.TIMES, Code.QUOTIENT, Code.REMAINDER, Code.POWER, Code.LESS,
+    Code.AT_MOST, Code.GREATER, Code.AT_LEAST, Code.RANGE, Code.BETWEEN, Code.SET, Code.CARDINALITY, Code.IN,
+    Code.TUPLES, Code.WITH, Code.WITHOUT, Code.UNION, Code.INTERSECTION, Code.DIFFERENCE, Code.SUBSET_EQ, Code.FLATTEN,
+    Code.SUBSETS, Code.PRODUCT, Code.FUNCTIONS, Code.TUPLE, Code.DOMAIN, Code.RECORD, Code.APPLY, Code.SINGLETON,
+    Code.MERGE, Code.LENGTH, Code.IS_SEQUENCE, Code.HEAD, Code.TAIL, Code.SUBSEQUENCE, Code.APPEND, Code.CONCAT,
+    Code.PRINT, Code.LET, Code.FORALL, Code.FORALL_VALUES, Code.EXISTS, Code.EXISTS_OF_ALL, Code.FILTER, Code.SELECT,
+    Code.IMAGE, Code.FUNCTION, Code.CHOOSE, Code.EXCEPT, Code.FOLD, Code.CALL, Code.ALLOWS, Code.ALL, Code.ANY,
+    Code.BRANCH, Code.GUARD, Code.PICK, Code.BIND, Code.RECUR, Code.ASSIGN, Code.ASSIGN_ANY, Code.KEEP, Code.COMPOSE,
+    Code.LABEL,
+})  # fmt: skip
+"""The operations that tell values apart only in the ways above. `EACH` can assign in the order of its elements."""
+
+
+class Asymmetric(Exception):
+    """A search that has merged orbits must be repeated without symmetry."""
+
+
+class Orbits:
+    """The symmetry of the next search of the loaded model. Keep this object until the search has ended."""
+
+    def __init__(self, runtime: Runtime) -> None:
+        self._runtime = runtime
+        self._operations: set[Node] = set()  # the nodes that are not within constants
+        self._moved: list[Atom] = []
+        self._group: list[Permutation] = []
+        self._failures: list[BaseException] = []
+        self._callback = ctypes.CFUNCTYPE(None)(self._begin_merging)
+        runtime.functions.module_call_after_states(ctypes.c_uint64(LEAST_STATES), self._callback)
+
+    @property
+    def are_merged(self) -> bool:
+        return bool(self._group)
+
+    def require_symmetry(self, *, has_error: bool = False) -> None:
+        """Raise Asymmetric if orbits were merged, and an operation may have told their values apart."""
+        if self._failures:
+            raise self._failures[0]
+        if self.are_merged and (has_error or self._tells_apart(self._moved)):
+            raise Asymmetric
+
+    def describe(self, search: Search) -> str:
+        """Return the note for a search that has merged orbits."""
+        self._runtime.functions.module_stored_states.restype = ctypes.c_uint64
+        stored = self._runtime.functions.module_stored_states(search.handle)
+        images = ({each[number] for each in self._group} for number in range(len(self._moved)))
+        sets = dict.fromkeys(", ".join(_show(x) for x in self._moved if x in each) for each in images)
+        names = " and ".join(f"{{{each}}}" for each in sets)
+        return f"the model is symmetric in {names}, so only {stored:,} states were stored; `--no-symmetry` stores all"
+
+    def connect_run(self, stored: Sequence[Row], is_allowed: Callable[[Row, Row], bool]) -> list[Row]:
+        """Return a run with the last of these states, and with an image of each other one.
+
+        `is_allowed` gets the states after and before a step, and says whether the constraints allow it.
+        """
+        run = [*stored]
+        for number in reversed(range(len(run) - 1)) if self.are_merged else ():
+            run[number] = self._image_before(run[number], run[number + 1], is_allowed)
+        return run
+
+    def _image_before(self, state: Row, target: Row, is_allowed: Callable[[Row, Row], bool]) -> Row:
+        """Return an image of a state that has a step to the target."""
+        runtime, orbit = self._runtime, self._runtime.packed(target)
+        successors = dict.fromkeys(each.values for each in runtime.successors(state))
+        for successor in sorted(successors, key=lambda each: each != target):  # the last step may leave the constraints
+            if runtime.packed(successor) == orbit and (is_same(successor, target) or is_allowed(successor, state)):
+                for images in (dict(zip(self._moved, each, strict=True)) for each in self._group):
+                    if all(is_same(rename(x, images), y) for x, y in zip(successor, target, strict=True)):
+                        return tuple(rename(each, images) for each in state)
+        raise Difference("a run of the search with symmetry has no image in the module")
+
+    # --- finding the group --------------------------------------------------------------------------
+
+    def _begin_merging(self) -> None:
+        """Find a group, and hand it to the search. The search calls this between two levels, and ignores exceptions."""
+        try:
+            atoms, group = self._find_group()
+            if len(group) > 1:
+                self._runtime.permute(atoms, group)
+                self._runtime.functions.module_merge_orbits()
+                moved = [number for number, atom in enumerate(atoms) if any(x[number] != atom for x in group)]
+                self._moved = [atoms[number] for number in moved]
+                self._group = [tuple(each[number] for number in moved) for each in group]
+        except (NoValue, Stopped):
+            pass
+        except BaseException as failure:
+            self._failures.append(failure)
+
+    def _find_group(self) -> tuple[list[Atom], list[Permutation]]:
+        """Return some atoms, and a group of their permutations that keep all constants. It begins with the identity."""
+        constants = self._find_constants()
+        named = {each.detail for each in constants if each.code is Code.LITERAL}
+        atoms = [each for each in self._atoms_of_steps() if each not in named]
+        atoms = [each for each in atoms if isinstance(each, ModelValue)] if self._tells_apart(atoms) else atoms
+        atoms = atoms[:_MOST_ATOMS]
+        group = [(*atoms,)]
+        if len(atoms) < 2 or self._tells_apart(atoms):
+            return atoms, group
+        swaps, generators = [*_list_swaps(atoms)], list[Permutation]()
+        for each in self._runtime.select_symmetries(atoms, swaps, [*constants.values()]) if swaps else ():
+            if each not in group:
+                generators.append(each)
+                if (larger := extend_group(group, generators, _MOST_PERMUTATIONS)) is None:
+                    break
+                group = larger
+        return atoms, group
+
+    def _find_constants(self) -> dict[Node, int]:
+        """Return the words of the largest constants. One that the search has not needed yet counts by its parts."""
+        runtime, found, todo = self._runtime, dict[Node, int](), [self._runtime.nodes[0]]
+        while todo:
+            if (n := todo.pop()) in found or n in self._operations:
+                continue
+            is_constant = not n.reads and n.code not in STATEMENTS and n.code is not Code.LIST
+            if is_constant and (known := runtime.word_of_constant(n, evaluates=_is_enumeration(n))):
+                found[n] = known
+                continue
+            self._operations.add(n)
+            todo += runtime.parts_of(n)
+            if n.code in (Code.RECORD, Code.PRODUCT):  # their parts are in the order of the fields
+                todo += n.parts[0].parts
+        return found
+
+    def _atoms_of_steps(self) -> list[Atom]:
+        """Return the model values and strings that can get into a state, the model values first."""
+        seen = dict.fromkeys(todo := [*self._runtime.parts_of(self._runtime.nodes[0])[:2]])
+        for n in todo:
+            todo += (new := [each for each in dict.fromkeys(self._runtime.parts_of(n)) if each not in seen])
+            seen |= dict.fromkeys(new)
+        literals = {n.detail for n in seen if n.code is Code.LITERAL and isinstance(n.detail, ModelValue | str)}
+        return [each for each in self._runtime.atoms if each in literals]
+
+    def _tells_apart(self, atoms: Iterable[Atom]) -> bool:
+        """Whether an operation of the search so far may have depended on the order or the names of these values."""
+        if self._runtime.has_read_text and any(isinstance(each, str) for each in atoms):
+            return True
+        return any(n.code not in _BLIND_TO_NAMES for n in self._operations) or any(
+            Remark.CLASH in found or (n in self._operations and _depends_on_order(n, found))
+            for n, found in self._runtime.remarks()
+        )
+
+
+def _depends_on_order(n: Node, remarks: Remark) -> bool:
+    """Whether a result may depend on the order of a set. A fold of Booleans can end before an undefined element."""
+    if Remark.ORDER in remarks and (not is_commutative(n) or n.parts[-1].code in (Code.AND, Code.OR)):
+        return True
+    return Remark.TIE in remarks
+
+
+def _is_enumeration(n: Node) -> bool:
+    """Whether a node is a set that lists its elements, as in a configuration."""
+    return n.code is Code.SET and all(each.code is Code.LITERAL or _is_enumeration(each) for each in n.parts)
+
+
+def _list_swaps(atoms: Sequence[Atom]) -> Iterator[Permutation]:
+    """Yield the permutations that swap two atoms of one kind, and then those with two such swaps, as for a grid."""
+    pairs = [(a, b) for b in atoms for a in atoms[: atoms.index(b)] if _kind_of(a) == _kind_of(b)]
+    doubles = combinations(pairs, 2) if len(atoms) <= _MOST_ATOMS_FOR_DOUBLE_SWAPS else ()
+    for swapped in (*zip(pairs), *doubles):
+        images = {old: new for a, b in swapped for old, new in ((a, b), (b, a))}
+        if len(images) == 2 * len(swapped):
+            yield tuple(images.get(each, each) for each in atoms)
+
+
+def _kind_of(atom: Atom) -> int | None:
+    return type_of(atom) if isinstance(atom, ModelValue) else None
+
+
+def _show(atom: Atom) -> str:
+    return f'"{atom}"' if isinstance(atom, str) else word(atom)

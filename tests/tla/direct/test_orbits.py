@@ -1,0 +1,152 @@
+"""A search that finds a symmetry has the results and the counts of a plain one."""
+
+from collections import Counter
+from dataclasses import replace
+
+import pytest
+from quorate.search.problem import Options
+from quorate.tla.direct import orbits
+from quorate.tla.direct.check import DirectCheck
+from quorate.tla.request import Request
+
+from tests.catalogue import THOROUGH
+from tests.tla.direct.symmetric_modules import random_symmetric_module
+from tests.tla.importing import direct_verdict_of, result_of, written
+
+pytestmark = [pytest.mark.compiler, pytest.mark.every_commit]
+
+_ALL = Options(threads=2, stop_at_first=False, ends_early=False)
+
+
+@pytest.fixture(autouse=True)
+def _from_the_first_level(monkeypatch):
+    monkeypatch.setattr(orbits, "LEAST_STATES", 0)
+
+
+def note_of(verdict):
+    return next((each for each in verdict.notes if "is symmetric in" in each), "")
+
+
+def summary(verdict):
+    census = verdict.census
+    results = [(each.name, each.status, each.trace and len(each.trace.steps)) for each in verdict.properties]
+    taken, new = [each.taken for each in census.actions], sum(each.discovered for each in census.actions)
+    return results, census.states, census.transitions, census.depth, census.frontier, census.bounds, taken, new
+
+
+def compared(path, options=_ALL):
+    check, plain_check = DirectCheck(Request(path)), DirectCheck(Request(path))
+    verdict, plain = check.verdict(options), plain_check.verdict(replace(options, symmetry=False))
+    assert [each.code for each in check.warnings] == [each.code for each in plain_check.warnings]
+    assert summary(verdict) == summary(plain) and not note_of(plain) and not verdict.assumes_view
+    return verdict
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("first", range(0, 600 if THOROUGH else 30, 30))
+def test_random_modules_have_the_results_of_a_plain_search(first, tmp_path, monkeypatch):
+    kinds = Counter()
+    for seed in range(first, first + 30):
+        monkeypatch.setattr(orbits, "LEAST_STATES", [0, 3, 20][seed % 3])
+        verdict = compared(written(tmp_path, random_symmetric_module(seed)), replace(_ALL, depth=[None, 5][seed % 2]))
+        kinds[bool(note_of(verdict)), bool(verdict.violations)] += 1
+    assert kinds[True, True] and kinds[True, False] and kinds[False, False] + kinds[False, True]
+
+
+COUNTERS = r"""EXTENDS Integers, Sequences, FiniteSets, FiniteSetsExt, TLC
+CONSTANTS S, Rows
+VARIABLE f
+Init == f = [s \in S |-> 0]
+Next == \E s \in S : f[s] < 2 /\ f' = [f EXCEPT ![s] = @ + 1] /\ ({guard})
+Inv == {invariant}
+-- INVARIANT Inv CONSTANTS {constants}"""
+
+
+def counters(directory, invariant="TRUE", guard="TRUE", constants="S = {a, b, c} Rows = {}"):
+    return written(directory, COUNTERS.format(invariant=invariant, guard=guard, constants=constants))
+
+
+@pytest.mark.parametrize(
+    ("constants", "invariant", "found"),
+    [
+        ("S = {a, b, c} Rows = {}", "TRUE", "{a, b, c}, so only 10 states"),
+        ('S = {"a", "b", "c"} Rows = {}', "TRUE", '{"a", "b", "c"}, so only 10 states'),
+        ('S = {"a", "b", "c"} Rows = {}', 'f["a"] < 3', '{"b", "c"}, so only 18 states'),
+        ('S = {"a", "b", "c"} Rows = {}', r"[a |-> f, b |-> 1][CHOOSE s \in S : TRUE] = f", ""),
+        ("S = {a, b, c} Rows = {}", r"f[CHOOSE s \in S : TRUE] < 3", ""),
+        ("S = {a, b, c, d} Rows = {{a, b}, {c, d}}", r"\A r \in Rows : \A s \in r : f[s] < 3", "{a, b, c, d}"),
+        ("S = {a, b, c} Rows = {}", r"FoldSet(LAMBDA s, n : n + f[s], 0, S) < 7", "{a, b, c}"),
+        (
+            "S = {a, b, c} Rows = {}",
+            r"(CHOOSE r \in {[id |-> s, n |-> f[s] \div 9] : s \in S} : TRUE).n = 0",
+            "{a, b, c}",
+        ),
+    ],
+)
+def test_the_note_names_the_values_that_no_constant_tells_apart(constants, invariant, found, tmp_path):
+    note = note_of(compared(counters(tmp_path, invariant, constants=constants)))
+    assert f"is symmetric in {found}" in note if found else "b, c}" in note or not note
+
+
+_LATE = r"Cardinality({s \in S : f[s] > 0}) < 2 \/ "
+"""So a search has begun to merge orbits when it meets the rest of an invariant."""
+
+
+@pytest.mark.parametrize("value", ["0", "2"])
+@pytest.mark.parametrize("letter", ["1", "2", "3"])
+@pytest.mark.parametrize(
+    "invariant",
+    [
+        r"f[CHOOSE s \in S : f[s] < 3] # VALUE",
+        r"(CHOOSE r \in {[id |-> s, n |-> f[s]] : s \in S} : TRUE).n # VALUE",
+        r"FoldSet(LAMBDA s, n : f[s], 0, S) # VALUE",
+        r"\A s \in S : Len(s) = LETTER => f[s] # VALUE",
+        r"\A s \in S : Len(ToString(s)) = LETTER + 2 => f[s] # VALUE",
+    ],
+)
+def test_a_late_operation_that_tells_values_apart_ends_the_reduction(invariant, letter, value, tmp_path):
+    text = invariant.replace("VALUE", value).replace("LETTER", letter)
+    verdict = compared(counters(tmp_path, _LATE + text, constants='S = {"a", "bb", "ccc"} Rows = {}'))
+    assert result_of(verdict) == "violated" and not note_of(verdict)
+
+
+@pytest.mark.parametrize("odd", ["1", "2"])
+@pytest.mark.parametrize(
+    ("guard", "invariant"),
+    [
+        ("TRUE", r"\E s \in S : <<TRUE>>[Key(s)]"),
+        ("TRUE", r"~\A s \in S : <<FALSE>>[Key(s)]"),
+        ("TRUE", r"ENABLED (\E s \in S : <<TRUE>>[Key(s)] /\ f' = f)"),
+        ("TRUE", r"FoldSet(LAMBDA s, r : r \/ <<TRUE>>[Key(s)], FALSE, S)"),
+        (r"\E s2 \in S : <<TRUE>>[Key(s2)] /\ f' # f", "TRUE"),
+    ],
+)
+def test_a_loop_that_ends_early_hides_no_error(guard, invariant, odd, tmp_path):
+    key = rf"LET Key(k) == IF f[k] = {odd} /\ {{f[o] : o \in S}} = 0..2 THEN 2 ELSE 1 IN "
+    assert result_of(compared(counters(tmp_path, key + invariant, key + guard))).endswith("error")
+
+
+@pytest.mark.parametrize("odd", ["1", "2"])
+def test_a_test_of_membership_that_ends_early_hides_no_warning(odd, tmp_path):
+    entry = rf"IF f[s] = {odd} /\ {{f[o] : o \in S}} = 0..2 THEN TRUE ELSE -1"
+    verdict = compared(counters(tmp_path, rf"[s \in S |-> {entry}] \notin [S -> Nat]"))
+    assert result_of(verdict) == "27" and not note_of(verdict)
+
+
+def test_a_limit_counts_the_states_that_are_not_stored(tmp_path):
+    path = counters(tmp_path, constants="S = {a, b, c, d, e, f1, g, h, i, j} Rows = {}")
+    verdict = direct_verdict_of(path, Options(threads=1, states=5000))
+    assert note_of(verdict) and 5000 < verdict.census.states < 3**10 and verdict.census.frontier
+
+
+def test_all_states_are_stored_for_a_dump(tmp_path):
+    kept = []
+    verdict = DirectCheck(Request(counters(tmp_path))).verdict(Options(threads=1), keep=kept.append)
+    assert not note_of(verdict) and len({*kept[0].rows}) == 27
+
+
+@pytest.mark.parametrize(("field", "is_assumed"), [("n", False), ("id", True)])
+def test_a_tie_matters_only_if_the_entry_that_is_read_differs(field, is_assumed, tmp_path):
+    invariant = rf"(CHOOSE r \in {{[id |-> s, n |-> f[s] \div 9] : s \in S}} : TRUE).{field} # Rows"
+    path = counters(tmp_path, invariant + "\nSwaps == Permutations(S)", constants="S = {a, b} Rows = x SYMMETRY Swaps")
+    assert direct_verdict_of(path).assumes_view is is_assumed
