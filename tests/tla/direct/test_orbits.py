@@ -150,3 +150,44 @@ def test_a_tie_matters_only_if_the_entry_that_is_read_differs(field, is_assumed,
     invariant = rf"(CHOOSE r \in {{[id |-> s, n |-> f[s] \div 9] : s \in S}} : TRUE).{field} # Rows"
     path = counters(tmp_path, invariant + "\nSwaps == Permutations(S)", constants="S = {a, b} Rows = x SYMMETRY Swaps")
     assert direct_verdict_of(path).assumes_view is is_assumed
+
+
+@pytest.mark.parametrize("order", ["-2000000000, 2000000000, 2000000001", "2000000000, 2000000001, -2000000000"])
+@pytest.mark.parametrize("fold", ["n + W[f[s] + 1], 0", "n * <<0, 70000, 70000>>[f[s] + 1], 1"])
+def test_a_fold_that_overflows_in_some_order_is_an_error(fold, order, tmp_path):
+    invariant = rf"LET W == <<{order}>> IN {{f[s] : s \in S}} = 0..2 => FoldSet(LAMBDA s, n : {fold}, S) # 1"
+    assert result_of(compared(counters(tmp_path, invariant))) != "27"
+
+
+@pytest.mark.parametrize("invariant", ["TRUE", r"\E s \in S : f[s] < 2"])
+def test_a_loop_may_end_early_in_the_levels_before_the_orbits(invariant, tmp_path, monkeypatch):
+    monkeypatch.setattr(orbits, "LEAST_STATES", 3)
+    guard = r"ENABLED (\E m \in {<<0, s>>, <<1, s>>} : m[1] = 0 \/ 6 \div Cardinality({o \in S : f[o] > 0}) > 1)"
+    assert note_of(compared(counters(tmp_path, invariant, guard)))
+
+
+@pytest.mark.parametrize("odd", ["0", "1", "2"])
+@pytest.mark.parametrize(
+    "other",
+    [
+        r'[s \in S |-> IF f[s] = ODD THEN "x" ELSE 7] # f',
+        r'f # f \/ f \notin {[s \in S |-> IF f[s] = ODD THEN "x" ELSE 7]}',
+    ],
+)
+def test_a_comparison_that_ends_early_hides_no_warning(other, odd, tmp_path):
+    verdict = compared(counters(tmp_path, r"{f[s] : s \in S} = 0..2 => (" + other.replace("ODD", odd) + ")"))
+    assert not note_of(verdict)
+
+
+def test_a_constant_that_is_never_used_gets_no_warning(tmp_path):
+    assert note_of(compared(counters(tmp_path, r'\A s \in S : f[s] > 5 => f[s] \in {1, "x"}')))
+
+
+def test_a_search_that_becomes_far_slower_gives_up_the_symmetry(tmp_path):
+    plan = r"Plan(<<f>>, S \X (1..4))"
+    text = COUNTERS.format(invariant=plan, guard="TRUE", constants="S = {a, b, c} Rows = {}")
+    definition = (
+        "RECURSIVE Plan(_, _)\nPlan(done, left) == left = {} \\/ \\E j \\in left : Plan(Append(done, j), left \\ {j})\n"
+    )
+    verdict = compared(written(tmp_path, text.replace("Init ==", definition + "Init ==")))
+    assert result_of(verdict) == "27" and not note_of(verdict)

@@ -5,11 +5,12 @@ constant, also those of `Init`. If no operation tells the values apart, they kee
 level of the search consists of whole orbits. So the search can begin to merge orbits after any level, and the sizes of
 the orbits add up to the counts of a plain search.
 
-An operation can tell values apart in three ways, and a search that meets one of them is repeated without symmetry:
+An operation can tell values apart in these ways, and a search that meets one of them is repeated without symmetry:
 
-* The result depends on their order, as with a tie of `CHOOSE`. The evaluator remarks on this.
+* The result depends on their order, as with a tie of `CHOOSE`, or a sum that may overflow. The evaluator notes this.
 * It reads the characters of a string.
 * A loop ends early, before an element for which it is undefined. So loops go on, and any error counts.
+* A comparison ends early, before values of different kinds. So comparisons go on too, and any clash counts.
 """
 
 from __future__ import annotations
@@ -30,6 +31,8 @@ from quorate.tla.values import Atom, ModelValue, is_same, word
 LEAST_STATES = 20_000
 """A search looks for a symmetry before the first level that follows so many states."""
 _MOST_PERMUTATIONS = 720
+_SLOWDOWN, _LEAST_WORK_PER_STATE, _SPARE_WORK = 10, 1000, 100_000_000
+"""Loops that go on can take exponential time. So a search gives up its symmetry if it becomes so much slower."""
 _MOST_ATOMS, _MOST_ATOMS_FOR_DOUBLE_SWAPS = 40, 10
 
 _BLIND_TO_NAMES = frozenset({
@@ -46,6 +49,8 @@ _BLIND_TO_NAMES = frozenset({
     Code.LABEL,
 })  # fmt: skip
 """The operations that tell values apart only in the ways above. `EACH` can assign in the order of its elements."""
+_SAFE_IN_ANY_ORDER = frozenset({Code.PLUS, Code.UNION, Code.INTERSECTION})
+"""A fold of Booleans can end before an undefined element, and a product can overflow before it meets a zero."""
 
 
 class Asymmetric(Exception):
@@ -60,9 +65,12 @@ class Orbits:
         self._operations: set[Node] = set()  # the nodes that are not within constants
         self._moved: list[Atom] = []
         self._group: list[Permutation] = []
+        self._is_moved = b""  # the search reads it
         self._failures: list[BaseException] = []
         self._callback = ctypes.CFUNCTYPE(None)(self._begin_merging)
-        runtime.functions.module_call_after_states(ctypes.c_uint64(LEAST_STATES), self._callback)
+        self._c, self._work_per_state = runtime.functions, 0
+        self._c.module_stored_states.restype = self._c.module_work.restype = ctypes.c_uint64
+        self._c.module_call_after_states(ctypes.c_uint64(LEAST_STATES), self._callback)
 
     @property
     def are_merged(self) -> bool:
@@ -75,10 +83,14 @@ class Orbits:
         if self.are_merged and (has_error or self._tells_apart(self._moved)):
             raise Asymmetric
 
+    def require_gain(self, states: int) -> None:
+        """Raise Asymmetric if a search with so many states has done far more work than a plain one would have."""
+        if self.are_merged and self._c.module_work() > _SPARE_WORK + _SLOWDOWN * self._work_per_state * states:
+            raise Asymmetric
+
     def describe(self, search: Search) -> str:
         """Return the note for a search that has merged orbits."""
-        self._runtime.functions.module_stored_states.restype = ctypes.c_uint64
-        stored = self._runtime.functions.module_stored_states(search.handle)
+        stored = self._c.module_stored_states(search.handle)
         images = ({each[number] for each in self._group} for number in range(len(self._moved)))
         sets = dict.fromkeys(", ".join(_show(x) for x in self._moved if x in each) for each in images)
         names = " and ".join(f"{{{each}}}" for each in sets)
@@ -91,15 +103,17 @@ class Orbits:
         """
         run = [*stored]
         for number in reversed(range(len(run) - 1)) if self.are_merged else ():
-            run[number] = self._image_before(run[number], run[number + 1], is_allowed)
+            run[number] = self._image_before(run[number], run[number + 1], is_allowed, is_last=number + 2 == len(run))
         return run
 
-    def _image_before(self, state: Row, target: Row, is_allowed: Callable[[Row, Row], bool]) -> Row:
+    def _image_before(self, state: Row, target: Row, is_allowed: Callable[[Row, Row], bool], *, is_last: bool) -> Row:
         """Return an image of a state that has a step to the target."""
         runtime, orbit = self._runtime, self._runtime.packed(target)
-        successors = dict.fromkeys(each.values for each in runtime.successors(state))
-        for successor in sorted(successors, key=lambda each: each != target):  # the last step may leave the constraints
-            if runtime.packed(successor) == orbit and (is_same(successor, target) or is_allowed(successor, state)):
+        successors = [each.values for each in runtime.successors(state)]
+        if is_last and any(is_same(each, target) for each in successors):  # this step may leave the constraints
+            return state
+        for successor in successors:
+            if runtime.packed(successor) == orbit and is_allowed(successor, state):
                 for images in (dict(zip(self._moved, each, strict=True)) for each in self._group):
                     if all(is_same(rename(x, images), y) for x, y in zip(successor, target, strict=True)):
                         return tuple(rename(each, images) for each in state)
@@ -113,9 +127,12 @@ class Orbits:
             atoms, group = self._find_group()
             if len(group) > 1:
                 self._runtime.permute(atoms, group)
-                self._runtime.functions.module_merge_orbits()
                 moved = [number for number, atom in enumerate(atoms) if any(x[number] != atom for x in group)]
                 self._moved = [atoms[number] for number in moved]
+                self._is_moved = bytes([False, *(each in self._moved for each in self._runtime.atoms)])
+                done = self._c.module_work() // self._c.module_stored_states(None)
+                self._work_per_state = max(done, _LEAST_WORK_PER_STATE)
+                self._c.module_merge_orbits(self._is_moved)
                 self._group = [tuple(each[number] for number in moved) for each in group]
         except (NoValue, Stopped):
             pass
@@ -148,7 +165,7 @@ class Orbits:
             if (n := todo.pop()) in found or n in self._operations:
                 continue
             is_constant = not n.reads and n.code not in STATEMENTS and n.code is not Code.LIST
-            if is_constant and (known := runtime.word_of_constant(n, evaluates=_is_enumeration(n))):
+            if is_constant and (known := runtime.word_of_constant(n, evaluates=_shape_of(n) is not None)):
                 found[n] = known
                 continue
             self._operations.add(n)
@@ -168,7 +185,8 @@ class Orbits:
 
     def _tells_apart(self, atoms: Iterable[Atom]) -> bool:
         """Whether an operation of the search so far may have depended on the order or the names of these values."""
-        if self._runtime.has_read_text and any(isinstance(each, str) for each in atoms):
+        has_strings = any(isinstance(each, str) for each in atoms)
+        if self._c.module_depends_on_order() or (has_strings and self._c.module_has_read_text()):
             return True
         return any(n.code not in _BLIND_TO_NAMES for n in self._operations) or any(
             Remark.CLASH in found or (n in self._operations and _depends_on_order(n, found))
@@ -177,15 +195,18 @@ class Orbits:
 
 
 def _depends_on_order(n: Node, remarks: Remark) -> bool:
-    """Whether a result may depend on the order of a set. A fold of Booleans can end before an undefined element."""
-    if Remark.ORDER in remarks and (not is_commutative(n) or n.parts[-1].code in (Code.AND, Code.OR)):
+    """Whether a result or an error may depend on the order of a set."""
+    if Remark.ORDER in remarks and (not is_commutative(n) or n.parts[-1].code not in _SAFE_IN_ANY_ORDER):
         return True
     return Remark.TIE in remarks
 
 
-def _is_enumeration(n: Node) -> bool:
-    """Whether a node is a set that lists its elements, as in a configuration."""
-    return n.code is Code.SET and all(each.code is Code.LITERAL or _is_enumeration(each) for each in n.parts)
+def _shape_of(n: Node) -> tuple[int, int | None] | None:
+    """Return the depth and the kind of atoms of a set that lists similar elements, as in a configuration, or None."""
+    if n.code is Code.LITERAL and isinstance(n.detail, ModelValue | str):
+        return 0, _kind_of(n.detail)
+    shapes = {*map(_shape_of, n.parts)} if n.code is Code.SET else set()
+    return (shape[0] + 1, shape[1]) if len(shapes) == 1 and (shape := shapes.pop()) else None
 
 
 def _list_swaps(atoms: Sequence[Atom]) -> Iterator[Permutation]:

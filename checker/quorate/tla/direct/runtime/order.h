@@ -6,7 +6,7 @@
 #ifndef TLA_ORDER_H
 #define TLA_ORDER_H
 
-#include "machine.h"
+#include "reordering.h"
 
 typedef enum { MODEL_KIND, STRING_KIND, BOOLEAN_KIND, NUMBER_KIND, SET_KIND, FUNCTION_KIND } Kind; /* as in graph.py */
 
@@ -65,6 +65,18 @@ static int compare_different(Machine *m, Value a, Value b);
 
 HOT int compare(Machine *m, Value a, Value b) { return a == b ? 0 : compare_different(m, a, b); }
 
+/* Compares the later items of two sets or functions of one size, which can decide in a symmetric state, and clash. */
+static __attribute__((noinline)) void compare_all_items(Machine *m, Value a, Value b)
+{
+    const Value *x = items_of(a), *y = items_of(b), *x_end = x + length_of(a), *y_end = y + length_of(b);
+    check_depth(m);
+    while (x < x_end && y < y_end) {
+        int order = compare(m, *x, *y);
+        x += order <= 0 || form_of(a) == FUNCTION;
+        y += order >= 0 || form_of(a) == FUNCTION;
+    }
+}
+
 static int compare_different(Machine *m, Value a, Value b)
 {
     for (;;) {
@@ -72,6 +84,8 @@ static int compare_different(Machine *m, Value a, Value b)
             const Value *x = items_of(a), *y = items_of(b);
             uint32_t length = length_of(a);
             uint32_t i = form_of(a) == FUNCTION && x[length] != y[length] ? length : first_difference(x, y, length);
+            if (reordering.is_on && i < length && form_of(a) != SEQUENCE && needs_all_elements(m, form_of(a) == SET ? a : x[length]))
+                compare_all_items(m, a, b);
             a = x[i];
             b = y[i];
             continue;

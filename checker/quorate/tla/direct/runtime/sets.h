@@ -102,7 +102,7 @@ OPERATION(subset_eq)
     Value a = evaluate_set(m, n->a), b = evaluate_searched_set(m, n, a);
     spend(m, 2 * length_of(a));
     bool is_subset = true;
-    FOR_EACH_ITEM(item, a) if (!(is_subset &= is_element(m, n, b, *item)) && !needs_all_elements(a)) break;
+    FOR_EACH_ITEM(item, a) if (!(is_subset &= is_element(m, n, b, *item)) && !needs_all_elements(m, a)) break;
     return truth(is_subset);
 }
 
