@@ -183,7 +183,8 @@ def test_a_constant_that_is_never_used_gets_no_warning(tmp_path):
     assert note_of(compared(counters(tmp_path, r'\A s \in S : f[s] > 5 => f[s] \in {1, "x"}')))
 
 
-def test_a_search_that_becomes_far_slower_gives_up_the_symmetry(tmp_path):
+def test_a_search_that_becomes_far_slower_gives_up_the_symmetry(tmp_path, monkeypatch):
+    monkeypatch.setattr(orbits, "_SPARE_WORK", 1_000_000)
     plan = r"Plan(<<f>>, S \X (1..4))"
     text = COUNTERS.format(invariant=plan, guard="TRUE", constants="S = {a, b, c} Rows = {}")
     definition = (
