@@ -128,6 +128,10 @@ class ModuleHunter(Hunter):
         self.taken = self.discovered = (0,) * walker.actions
         self._has_ended = False
 
+    def run(self) -> End:
+        with self.walker.runtime.accelerator.running():
+            return super().run()
+
     def prepare(self) -> None:
         free = self.options.budget.memory_left
         self.share_memory(free // 2)

@@ -45,12 +45,14 @@ class Sampler:
             for state in islice(self._reference.initial_states(), _MOST_INITIAL):
                 self._check_arrival(runtime, search, claims, [(*state.values(), *[1] * self._system.has_level)])
         samples = sorted(search.results.samples(), key=lambda each: each.depth)
+        runtime.accelerator.adopt()  # after a search on disk
         with self._limited():
             for each in self._chance.sample(samples, len(samples)):
                 row = search.unpack(each.packed)
                 successors = [*dict.fromkeys(self._replay.successors(row))]
                 if {*successors} != {step.values for step in runtime.successors(row)}:
                     raise Difference(f"the search has other steps than the module in a state at depth {each.depth}")
+                runtime.compare_generated_steps(runtime.words_in(runtime.packed(row)))
                 for after in self._chance.sample(successors, min(len(successors), _MOST_STEPS)):
                     self._check_arrival(runtime, search, claims, [row, after])
 

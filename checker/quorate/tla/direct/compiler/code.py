@@ -1,0 +1,186 @@
+"""Functions of C with forward jumps, which know the terms that are computed on each way to a line."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Hashable, Iterable, Iterator
+from contextlib import contextmanager
+from itertools import count
+from typing import TypeAlias
+
+
+class Word(str):
+    """C for a value, which costs next to nothing and does not change."""
+
+    __slots__ = ()
+
+
+class Local(Word):
+    __slots__ = ()
+
+
+class Register(Word):
+    """Code that changes the register of a variable restores it before any other code reads this word."""
+
+    __slots__ = ()
+
+    @staticmethod
+    def at(number: int) -> Register:
+        return Register(f"r[{number}]")
+
+
+class Immediate(Word):
+    __slots__ = ()
+
+    @staticmethod
+    def of(word: int) -> Immediate:
+        return Immediate(f"{word}u")
+
+    @property
+    def word(self) -> int:
+        return int(self[:-1])
+
+
+NO_VALUE = Immediate.of(0)
+
+Env: TypeAlias = "dict[int, Word]"
+"""The value of each register that has one."""
+
+_Known: TypeAlias = "dict[Hashable, Word]"
+
+
+class Function:
+    """A function that is being written. Lines that nothing reaches are dropped."""
+
+    def __init__(self) -> None:
+        self.lines: list[str] = []
+        self.known: _Known = {}
+        self.is_reached = True
+        self._declarations: list[str] = []
+        self._arriving: dict[str, _Known] = {}
+        self._numbers = count(1)
+
+    def add(self, *lines: str) -> None:
+        if self.is_reached:
+            self.lines += lines
+
+    def end(self, line: str) -> None:
+        """Add a line that does not go on to the next one."""
+        self.add(line)
+        self.is_reached = False
+
+    def local(self, value: str = "0", kind: str = "Value ") -> Local:
+        name = Local(f"t{next(self._numbers)}")
+        if self.is_reached:
+            self._declarations.append(f"{kind}{name};")
+            self.lines.append(f"{name} = {value};")
+        return name
+
+    def require(self, condition: str) -> None:
+        """Make the evaluation undefined unless a condition on words is true."""
+        if condition not in self.known:
+            self.add(f"if (RARE(!({condition}))) fail(m);")
+            self.known[condition] = NO_VALUE
+
+    def fail(self) -> Word:
+        """Make the evaluation undefined, and return a word for the lines that are then dropped."""
+        self.end("fail(m);")
+        return NO_VALUE
+
+    def label(self) -> str:
+        return f"l{next(self._numbers)}"
+
+    def jump(self, label: str, condition: str | None = None) -> None:
+        if self.is_reached:
+            self._arrive(label)
+            self.add(f"if ({condition}) goto {label};" if condition else f"goto {label};")
+            self.is_reached = condition is not None
+
+    def place(self, label: str) -> None:
+        if label in self._arriving:
+            if self.is_reached:
+                self._arrive(label)
+            self.known, self.is_reached = self._arriving.pop(label), True
+            self.add(f"{label}:;")
+
+    def _arrive(self, label: str) -> None:
+        other = self._arriving.get(label)
+        self._arriving[label] = {**self.known} if other is None else dict(other.items() & self.known.items())
+
+    @contextmanager
+    def block(self) -> Iterator[str]:
+        """Yield the label of the end of a block."""
+        yield (end := self.label())
+        self.place(end)
+
+    @contextmanager
+    def loop(self, over: Word) -> Iterator[Local]:
+        """Repeat a block for each item of a stored value, and yield the item."""
+        at = self.local(f"ITEMS({over})", "const Value *")
+        end, again = self.local(f"{at} + LENGTH({over})", "const Value *"), self.label()
+        self.add(f"{again}: UNUSED;")
+        with self.block() as done:
+            self.jump(done, f"{at} == {end}")
+            self.add("SPEND(2);")
+            yield self.local(f"*{at}++")
+            self.end(f"goto {again};")
+
+    def text(self, head: str) -> str:
+        lines = ["Value *const r UNUSED = m->registers;", " ".join(self._declarations), *self.lines]
+        return "\n".join([head, "{", *(f"    {each}" for each in lines if each), "}"])
+
+
+class Unit:
+    """The functions of a file, each after those that it calls. `watch` gets the number of lines so far, and may raise."""
+
+    def __init__(self, watch: Callable[[int], None]) -> None:
+        self.texts: list[str] = []
+        self.function = Function()
+        self._names: dict[Hashable, str] = {}
+        self._watch, self._lines = watch, 0
+
+    def name_for(self, key: Hashable) -> tuple[str, bool]:
+        """Return the name of the function for a key, and whether it still has to be defined."""
+        is_new = key not in self._names
+        return self._names.setdefault(key, f"f{len(self._names)}"), is_new
+
+    @contextmanager
+    def defining(self, head: str) -> Iterator[Function]:
+        """A block in which `function` is a new one."""
+        outer, self.function = self.function, Function()
+        yield self.function
+        self.report()
+        self._lines += len(self.function.lines)
+        self.texts.append(self.function.text(head))
+        self.function = outer
+
+    def report(self) -> None:
+        self._watch(self._lines + len(self.function.lines))
+
+
+class Parameters:
+    """The words that a caller passes to a function. The function reads registers by itself."""
+
+    def __init__(self) -> None:
+        self._arguments: list[Word] = []
+
+    def passing(self, env: Env, registers: Iterable[int]) -> Env:
+        """Return some registers of a caller as the function sees them."""
+        return {k: self._passing(env[k]) for k in registers if k in env}
+
+    def _passing(self, word: Word) -> Word:
+        if isinstance(word, Register):
+            return word
+        self._arguments.append(word)
+        return Local(f"p{len(self._arguments)}")
+
+    @property
+    def declared(self) -> str:
+        return "".join(f", Value p{i + 1} UNUSED" for i in range(len(self._arguments)))
+
+    @property
+    def names(self) -> str:
+        return "".join(f", p{i + 1}" for i in range(len(self._arguments)))
+
+    @property
+    def arguments(self) -> str:
+        return "".join(f", {each}" for each in self._arguments)
