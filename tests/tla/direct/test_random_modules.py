@@ -2,6 +2,8 @@
 
 import pytest
 from quorate.search.problem import Options
+from quorate.tla.direct import acceleration
+from quorate.tla.direct.acceleration import Timing
 from quorate.tla.errors import TooLarge
 from quorate.tla.loading import LoadedModule, deep_calls
 from quorate.tla.request import Request
@@ -25,10 +27,19 @@ def levels_of(reference):
         level = {row: each for each in after if (row := (*each.values(),)) not in seen}
 
 
-@pytest.mark.parametrize("first", range(0, 240 if THOROUGH else 30, 30))
-def test_states_and_violations_are_those_of_the_reference(first, tmp_path):
+def batches(size, thorough, generated):
+    """Seeds for the evaluator, and for generated code from the first state. In CI, that gets fewer."""
+    whole = [range(first, first + size) for first in range(0, thorough if THOROUGH else size, size)]
+    cases = [(Timing.NEVER, each) for each in whole]
+    cases += ((Timing.AT_ONCE, each) for each in (whole[:8] if THOROUGH else [range(generated)]))
+    return [pytest.param(timing, seeds, id=f"{timing.name.lower()}-{seeds[0]}") for timing, seeds in cases]
+
+
+@pytest.mark.parametrize(("timing", "seeds"), batches(30, 240, generated=8))
+def test_states_and_violations_are_those_of_the_reference(timing, seeds, tmp_path, monkeypatch):
+    monkeypatch.setattr(acceleration, "TIMING", timing)
     depths = set()
-    for seed in range(first, first + 30):
+    for seed in seeds:
         path = written(tmp_path, random_module(seed))
         verdict, reference = direct_verdict_of(path, _ALL), LoadedModule(Request(path)).reference
         with deep_calls(path):
@@ -50,11 +61,12 @@ def lassos_of(reference, longest):
             runs += [[*run, {"x": value}]] * (len(run) < longest)
 
 
-@pytest.mark.parametrize("first", range(0, 2000 if THOROUGH else 40, 40))
-def test_a_temporal_property_that_holds_has_no_short_counterexample(first, tmp_path):
+@pytest.mark.parametrize(("timing", "seeds"), batches(40, 2000, generated=6))
+def test_a_temporal_property_that_holds_has_no_short_counterexample(timing, seeds, tmp_path, monkeypatch):
     """The check itself replays each violation."""
+    monkeypatch.setattr(acceleration, "TIMING", timing)
     statuses = []
-    for seed in range(first, first + 40):
+    for seed in seeds:
         path = written(tmp_path, random_temporal_module(seed))
         try:
             verdict, reference = direct_verdict_of(path, _ALL), LoadedModule(Request(path)).reference
@@ -64,4 +76,4 @@ def test_a_temporal_property_that_holds_has_no_short_counterexample(first, tmp_p
         statuses.append(status := verdict.properties[0].status)
         for run, start in lassos_of(reference, 6) if status is Status.HOLDS else ():
             assert reference.unfair(run, start) or reference.satisfies("P", run, start), (seed, run, start)
-    assert {*statuses} == {Status.HOLDS, Status.VIOLATED} and len(statuses) > 35
+    assert {*statuses} == {Status.HOLDS, Status.VIOLATED} and len(statuses) > len(seeds) * 7 // 8

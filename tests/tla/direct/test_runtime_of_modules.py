@@ -22,8 +22,10 @@ from pathlib import Path
 from quorate.hunt.rounds import Hunt
 from quorate.search.engine import Unavailable
 from quorate.search.problem import Options
+from quorate.tla.direct import acceleration
 from quorate.tla.direct.check import DirectCheck
 from quorate.tla.request import Request
+from tests.tla.direct.test_generated_code import MAILBOX_STATES, MAILBOXES
 from tests.tla.importing import direct_verdict_of, models, result_of, written
 
 del os.environ["LD_PRELOAD"]
@@ -32,6 +34,9 @@ for model in (*models(), *models("direct/constructs.txt")):
         assert result_of(direct_verdict_of(written(Path(directory), model.text))) == model.result, model.name
         with suppress(Unavailable):
             DirectCheck(Request(written(Path(directory), model.text))).hunt(Hunt(0, 2, 200), Options(threads=1))
+acceleration.TIMING = acceleration.Timing.AT_ONCE
+with tempfile.TemporaryDirectory() as directory:
+    assert result_of(direct_verdict_of(written(Path(directory), MAILBOXES))) == MAILBOX_STATES
 print("clean")
 """
 _THREADS = """
@@ -40,9 +45,10 @@ from pathlib import Path
 from quorate.native.disk import merging
 from quorate.native.disk.storage import Storage
 from quorate.search.problem import Options
-from quorate.tla.direct import disk
+from quorate.tla.direct import acceleration, disk
 from quorate.tla.direct.check import DirectCheck
 from quorate.tla.request import Request
+from tests.tla.direct.test_generated_code import verdict_after_swap
 from tests.tla.importing import direct_verdict_of, result_of
 
 del os.environ["LD_PRELOAD"]
@@ -51,6 +57,9 @@ if sys.argv[2:]:
     disk.BRIEF_STATES, merging.SMALLEST_TASK = 1, 16
     verdict = DirectCheck(Request(sys.argv[1])).verdict(Options(threads=3), storage=Storage(Path(sys.argv[2])))
     assert verdict.census.states == 31 * 32 * 33 // 6 and verdict.notes
+else:
+    acceleration.repays = lambda *_: True
+    assert verdict_after_swap(Path(sys.argv[1]).parent, threads=3).cut == "interrupted"
 """
 _GROWING = r"""CONSTANT Node
 VARIABLES log, seen

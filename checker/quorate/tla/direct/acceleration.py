@@ -11,9 +11,11 @@ from collections import defaultdict
 from collections.abc import Callable, Iterator
 from contextlib import closing, contextmanager, suppress
 from enum import Enum, auto
+from functools import partial
 from pathlib import Path
 
 from quorate.native.build import BuildError, Compilation, Work, build, cache_store, kept
+from quorate.native.engine import QUICK
 from quorate.native.kernels import including
 from quorate.support.budget import Stopwatch
 from quorate.support.digests import digest, source_digest
@@ -29,14 +31,12 @@ class Timing(Enum):
 
 
 TIMING = Timing.IF_IT_PAYS
-LEVEL = "-O1"
-"""More optimisation takes twice as long, and gains nothing."""
 
 HEADER = SOURCE.with_name("generated.h")
 LEAST_SECONDS = 1.8
 """Of a search, before anything is compiled."""
 
-_SECONDS_TO_START, _SECONDS_PER_NODE, _SECONDS_PER_LINE = 0.1, 0.001, 0.0002  # estimates for the compiler
+_SECONDS_TO_START, _SECONDS_PER_NODE, _SECONDS_PER_LINE = 0.1, 0.002, 0.00025  # estimates for the compiler
 _SAVED_SHARE = 0.5  # of the time of a search
 _MOST_LINES = 200_000  # the compiler would need about a gigabyte
 _POLL_SECONDS = 0.05
@@ -72,12 +72,13 @@ class Accelerator:
             from quorate.tla.direct.compiler.entries import write_source
 
             source = write_source(image, evaluator.atoms, lambda _: None)
-            self._install(image, _libraries.setdefault(_key_of(image, evaluator.atoms), build(_work_for(source))))
+            _libraries[_key_of(image, evaluator.atoms)] = library = build(_work_for(source))
+            evaluator.install(image, library)
         if TIMING is not Timing.IF_IT_PAYS or image is None or evaluator.has_generated_code:
             yield
             return
         job = _Job(image, evaluator.atoms, share_left, self._seconds)
-        thread = threading.Thread(target=lambda: self._install(image, job.run()), daemon=True)
+        thread = threading.Thread(target=job.run, args=[partial(evaluator.install, image)], daemon=True)
         try:
             with suppress(RuntimeError):  # the system allows no further thread
                 thread.start()
@@ -89,12 +90,11 @@ class Accelerator:
 
     def adopt(self) -> None:
         """Install the code for the loaded model, if another evaluator of this process has used some."""
-        if _libraries and TIMING is not Timing.NEVER and (image := self._evaluator.image) is not None:
-            self._install(image, _libraries.get(_key_of(image, self._evaluator.atoms)))
-
-    def _install(self, image: Image, library: ctypes.CDLL | None) -> None:
-        if library is not None:
-            self._evaluator.install(image, library)
+        evaluator, image = self._evaluator, self._evaluator.image
+        if not _libraries or TIMING is Timing.NEVER or image is None:
+            return
+        if (library := _libraries.get(_key_of(image, evaluator.atoms))) is not None:
+            evaluator.install(image, library)
 
 
 class _Job:
@@ -104,20 +104,25 @@ class _Job:
         self._image, self._atoms, self._share_left, self._earlier = image, atoms, share_left, seconds
         self._clock, self._is_running = Stopwatch(), threading.Lock()  # an interrupt can leave an `Event` locked
         self._is_running.acquire()
+        self._has_ended, self._installing = False, threading.Lock()
 
     def end(self) -> None:
-        """Make `run` return soon, and stop its compiler."""
+        """Make `run` stop its compiler, and return soon. From now on it installs nothing."""
+        with self._installing:
+            self._has_ended = True
         self._is_running.release()
 
-    def run(self) -> ctypes.CDLL | None:
+    def run(self, install: Callable[[ctypes.CDLL], None]) -> None:
         with suppress(_Abandoned, BuildError, OSError, MemoryError, RecursionError):
             self._wait()
             key = _key_of(self._image, self._atoms)
             try:
-                return _libraries.get(key) or _libraries.setdefault(key, _cached(key) or self._compile(key))
+                _libraries[key] = library = _libraries.get(key) or _cached(key) or self._compile(key)
             finally:
                 self._earlier[key] += self._seconds
-        return None
+            with self._installing:
+                if not self._has_ended:
+                    install(library)
 
     @property
     def _seconds(self) -> float:
@@ -146,7 +151,7 @@ class _Job:
             raise _Abandoned
 
     def _check_lines(self, lines: int) -> None:
-        if lines > _MOST_LINES or not self._is_running.locked():
+        if lines > _MOST_LINES or self._has_ended:
             raise _Abandoned
 
 
@@ -155,7 +160,7 @@ def _key_of(image: Image, atoms: Atoms) -> str:
     nodes = " ".join(f"{code.name} {reads:x}" for code, reads in image.nodes)
     registers = ascii([(code.name, number, at) for (code, number), at in image.registers.items()])
     writer = source_digest(Path(__file__).parent)
-    return digest(image.code.tobytes(), ascii(image.sizes), nodes, registers, atoms.types, LEVEL, writer)
+    return digest(image.code.tobytes(), ascii(image.sizes), nodes, registers, atoms.types, writer)
 
 
 def _cached(key: str) -> ctypes.CDLL | None:
@@ -165,4 +170,5 @@ def _cached(key: str) -> ctypes.CDLL | None:
 
 
 def _work_for(source: str) -> Work:
-    return Work(including(HEADER) + source, (), LEVEL, kernel=None)
+    """More optimisation takes up to three times as long, and gains nothing."""
+    return Work(including(HEADER) + source, (), QUICK, kernel=None)

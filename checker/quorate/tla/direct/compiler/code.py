@@ -130,7 +130,7 @@ class Function:
 
 
 class Unit:
-    """The functions of a file, each after those that it calls. `watch` gets the number of lines so far, and may raise."""
+    """The functions of a file, each after those that it calls. `watch` gets the number of lines, and may raise."""
 
     def __init__(self, watch: Callable[[int], None]) -> None:
         self.texts: list[str] = []

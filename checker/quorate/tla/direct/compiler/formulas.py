@@ -1,4 +1,4 @@
-"""The rules for formulas, as in logic.h and binders.h. A formula becomes jumps, and has no value unless one is needed."""
+"""The rules for formulas, as in logic.h and binders.h. A formula becomes jumps, unless its value is needed."""
 
 from __future__ import annotations
 
@@ -16,15 +16,24 @@ _USUAL_FORMS: dict[int, str] = {
     Kind.SET: "HAS_FORM({0}, SET)",
     Kind.FUNCTION: "HAS_FORM({0}, FUNCTION) || HAS_FORM({0}, SEQUENCE)",
 }
+_BRANCHING = FORMULAS | {Code.CASE, Code.LET}
+_DECIDING = {
+    **dict.fromkeys((Code.AND, Code.FORALL, Code.FORALL_VALUES), False),
+    **dict.fromkeys((Code.OR, Code.EXISTS, Code.ENABLED), True),
+}
+"""The formulas that end at the first part with this truth, and then have it too."""
 
 
 class FormulaWriter(ValueWriter):
+    """`atoms` decide which comparisons cannot clash."""
+
     def __init__(self, unit: Unit, width: int, atoms: Atoms) -> None:
         super().__init__(unit, width)
         self._first_string, self._has_types = len(atoms.types), any(atoms.types)
 
     @abstractmethod
-    def jump_if_enabled(self, action: Term, env: Env, to: str) -> None: ...
+    def jump_if_enabled(self, action: Term, env: Env, to: str) -> None:
+        """Jump if a statement has a step."""
 
     def test(self, term: Term, env: Env, to: str, *, on: bool) -> None:
         if not self.f.is_reached:
@@ -153,11 +162,3 @@ class FormulaWriter(ValueWriter):
         listed = Word(f"m->services->interpret(m, {membership.parts[1].number})")
         general = f"RARE(!IS_ATOM({word})) && {operation(membership, [word, listed])} == TRUE_VALUE"
         return " || ".join([*(f"{word} == {Immediate.of(each)}" for each in atoms), f"({general})"])
-
-
-_BRANCHING = FORMULAS | {Code.CASE, Code.LET}
-_DECIDING = {
-    **dict.fromkeys((Code.AND, Code.FORALL, Code.FORALL_VALUES), False),
-    **dict.fromkeys((Code.OR, Code.EXISTS, Code.ENABLED), True),
-}
-"""The formulas that end at the first part with this truth, and then have it too."""

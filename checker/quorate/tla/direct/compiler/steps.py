@@ -34,7 +34,7 @@ class _Aim(NamedTuple):
 
 
 class StepWriter(FormulaWriter):
-    """A `state` has the variables, and the primed ones that have values. With `has_walks`, labels note their choices."""
+    """A `state` has the variables, and the primed ones that have values. With `has_walks`, labels note choices."""
 
     def __init__(self, unit: Unit, sizes: Sizes, atoms: Atoms, *, has_walks: bool) -> None:
         super().__init__(unit, sizes.width, atoms)
@@ -173,7 +173,7 @@ class StepWriter(FormulaWriter):
 
 
 def _action(body: Term, names: Env) -> list[_Pending]:
-    """Return the conjuncts of an action. Its first guards stay with the caller, where other actions share their terms."""
+    """Return the conjuncts of an action. Its first guards stay inline, where other actions share their terms."""
     parts = body.parts if body.code is Code.ALL else [body]
     guards = next((i for i, each in enumerate(parts) if each.is_statement and each.code is not Code.GUARD), None)
     return [_Pending(each, names, i == guards) for i, each in enumerate(parts)]

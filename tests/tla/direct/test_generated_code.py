@@ -1,0 +1,224 @@
+"""Generated code does what the evaluator does, takes over during a long search, and is tested by the sample."""
+
+import os
+import subprocess
+from dataclasses import replace
+from unittest.mock import patch
+
+import pytest
+from quorate.hunt.rounds import Hunt
+from quorate.native.build import SOURCES, Compilation, find_compiler
+from quorate.search.problem import Options
+from quorate.support import processes
+from quorate.support.budget import Budget
+from quorate.tla.direct import acceleration, hunting
+from quorate.tla.direct.acceleration import HEADER, Timing, repays
+from quorate.tla.direct.check import DirectCheck
+from quorate.tla.direct.compiler import entries
+from quorate.tla.direct.graph import Graph
+from quorate.tla.direct.image import Evaluator
+from quorate.tla.errors import Difference
+from quorate.tla.request import Request
+
+from tests.catalogue import THOROUGH
+from tests.edits import replaced
+from tests.tla.importing import direct_verdict_of, models, result_of, written
+
+pytestmark = [pytest.mark.compiler, pytest.mark.slow, pytest.mark.every_commit]
+
+MAILBOXES = r"""CONSTANT Node, None
+VARIABLES box, sent, last
+Init == box = [n \in Node |-> <<>>] /\ sent = {} /\ last = None
+Send(n, k) == /\ Len(box[n]) < 2 /\ \A m \in sent : m.to = n => m.kind # k
+              /\ box' = [box EXCEPT ![n] = Append(@, k)] /\ sent' = sent \cup {[to |-> n, kind |-> k]}
+              /\ UNCHANGED last
+Read(n) == /\ box[n] # <<>> /\ box' = [box EXCEPT ![n] = Tail(@)] /\ last' \in {n, None}
+           /\ IF Head(box[n]) \in {"ask", "tell"} THEN sent' = {m \in sent : m.to # n \/ m.kind # Head(box[n])}
+              ELSE UNCHANGED sent
+Next == \E n \in Node : Read(n) \/ \E k \in {"ask", "tell"} : Send(n, k)
+Inv == /\ \A n \in Node : {m.kind : m \in {x \in sent : x.to = n}} = {box[n][i] : i \in DOMAIN box[n]}
+       /\ Cardinality(sent) \in 0..4 /\ ENABLED Next
+-- CONSTANT Node = {a, b} None = None INVARIANT Inv
+"""
+MAILBOX_STATES = str(5 * 5 * 3)
+
+_XY = "VARIABLES x, y\nInit == x = 0 /\\ y = 0\n"
+_COUNT = "x' = (x + 1) % 3"
+_CASES = {
+    "clash": _XY + f'Next == {_COUNT} /\\ y\' = IF <<x, x>> = <<1, "a">> \\/ x \\in {{"b"}} \\cap {{}} THEN 1 ELSE 0',
+    "clash_of_kept_values": _XY + f"Next == {_COUNT} /\\ (y' = \"a\" \\/ y' = 0) /\\ UNCHANGED y",
+    "number_among_strings": _XY + f'Next == {_COUNT} /\\ y\' = (x \\in {{"a", "b"}})',
+    "typed_model_values": "CONSTANT A, B\nVARIABLE x\nInit == x = A\nNext == x # B /\\ x' = B\n"
+    "-- CONSTANT A = a_1 B = b_1",
+    "missing_key": _XY + f"Next == {_COUNT} /\\ y' = [[a |-> x] EXCEPT ![x] = 1 \\div 0].a",
+    "tie": _XY + f"Next == {_COUNT} /\\ y' = Len(CHOOSE s \\in {{ToString(x + 5), ToString(10 * x)}} : TRUE)",
+    "error_before_a_tie": _XY
+    + "Next == x' = x /\\ y' = (x = 0) + Len(CHOOSE s \\in {ToString(x + 5), ToString(10 * x)} : TRUE)",
+    "large_numbers": _XY + "Next == x < 3 /\\ x' = x + 1 /\\ y' = y + 1000000000 - x /\\ y' > y /\\ y' \\in 0..y'",
+    "settled_choice": _XY
+    + f"Next == {_COUNT} /\\ y' = 0 /\\ (y' = 1 \\/ ((x' >= 0 \\/ x' \\div 0 = 1) /\\ x' # 2) \\/ x' = 2)",
+    "all_branches_of_a_guard": _XY + f"Next == (x < 2 \\/ x = 2 \\/ 1 \\div (2 - x) = 0) /\\ {_COUNT} /\\ y' = y",
+    "forgotten_variable": _XY + f"Next == {_COUNT} /\\ (x < 2 => y' = y)",
+    "action_without_a_rule": _XY
+    + f"A == {_COUNT} /\\ \\A i \\in 1..2 : y' = x\nB == x' = y /\\ y' = x\nNext == A \\/ B",
+    "fairness_without_a_variable": _XY
+    + f"Spec == Init /\\ [][{_COUNT} /\\ y' = y]_<<x, y>> /\\ WF_<<x, y>>({_COUNT})\nP == <>(x = 2)\n"
+    "-- SPECIFICATION Spec PROPERTY P",
+}
+_ENDLESS = r"""VARIABLES x, f
+Init == x = 0 /\ f = [i \in 1..3 |-> 0]
+Next == \E i \in 1..3 : x' = x + 1 /\ f' = [f EXCEPT ![i] = @ + 1]
+Inv == \A i \in 1..3 : f[i] <= x /\ \A a, b \in 1..9 : a + b + x > f[i]
+-- INVARIANT Inv
+"""
+_CYCLE = r"""VARIABLE x
+Spec == x = 0 /\ [][x' = (x + 1) % 3 \/ (x = 2 /\ x' = 1)]_x /\ WF_x(x' = (x + 1) % 3)
+P == []<>(x = 2)
+-- SPECIFICATION Spec PROPERTY P
+"""
+
+
+@pytest.fixture
+def at_once(monkeypatch):
+    monkeypatch.setattr(acceleration, "TIMING", Timing.AT_ONCE)
+
+
+@pytest.fixture
+def soon(monkeypatch):
+    """Each search is long enough, and no code is known."""
+    monkeypatch.setattr(acceleration, "repays", lambda *_: True)
+    monkeypatch.setattr(acceleration, "_libraries", {})
+    monkeypatch.setattr(acceleration, "_cached", lambda _: None)
+
+
+def edit_sources(monkeypatch, edit):
+    write = entries.write_source
+    monkeypatch.setattr(acceleration, "_libraries", {})
+    monkeypatch.setattr(entries, "write_source", lambda *arguments: edit(write(*arguments)))
+
+
+def verdict_until(directory, is_enough, threads=1):
+    """The verdict of an endless search that is interrupted at the second report for which `is_enough()`."""
+    reports = []
+
+    def progress(_):
+        reports.append(bool(is_enough()))
+        if sum(reports) == 2:
+            raise KeyboardInterrupt
+
+    return DirectCheck(Request(written(directory, _ENDLESS))).verdict(Options(threads=threads), progress)
+
+
+def verdict_after_swap(directory, threads=1):
+    with patch.object(Evaluator, "install", autospec=True, side_effect=Evaluator.install) as install:
+        return verdict_until(directory, lambda: install.called, threads)
+
+
+@pytest.mark.parametrize("name", _CASES)
+def test_it_has_the_verdict_and_the_warnings_of_the_evaluator(name, tmp_path, monkeypatch):
+    def outcome(timing):
+        monkeypatch.setattr(acceleration, "TIMING", timing)
+        check = DirectCheck(Request(written(tmp_path, _CASES[name])))
+        return replace(check.verdict(Options(threads=1)), seconds=0), [each.message for each in check.warnings]
+
+    assert outcome(Timing.AT_ONCE) == outcome(Timing.NEVER)
+
+
+@pytest.mark.usefixtures("at_once")
+def test_each_construct_has_its_result(tmp_path):
+    for model in [*models(), *models("direct/constructs.txt")][:: 1 if THOROUGH else 20]:
+        assert result_of(direct_verdict_of(written(tmp_path, model.text))) == model.result, model.name
+
+
+@pytest.mark.usefixtures("at_once")
+def test_it_compiles_without_warnings(tmp_path, monkeypatch):
+    sources = []
+    edit_sources(monkeypatch, lambda source: sources.append(source) or source)
+    assert result_of(direct_verdict_of(written(tmp_path, MAILBOXES))) == MAILBOX_STATES
+    flags = ["-std=gnu11", "-fsyntax-only", "-Wall", "-Wextra", "-Werror", f"-I{SOURCES}", "-include", HEADER]
+    ran = subprocess.run(
+        [*find_compiler().command, *flags, "-xc", "-"], input=sources[0], capture_output=True, text=True
+    )
+    assert (ran.returncode, ran.stderr) == (0, "")
+
+
+@pytest.mark.usefixtures("at_once")
+@pytest.mark.parametrize("faulty", [0, -1], ids=["safety", "liveness"])
+def test_the_sample_finds_a_step_that_it_lacks(faulty, tmp_path, monkeypatch):
+    """All states are still reached."""
+    path, sources = written(tmp_path, _CYCLE), []
+    edit_sources(monkeypatch, lambda source: sources.append(source) or source)
+    assert result_of(direct_verdict_of(path)) == "3"
+    right = sources[faulty]
+    before, step, after = right.rpartition("rest->resume(m, rest);")
+    edit_sources(monkeypatch, lambda source: before + after if source == right else source)
+    with pytest.raises(Difference, match="generated code has other steps"):
+        direct_verdict_of(path)
+    assert step
+
+
+@pytest.mark.usefixtures("at_once")
+def test_a_limit_ends_a_long_loop(tmp_path):
+    text = _XY + "Next == x' = x /\\ y' = y /\\ \\A a, b, c, d, e \\in 1..1000 : a + b + c + d + e + x > 0"
+    path = written(tmp_path, text)
+    direct_verdict_of(path, Options(threads=1, depth=0))  # it compiles
+    assert direct_verdict_of(path, Options(threads=1, budget=Budget(seconds=0.3))).cut == "time"
+
+
+def test_a_hunt_takes_the_same_walks_also_with_an_emptied_heap(tmp_path, monkeypatch):
+    def census(timing):
+        monkeypatch.setattr(acceleration, "TIMING", timing)
+        return DirectCheck(Request(written(tmp_path, MAILBOXES))).hunt(Hunt(3, 4, 500), Options(threads=1)).census
+
+    plain = census(Timing.NEVER)
+    monkeypatch.setattr(hunting, "HEAP_BYTES", 0)
+    with patch.object(Evaluator, "install", autospec=True, side_effect=Evaluator.install) as install:
+        assert census(Timing.AT_ONCE) == plain
+    assert install.call_count > 2
+
+
+@pytest.mark.usefixtures("soon")
+def test_it_takes_over_in_a_running_search(tmp_path):
+    verdict = verdict_after_swap(tmp_path, threads=2)
+    assert (verdict.cut, verdict.violations) == ("interrupted", ())
+
+
+def test_code_of_an_earlier_command_takes_over_although_compiling_would_not_pay(tmp_path, monkeypatch):
+    monkeypatch.setattr(acceleration, "repays", lambda *_: True)
+    monkeypatch.setattr(acceleration, "_libraries", {})
+    verdict_after_swap(tmp_path)
+    monkeypatch.setattr(acceleration, "repays", lambda *_: False)
+    monkeypatch.setattr(acceleration, "_libraries", {})
+    assert verdict_after_swap(tmp_path).cut == "interrupted"
+
+
+@pytest.mark.usefixtures("soon")
+def test_a_compiler_that_fails_leaves_the_evaluator_at_work(tmp_path, monkeypatch):
+    edit_sources(monkeypatch, lambda source: replaced(source, ("const Entry", "no Entry")))
+    direct_verdict_of(written(tmp_path, _ENDLESS), Options(threads=1, depth=0))  # it compiles the evaluator
+    with patch.object(Compilation, "close", autospec=True, side_effect=Compilation.close) as close:
+        verdict = verdict_until(tmp_path, lambda: close.called)
+    assert (verdict.cut, verdict.violations, acceleration._libraries) == ("interrupted", (), {})
+
+
+@pytest.mark.usefixtures("soon")
+def test_the_compiler_ends_with_the_search(tmp_path, monkeypatch):
+    os.mkfifo(tmp_path / "silent.h")
+    edit_sources(monkeypatch, lambda _: f'#include "{tmp_path}/silent.h"\n')
+    others = {*processes.running()}
+    assert verdict_until(tmp_path, lambda: {*processes.running()} - others).cut == "interrupted"
+    assert {*processes.running()} <= others
+
+
+@pytest.mark.parametrize(
+    ("compiler_seconds", "seconds", "share_left", "is_due"),
+    [(0.1, 1.5, 1, False), (0.7, 2, 1, True), (7, 3, 1, False), (7, 20, 1, True), (0.7, 3, 0.1, False)],
+)
+def test_only_a_search_that_repays_it_is_compiled(compiler_seconds, seconds, share_left, is_due):
+    assert repays(compiler_seconds, seconds, share_left) is is_due
+
+
+def test_the_order_of_a_set_in_python_does_not_change_the_program():
+    first, second = frozenset([0, 8]), frozenset([8, 0])
+    assert [*first] != [*second]
+    assert len({(*(part.detail for part in Graph().literal(each).parts),) for each in (first, second)}) == 1
