@@ -71,7 +71,7 @@ class Function:
     def local(self, value: str = "0", kind: str = "Value ") -> Local:
         name = Local(f"t{next(self._numbers)}")
         if self.is_reached:
-            self._declarations.append(f"{kind}{name};")
+            self._declarations.append(f"{kind}{name} UNUSED;")
             self.lines.append(f"{name} = {value};")
         return name
 
