@@ -15,6 +15,8 @@ from tests.tla.importing import written
 
 pytestmark = pytest.mark.compiler
 
+_THIS_CHECKOUT = f"import sys; sys.path.insert(0, {str(SOURCES.parents[2])!r})"
+"""Another one may be installed."""
 _ALL_MODELS = """
 import os, sys, tempfile
 from contextlib import suppress
@@ -85,7 +87,7 @@ def test_it_compiles_without_warnings(file, macros):
 @pytest.mark.slow
 def test_it_uses_only_its_own_memory(tmp_path):
     """This also tests the code without vector instructions. The sanitizer does not see masked loads anyway."""
-    done = sanitized(tmp_path, _ALL_MODELS, flags="-U__AVX2__")
+    done = sanitized(tmp_path, _THIS_CHECKOUT + _ALL_MODELS, flags="-U__AVX2__")
     assert (done.returncode, done.stdout) == (0, "clean\n"), done.stderr
 
 
@@ -98,7 +100,7 @@ def test_its_threads_have_no_race(section, states, tmp_path):
         "QUORATE_CACHE": str(tmp_path / "cache"),
         "PYTHONPATH": str(Path(__file__).parents[3]),
     }
-    command = [sys.executable, "-c", _THREADS, written(tmp_path, _GROWING + section)]
+    command = [sys.executable, "-c", _THIS_CHECKOUT + _THREADS, written(tmp_path, _GROWING + section)]
     command += [tmp_path / "states"] * bool(section)
     done = subprocess.run(command, env=environment, capture_output=True, text=True)
     assert (done.returncode, done.stdout) == (0, f"{states}\n"), done.stderr
