@@ -124,6 +124,21 @@ class Function:
             yield self.local(f"*{at}++")
             self.end(f"goto {again};")
 
+    @contextmanager
+    def search(self, over: Word, found: str) -> Iterator[tuple[Local, str]]:
+        """A `loop` that also yields a label for an item that decides it. Such an item leads to `found`.
+
+        The later items may have to be evaluated first; see `needs_all_elements` in machine.h.
+        """
+        is_decided = self.local()
+        with self.loop(over) as item, self.block() as undecided:
+            with self.block() as decided:
+                yield item, decided
+                self.jump(undecided)
+            self.jump(found, f"!NEEDS_ALL_ITEMS({over})")
+            self.add(f"{is_decided} = true;")
+        self.jump(found, is_decided)
+
     def text(self, head: str) -> str:
         lines = ["Value *const r UNUSED = m->registers;", " ".join(self._declarations), *self.lines]
         return "\n".join([head, "{", *(f"    {each}" for each in lines if each), "}"])

@@ -82,8 +82,8 @@ class FormulaWriter(ValueWriter):
                 self.f.require(_USUAL_FORMS[Kind.FUNCTION].format(over))
             else:
                 over = self.stored(among, env)
-            with self.f.loop(over) as item:
-                self.test(body, {**env, name.register: item}, to, on=_DECIDING[formula.code])
+            with self.f.search(over, to) as (item, decided):
+                self.test(body, {**env, name.register: item}, decided, on=_DECIDING[formula.code])
 
     def _condition(self, formula: Term, env: Env) -> str:
         """Return C for the truth of a formula that evaluates all its parts."""

@@ -6,10 +6,11 @@ needs no code.
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
 from typing import NamedTuple
 
-from quorate.tla.direct.compiler.code import NO_VALUE, Env, Parameters, Register, Unit
+from quorate.tla.direct.compiler.code import NO_VALUE, Env, Parameters, Register, Unit, Word
 from quorate.tla.direct.compiler.formulas import FormulaWriter
 from quorate.tla.direct.compiler.terms import Term
 from quorate.tla.direct.graph import Code
@@ -98,8 +99,8 @@ class StepWriter(FormulaWriter):
             case Code.ASSIGN_ANY if parts[0].register in state:
                 self._execute([_Pending(parts[2], names), *rest], state, aim)
             case Code.ASSIGN_ANY:
-                with f.loop(self.stored(parts[1], env)) as item:
-                    self._execute(rest, {**state, parts[0].register: item}, aim)
+                with self._each_of(self.stored(parts[1], env), aim) as (item, own):
+                    self._execute(rest, {**state, parts[0].register: item}, own)
             case Code.KEEP:
                 self._execute(rest, self._keep(term, state, blocked), aim)
             case _:
@@ -112,8 +113,18 @@ class StepWriter(FormulaWriter):
                 self._execute([_Pending(part, names), *_shared(rest)], state, aim)
         else:
             name, among, body = choice.parts
-            with self.f.loop(self.stored(among, {**state, **names})) as item:
-                self._execute([_Pending(body, {**names, name.register: item}), *rest], state, aim)
+            with self._each_of(self.stored(among, {**state, **names}), aim) as (item, own):
+                self._execute([_Pending(body, {**names, name.register: item}), *rest], state, own)
+
+    @contextmanager
+    def _each_of(self, elements: Word, aim: _Aim) -> Iterator[tuple[Word, _Aim]]:
+        """Repeat a block for each element of a set, and yield the element with its aim."""
+        if aim.found is None:
+            with self.f.loop(elements) as item:
+                yield item, aim
+        else:
+            with self.f.search(elements, aim.found) as (item, found):
+                yield item, aim._replace(found=found)
 
     def _keep(self, keep: Term, state: Env, blocked: str) -> Env:
         after = {**state}
