@@ -128,7 +128,7 @@ class Function:
     def search(self, over: Word, found: str) -> Iterator[tuple[Local, str]]:
         """A `loop` that also yields a label for an item that decides it. Such an item leads to `found`.
 
-        The later items may have to be evaluated first; see `needs_all_elements` in machine.h.
+        The later items may have to be evaluated first; see `needs_all_elements` in reordering.h.
         """
         is_decided = self.local()
         with self.loop(over) as item, self.block() as undecided:
