@@ -5,7 +5,8 @@ from dataclasses import replace
 
 import pytest
 from quorate.search.problem import Options
-from quorate.tla.direct import orbits
+from quorate.tla.direct import acceleration, orbits
+from quorate.tla.direct.acceleration import Timing
 from quorate.tla.direct.check import DirectCheck
 from quorate.tla.request import Request
 
@@ -21,6 +22,13 @@ _ALL = Options(threads=2, stop_at_first=False, ends_early=False)
 @pytest.fixture(autouse=True)
 def _from_the_first_level(monkeypatch):
     monkeypatch.setattr(orbits, "LEAST_STATES", 0)
+
+
+@pytest.fixture(
+    params=[Timing.NEVER, pytest.param(Timing.AT_ONCE, marks=pytest.mark.slow)], ids=["evaluated", "generated"]
+)
+def _with_and_without_generated_code(request, monkeypatch):
+    monkeypatch.setattr(acceleration, "TIMING", request.param)
 
 
 def note_of(verdict):
@@ -121,12 +129,14 @@ def test_a_late_operation_that_tells_values_apart_ends_the_reduction(invariant, 
         (r"\E s2 \in S : <<TRUE>>[Key(s2)] /\ f' # f", "TRUE"),
     ],
 )
+@pytest.mark.usefixtures("_with_and_without_generated_code")
 def test_a_loop_that_ends_early_hides_no_error(guard, invariant, odd, tmp_path):
     key = rf"LET Key(k) == IF f[k] = {odd} /\ {{f[o] : o \in S}} = 0..2 THEN 2 ELSE 1 IN "
     assert result_of(compared(counters(tmp_path, key + invariant, key + guard))).endswith("error")
 
 
 @pytest.mark.parametrize("odd", ["1", "2"])
+@pytest.mark.usefixtures("_with_and_without_generated_code")
 def test_a_test_of_membership_that_ends_early_hides_no_warning(odd, tmp_path):
     entry = rf"IF f[s] = {odd} /\ {{f[o] : o \in S}} = 0..2 THEN TRUE ELSE -1"
     verdict = compared(counters(tmp_path, rf"[s \in S |-> {entry}] \notin [S -> Nat]"))

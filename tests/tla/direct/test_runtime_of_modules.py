@@ -15,6 +15,8 @@ from tests.tla.importing import written
 
 pytestmark = pytest.mark.compiler
 
+_THIS_CHECKOUT = f"import sys; sys.path.insert(0, {str(SOURCES.parents[2])!r})"
+"""Another one may be installed."""
 _ALL_MODELS = """
 import os, sys, tempfile
 from contextlib import suppress
@@ -22,8 +24,10 @@ from pathlib import Path
 from quorate.hunt.rounds import Hunt
 from quorate.search.engine import Unavailable
 from quorate.search.problem import Options
+from quorate.tla.direct import acceleration
 from quorate.tla.direct.check import DirectCheck
 from quorate.tla.request import Request
+from tests.tla.direct.test_generated_code import MAILBOX_STATES, MAILBOXES
 from tests.tla.importing import direct_verdict_of, models, result_of, written
 
 del os.environ["LD_PRELOAD"]
@@ -32,6 +36,9 @@ for model in (*models(), *models("direct/constructs.txt")):
         assert result_of(direct_verdict_of(written(Path(directory), model.text))) == model.result, model.name
         with suppress(Unavailable):
             DirectCheck(Request(written(Path(directory), model.text))).hunt(Hunt(0, 2, 200), Options(threads=1))
+acceleration.TIMING = acceleration.Timing.AT_ONCE
+with tempfile.TemporaryDirectory() as directory:
+    assert result_of(direct_verdict_of(written(Path(directory), MAILBOXES))) == MAILBOX_STATES
 print("clean")
 """
 _THREADS = """
@@ -40,9 +47,10 @@ from pathlib import Path
 from quorate.native.disk import merging
 from quorate.native.disk.storage import Storage
 from quorate.search.problem import Options
-from quorate.tla.direct import disk
+from quorate.tla.direct import acceleration, disk
 from quorate.tla.direct.check import DirectCheck
 from quorate.tla.request import Request
+from tests.tla.direct.test_generated_code import verdict_after_swap
 from tests.tla.importing import direct_verdict_of, result_of
 
 del os.environ["LD_PRELOAD"]
@@ -51,6 +59,9 @@ if sys.argv[2:]:
     disk.BRIEF_STATES, merging.SMALLEST_TASK = 1, 16
     verdict = DirectCheck(Request(sys.argv[1])).verdict(Options(threads=3), storage=Storage(Path(sys.argv[2])))
     assert verdict.census.states == 31 * 32 * 33 // 6 and verdict.notes
+else:
+    acceleration.repays = lambda *_: True
+    assert verdict_after_swap(Path(sys.argv[1]).parent, threads=3).cut == "interrupted"
 """
 _GROWING = r"""CONSTANT Node
 VARIABLES log, seen
@@ -76,7 +87,7 @@ def test_it_compiles_without_warnings(file, macros):
 @pytest.mark.slow
 def test_it_uses_only_its_own_memory(tmp_path):
     """This also tests the code without vector instructions. The sanitizer does not see masked loads anyway."""
-    done = sanitized(tmp_path, _ALL_MODELS, flags="-U__AVX2__")
+    done = sanitized(tmp_path, _THIS_CHECKOUT + _ALL_MODELS, flags="-U__AVX2__")
     assert (done.returncode, done.stdout) == (0, "clean\n"), done.stderr
 
 
@@ -89,7 +100,7 @@ def test_its_threads_have_no_race(section, states, tmp_path):
         "QUORATE_CACHE": str(tmp_path / "cache"),
         "PYTHONPATH": str(Path(__file__).parents[3]),
     }
-    command = [sys.executable, "-c", _THREADS, written(tmp_path, _GROWING + section)]
+    command = [sys.executable, "-c", _THIS_CHECKOUT + _THREADS, written(tmp_path, _GROWING + section)]
     command += [tmp_path / "states"] * bool(section)
     done = subprocess.run(command, env=environment, capture_output=True, text=True)
     assert (done.returncode, done.stdout) == (0, f"{states}\n"), done.stderr
