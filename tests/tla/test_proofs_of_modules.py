@@ -146,6 +146,7 @@ def test_a_model_value_that_the_types_tell_apart_is_in_the_scope(tmp_path):
 def test_the_scope_excludes_an_infinite_initial_value(init, tmp_path):
     found = proof(tmp_path, f"VARIABLE s\nInit == {init}\nNext == s' = s\nInv == IsFiniteSet(s)\n-- INVARIANT Inv")
     assert "s: finite in the initial state" in found.scope.assumptions
+    assert "infinite initial values of s" in found.scope.uncovered
 
 
 def test_a_constant_does_not_turn_a_formula_into_liveness(tmp_path):

@@ -368,3 +368,9 @@ Inv == x = "{first}"
 -- INVARIANT Inv"""
     save_proof(tmp_path, text, r'Lemmas == \A bb \in {x} : bb # "c"', "--lemma Lemmas")
     assert quorate("check Main.tla")[0] == quorate("prove Saved.tla")[0] == code
+
+
+def test_the_last_line_keeps_its_assumptions_apart(quorate, tmp_path):
+    save_proof(tmp_path, STEPS, "ASSUME N >= 0\nASSUME N >= 1 \\/ N = 0")
+    code, said = quorate("prove Saved.tla")
+    assert code == 0 and "it assumes N >= 0 and (N >= 1 \\/ N = 0);" in said
