@@ -220,6 +220,7 @@ def differences(p, name="interpreter"):
 
 
 @pytest.mark.slow
-def test_verdicts_agree_with_the_definition() -> None:
-    for p in map(protocol, range(1000 if THOROUGH else 60)):
+@pytest.mark.parametrize("first", range(0, 1000 if THOROUGH else 60, 60))
+def test_verdicts_agree_with_the_definition(first) -> None:
+    for p in map(protocol, range(first, first + 60)):
         assert list(differences(p)) == [], text_of(p)

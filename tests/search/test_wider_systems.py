@@ -47,8 +47,9 @@ def compared(seed, text_of=retry_text, more=1):
 
 
 @pytest.mark.slow
-def test_random_specs_get_the_same_answer_in_each_way():
-    answers = Counter(map(compared, range(600 if THOROUGH else 12)))
+@pytest.mark.parametrize("first", range(0, 600 if THOROUGH else 1, 100))
+def test_random_specs_get_the_same_answer_in_each_way(first):
+    answers = Counter(map(compared, range(first, first + (100 if THOROUGH else 12))))
     assert answers[ALL] and answers[VIOLATED]
 
 
