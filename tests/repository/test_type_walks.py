@@ -13,6 +13,7 @@ OPEN_ON_PURPOSE = {
     "encoding.py: fitting",  # the same
     "encoding.py: least_shape",  # the same
     "printer.py: values",  # hands them to the printer of `export`, which is exhaustive
+    "options.py: _is_alike",  # only prints a lemma, which is then proved as text
     "instances.py: _value",  # hands the other types to the type checker
     "overrides.py: _value",  # None refuses the value
     "overrides.py: _wanted",  # words the refusal
