@@ -91,6 +91,17 @@ class Unlisted:
         test = g.node(Code.IN, name, other)
         return self._after_operands(other, g.node(Code.FILTER, name, whole, test if is_kept else g.negation(test)))
 
+    def narrowed(self, n: Node) -> Node:
+        """A node for a `FILTER` that lists only the subsets of one size if it demands that first, as `kSubset`."""
+        g, (name, among, body) = self._graph, n.parts
+        first = body.parts[0] if body.code is Code.AND and body.parts else body
+        if among.code is Code.SUBSETS and first.code is Code.EQUAL:
+            for own, size in (first.parts, first.parts[::-1]):
+                if own.code is Code.CARDINALITY and own.parts == (name,) and not size.reads & name.reads:
+                    g.span = n.span
+                    return g.node(Code.FILTER, name, g.node(Code.SUBSETS_OF_SIZE, *among.parts, size), body)
+        return n
+
     def relation(self, n: Node) -> Node:
         """A node for `IN` or `SUBSET_EQ` that lists no more than it must."""
         g, (left, among) = self._graph, n.parts

@@ -13,7 +13,7 @@ from quorate.tla.reference.calls import operator
 from quorate.tla.reference.machine import Cell, Machine, Rule, in_order, lazy, placed, rivals, taking
 from quorate.tla.reference.sets import ascending, bindings, contains, tuples
 from quorate.tla.reference.terms import Code, Frame, Term
-from quorate.tla.reference.unlisted import UnlistedFunction, mismatch
+from quorate.tla.reference.unlisted import MOST_ELEMENTS, AnySet, UnlistedFunction, UnlistedSet, listed, mismatch
 from quorate.tla.values import FOLDS, Function, function
 
 _COMPOUND = frozenset, tuple, Function
@@ -91,7 +91,7 @@ def _note_if(m: Machine, t: Term, places: list[Span], differs: Callable[[], bool
 
 
 def _choose(m: Machine, t: Term, loose: bool) -> Code:
-    candidates, test = ascending(m, t.parts[0]), m.test(t.parts[1])
+    candidates, test = ascending(m, t.parts[0], is_for_choice=True), m.test(t.parts[1])
 
     def note_ties(frame: Frame, item: Any, later: Iterator[Any]) -> None:
         def fits(other: Any) -> bool | None:
@@ -104,6 +104,13 @@ def _choose(m: Machine, t: Term, loose: bool) -> Code:
         _note_if(m, t, m.ties, lambda: any(map(fits, for_ties)))
         _note_if(m, t, m.ambiguous, lambda: any(fits(other) is not False for other in rivals(m, item, for_rivals)))
 
+    def note_possible_ties(base: AnySet) -> None:
+        """There are too many subsets to test them."""
+        order = m.order
+        is_known = order.other_ranks is not None and not order.has_k_subsets
+        _note_if(m, t, m.ties, lambda: True)
+        _note_if(m, t, m.ambiguous, lambda: not (is_known and order.is_known_ascending(m.sorted(listed(base)))))
+
     def run(frame: Frame) -> Any:
         rest = iter(items := candidates(frame))
         for item in rest:
@@ -114,7 +121,10 @@ def _choose(m: Machine, t: Term, loose: bool) -> Code:
                 raise in_order(m, error, (item,), zip(rest)) from None
             if is_it:
                 m.choices.add((t.span, item))
-                if any(type(each) is not int for each in items):
+                base = items.base if isinstance(items, UnlistedSet) else None
+                if base is not None and 2 ** len(listed(base)) > MOST_ELEMENTS:
+                    note_possible_ties(base)
+                elif any(type(each) is not int for each in items):
                     note_ties(frame, item, rest)
                 return item
         raise placed(Undefined("no value fits this `CHOOSE`", None, "exclude this case with a guard"), t)

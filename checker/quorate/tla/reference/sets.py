@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
+from dataclasses import replace
 from itertools import chain, combinations, product
 from math import prod
 from typing import Any
@@ -27,19 +28,28 @@ from quorate.tla.values import Function, entries, function
 _FEW = 64
 _LISTED = frozenset({"literal", "finite_set_literal", "\\dots_2"})
 """The sets of which TLC filters all elements at once."""
+_OF_SIZES = frozenset({"literal", "variable", "parameter", "bound", "definition", "\\plus", "\\minus", "Cardinality"})
+"""The terms of which it is easy to see that they do not read a bound name."""
 _BOOLEANS = frozenset({False, True})
 
 
-def ascending(m: Machine, t: Term) -> Callable[[Frame], Iterable[Any]]:
-    """The elements of a set in their order. Some constructs give them one by one in that order."""
+def ascending(m: Machine, t: Term, *, is_for_choice: bool = False) -> Callable[[Frame], Iterable[Any]]:
+    """The elements of a set in their order. Some constructs give them one by one in that order.
+
+    A choice may end early, so it gets any number of subsets.
+    """
     if m.last_number is not None:  # a definition would keep the numbers that are listed as its value
         whole = m.set(t, True)
         return lambda frame: m.sorted(listed(whole(frame)))
     code = m.set(t, t.kind in ("set_of_functions", "set_of_records", "\\powerset", "\\times", "\\dots_2"))
+    unlisted = m.set(t, True) if is_for_choice and t.kind in ("definition", "parameter") else None
 
     def run(frame: Frame) -> Iterable[Any]:
-        if type(items := code(frame)) is frozenset:
+        items = unlisted(frame) if unlisted and unfolded(m, t, frame)[0].kind == "\\powerset" else code(frame)
+        if type(items) is frozenset:
             return m.sorted(items)
+        if is_for_choice and items.base is not None:
+            return items
         return items if items.size is not None and items.size <= MOST_ELEMENTS else m.sorted(m.code(t)(frame))
 
     return run
@@ -177,7 +187,37 @@ def _subsets(m: Machine, items: AnySet) -> AnySet:
         return (frozenset(each) for size in range(len(members) + 1)[::way] for each in combinations(members, size))
 
     size = 2 ** len(items) if isinstance(items, frozenset) else None
-    return UnlistedSet(has, elements, size, _is_infinite(items), lambda: elements(-1), (frozenset,))
+    return UnlistedSet(has, elements, size, _is_infinite(items), lambda: elements(-1), (frozenset,), items)
+
+
+def _of_size(m: Machine, subsets: AnySet, size: Callable[[], Any]) -> AnySet:
+    """Subsets for a filter that demands a size. It has all of them, but lists only those that the filter can keep."""
+    if not isinstance(subsets, UnlistedSet) or (base := subsets.base) is None:
+        return subsets
+
+    def elements() -> Iterator[Any]:
+        members, wanted = m.sorted(listed(base)), size()
+        is_possible = type(wanted) is int and 0 <= wanted <= len(members)
+        return map(frozenset, combinations(members, wanted if is_possible else 0))
+
+    return replace(subsets, elements=elements, backwards=None, size=None, base=None)
+
+
+def _demanded_size(m: Machine, t: Term) -> Code | None:
+    """The `k` of `{s \\in S : Cardinality(s) = k}`, if it does not read `s`. Other conjuncts can follow."""
+    test, index = t.parts[-1], t.scope.depth
+
+    def is_own(each: Term) -> bool:
+        return each.kind == "bound" and each.detail.index == index
+
+    def is_plain(each: Term) -> bool:
+        return each.kind in _OF_SIZES and not is_own(each) and all(map(is_plain, each.parts))
+
+    first = test.parts[0] if test.kind == "\\land" and test.parts else test
+    for own, size in (first.parts, first.parts[::-1]) if first.kind == "\\eq" and len(first.parts) == 2 else ():
+        if own.kind == "Cardinality" and len(own.parts) == 1 and is_own(own.parts[0]) and is_plain(size):
+            return m.code(size) if own.parts[0].detail.component is None else None
+    return None
 
 
 def _is_subset(part: AnySet, whole: AnySet) -> bool:
@@ -294,11 +334,13 @@ def _interval(m: Machine, t: Term, loose: bool) -> Code:
 
 def _filter(m: Machine, t: Term, loose: bool) -> Code:
     items, test = m.set(t.parts[0], True), m.test(t.parts[-1])
+    size = _demanded_size(m, t)
 
     def run(frame: Frame) -> AnySet:
         is_eager = m.is_exact and not t.scope.module.in_library and unfolded(m, t.parts[0], frame)[0].kind in _LISTED
         fits = test if is_eager else lazy(test)
-        return _kept(m, items(frame), lambda each: fits((*frame, each)))
+        among = items(frame) if size is None else _of_size(m, items(frame), lambda: size((*frame, frozenset())))
+        return _kept(m, among, lambda each: fits((*frame, each)))
 
     return _finished(m, t, loose, run)
 

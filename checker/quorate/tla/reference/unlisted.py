@@ -24,6 +24,7 @@ class UnlistedSet:
     """`elements` raises Unsupported if the set is infinite, and can repeat one. `size` is given if it is known.
 
     `backwards` gives the elements from the other end, if that is as cheap. `kinds` has types of its elements.
+    `base` is the set whose subsets these are, if they are.
     """
 
     has: Callable[[Any], bool]
@@ -32,6 +33,7 @@ class UnlistedSet:
     is_infinite: bool = False
     backwards: Callable[[], Iterable[Any]] | None = None
     kinds: tuple[type, ...] = ()
+    base: AnySet | None = None
 
     def __contains__(self, value: object) -> bool:
         return self.has(value)

@@ -112,25 +112,72 @@ OPERATION(flatten)
     return pop_set(m, n, first);
 }
 
-/* The subsets come by size, and those of one size in the order of their elements. So they are sorted. */
+/* --- subsets. They come by size, and those of one size in the order of their elements. So they are sorted ------------- */
+
+/* Pushes the positions of the elements of the first subset of a size. */
+static uint32_t *push_positions(Machine *m, uint32_t size)
+{
+    uint32_t *positions = reserve_words(m, size);
+    for (uint32_t i = 0; i < size; i++) push_word(m, i);
+    return positions;
+}
+
+/* Moves to the next subset of the same size. Returns false after the last one. */
+static bool advance_positions(uint32_t *positions, uint32_t size, Value set)
+{
+    uint32_t moved = size;
+    while (moved && positions[moved - 1] == length_of(set) - size + moved - 1) moved--;
+    if (!moved) return false;
+    positions[moved - 1]++;
+    for (uint32_t i = moved; i < size; i++) positions[i] = positions[i - 1] + 1;
+    return true;
+}
+
+static Value subset_at(Machine *m, const uint32_t *positions, uint32_t size, Value set)
+{
+    Value *first = reserve_words(m, size);
+    for (uint32_t i = 0; i < size; i++) push_word(m, items_of(set)[positions[i]]);
+    return pop_value(m, SET, first);
+}
+
+/* The number of subsets of a size, or else a number that is too large for the stack. */
+static uint64_t count_subsets(Value set, uint32_t size)
+{
+    uint64_t count = 1, all = length_of(set), fewer = size < all - size ? size : all - size;
+    for (uint64_t i = 0; i < fewer && count <= STACK_WORDS; i++) count = count * (all - i) / (i + 1);
+    return count;
+}
+
+static void push_subsets(Machine *m, Value set, uint32_t size)
+{
+    uint64_t count = count_subsets(set, size);
+    Value *subsets = reserve_words(m, count);
+    m->top += count;
+    uint32_t *positions = push_positions(m, size);
+    do *subsets++ = subset_at(m, positions, size, set);
+    while (advance_positions(positions, size, set));
+    m->top = positions;
+}
+
 OPERATION(subsets)
 {
     Value set = evaluate_set(m, n->a);
-    uint32_t count = length_of(set), chosen[32];
-    if (count >= 32) fail_with(m, TOO_LARGE);
-    Value *first = reserve_words(m, UINT64_C(1) << count);
-    for (uint32_t size = 0; size <= count; size++) {
-        for (uint32_t i = 0; i < size; i++) chosen[i] = i;
-        for (uint32_t moved = 1; moved;) {
-            Value *subset = m->top;
-            for (uint32_t i = 0; i < size; i++) push_word(m, items_of(set)[chosen[i]]);
-            push_word(m, pop_value(m, SET, subset));
-            for (moved = size; moved && chosen[moved - 1] == count - size + moved - 1;) moved--;
-            for (uint32_t i = moved; moved && i <= size; i++) chosen[i - 1] = (i == moved ? chosen[i - 1] : chosen[i - 2]) + 1;
-        }
-    }
+    if (length_of(set) >= 32) fail_with(m, TOO_LARGE);
+    Value *first = reserve_words(m, UINT64_C(1) << length_of(set));
+    for (uint32_t size = 0; size <= length_of(set); size++) push_subsets(m, set, size);
     return pop_value(m, SET, first);
 }
+
+/* The candidates for a filter that compares their size with `b`. If that is no possible size, the empty set stands for all
+ * of them: the comparison is false for each, or undefined. */
+OPERATION(subsets_of_size)
+{
+    Value set = evaluate_set(m, n->a), size = evaluate(m, n->b), *first = m->top;
+    push_subsets(m, set, is_small_number(size) && size - ZERO <= length_of(set) ? size - ZERO : 0);
+    return pop_value(m, SET, first);
+}
+
+/* --- products -------------------------------------------------------------------------------------------------------- */
 
 /* All functions with a value of each of the sets on the stack. The last one changes fastest, so they are sorted. */
 static Value pop_product(Machine *m, Value domain, Value *sets)
