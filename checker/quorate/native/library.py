@@ -263,6 +263,10 @@ class Search:
         self._c.search_stop(self._search)
         self.pause(False)
 
+    def stop(self) -> None:
+        """Make the search end soon, without a cause from outside."""
+        self._c.search_stop(self._search)
+
     def pause(self, paused: bool) -> None:
         """Make the threads of the search wait, or let them go on."""
         self._c.search_pause(self._search, ctypes.c_bool(paused))
@@ -338,6 +342,25 @@ class Search:
             raise IndexError(number)
         return bytes(words)[: self._shape.state_bytes]
 
+    def states(self, numbers: range) -> bytes:
+        """The packed states with these numbers, each in whole words. Their levels must be complete."""
+        words = (ctypes.c_uint64 * (len(numbers) * ((self._shape.state_bytes + 7) // 8)))()
+        self._c.search_states(self._search, ctypes.c_uint64(numbers.start), ctypes.c_uint64(numbers.stop), words)
+        return bytes(words)
+
+    def witness(self, number: int) -> tuple[int, bytes, bytes]:
+        """The action of a finding, the packed state that shows it, and the state after it if it is about a step."""
+        finding, size = _Finding(), 8 * ((self._shape.state_bytes + 7) // 8)
+        words = _words(bytes(2 * size))
+        self._c.search_finding(self._search, number, ctypes.byref(finding))
+        self._c.search_witness(self._search, number, words)
+        return finding.action, bytes(words)[:size], bytes(words)[size:] if finding.is_step else b""
+
+    def observe(self, before_level: Callable[[], None]) -> None:
+        """Call a function before each level is expanded, in the thread of the search. It must not raise."""
+        self._observer = ctypes.CFUNCTYPE(None)(before_level)
+        self._c.search_observe(self._search, self._observer)
+
     def used_bits(self) -> int:
         """The bits that are set in some stored state before the last level. They do not depend on the threads."""
         used, scratch = (_words(bytes(self._shape.state_bytes)) for _ in range(2))
@@ -361,10 +384,12 @@ class Search:
         joined, size = bytes(out), 8 * len(state)
         return None if count > most else {joined[i * size : i * size + len(packed)] for i in range(count)}
 
-    def fair_graph(self, observed: bytes, strong: Sequence[bool]) -> NativeFairGraph:
-        """The steps of all stored states with their fairness; see fair_runs.c. `observed` are the bits of a state whose
-        change counts, and `strong` has an entry for each action. Close it before the search."""
-        return NativeFairGraph(self, self._c, self._shape.state_bytes, observed, strong)
+    def fair_graph(
+        self, observed: bytes, strong: Sequence[bool], watch: Callable[[], None] = lambda: None
+    ) -> NativeFairGraph:
+        """The steps of all stored states with their fairness; see stored_graph.h. `observed` are the bits of a state
+        whose change counts, and `strong` has an entry for each action. Close it before the search."""
+        return NativeFairGraph(self, self._c, self._shape.state_bytes, observed, strong, watch)
 
     def close(self) -> None:
         """Free the memory of the search."""
@@ -373,7 +398,7 @@ class Search:
 
 
 class FairStatus(IntEnum):
-    """The answer of fair_runs.c."""
+    """The answer of stored_graph.h."""
 
     NONE = 0
     RUN = 1
@@ -448,7 +473,13 @@ class NativeFairGraph:
     """The stored states with their fair steps. Check `status` before other methods are called."""
 
     def __init__(
-        self, search: Search, library: ctypes.CDLL, state_bytes: int, observed: bytes, strong: Sequence[bool]
+        self,
+        search: Search,
+        library: ctypes.CDLL,
+        state_bytes: int,
+        observed: bytes,
+        strong: Sequence[bool],
+        watch: Callable[[], None],
     ) -> None:
         self._c, self._search, self._state_bytes = library, search, state_bytes
         library.fair_graph.restype = ctypes.c_void_p
@@ -456,7 +487,7 @@ class NativeFairGraph:
         library.fair_node.restype = library.fair_edge.restype = ctypes.c_bool
         bits, kinds = _words(observed.ljust(state_bytes, b"\0")), bytes(strong)
         self._kept = (bits, kinds)  # the graph reads them
-        self._graph = ctypes.c_void_p(search.call(lambda: library.fair_graph(search.handle, bits, kinds)))
+        self._graph = ctypes.c_void_p(search.call(lambda: library.fair_graph(search.handle, bits, kinds), watch))
 
     @property
     def status(self) -> FairStatus:

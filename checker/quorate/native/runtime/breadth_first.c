@@ -1,6 +1,17 @@
-/* The kernel that checks safety: it counts states and steps, and keeps the least state that shows each finding. */
+/* The kernel that checks safety: it counts states and steps, and keeps the least state that shows each finding.
+ *
+ * If the model defines FAIRNESS, the same states can then be checked for liveness.
+ */
 #include "footprints.h"
 #include "visited.h"
+
+/* While the graph of fair runs is built, a report of the model only has this effect on it. */
+#ifdef FAIRNESS
+#include "liveness/stored_graph.h"
+#define IN_GRAPH(w, effect) if ((w)->part) { effect; return; }
+#else
+#define IN_GRAPH(w, effect)
+#endif
 
 /* The data of a worker at `w->batch`. */
 typedef struct {
@@ -13,6 +24,9 @@ typedef struct {
 
 static inline bool wanted(const Worker *w, uint32_t finding)
 {
+#ifdef FAIRNESS
+    if (w->part) return true;
+#endif
     return !record_at(w->search->records, finding, STATE_WORDS)->found;
 }
 
@@ -37,6 +51,7 @@ keep_finding(Worker *w, uint32_t finding, uint32_t where, const State *s, uint32
 
 static inline void found(Worker *w, uint32_t finding, const State *s)
 {
+    IN_GRAPH(w, add_goal(w, finding));
     if (!wanted(w, finding)) return;
     ((Local *)w->batch)->memo.finding = true;
     keep_finding(w, finding, IN_STORED, s, UINT32_MAX, NULL);
@@ -50,11 +65,13 @@ static inline void found_step(Worker *w, uint32_t finding, const State *s, uint3
 static inline void undefined(Worker *w, uint32_t finding, uint32_t action)
 {
     w->failed = true;
+    IN_GRAPH(w, );
     if (wanted(w, finding)) keep_finding(w, finding, IN_EXPANDED, (const State *)w->state, action, NULL);
 }
 
 static inline void cut(Worker *w, uint32_t bound)
 {
+    IN_GRAPH(w, add_cut(w));
     w->cuts |= UINT64_C(1) << bound;
 }
 
@@ -94,6 +111,7 @@ static __attribute__((noinline)) void flush(Worker *w)
 
 HOT void emit_still(Worker *w, uint32_t action)
 {
+    IN_GRAPH(w, );
     w->taken[action]++;
     w->steps++;
     if (STILL) check_step(w, STILL & sought(w), (const State *)w->state, action, (const State *)w->state);
@@ -101,6 +119,7 @@ HOT void emit_still(Worker *w, uint32_t action)
 
 static void emit(Worker *w, uint32_t action, uint64_t touched, const State *next)
 {
+    IN_GRAPH(w, add_step(w, action, next));
     w->taken[action]++;
     w->steps++;
     check_step(w, touched & sought(w), (const State *)w->state, action, next);

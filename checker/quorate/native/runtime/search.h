@@ -99,6 +99,7 @@ struct Worker {
     uint64_t *bounds;
     char *records;       /* a Record for each finding of the current level */
     Pursuit *pursuit;    /* NULL, except while a trace is built */
+    struct GraphPart *part; /* NULL, except while the graph of fair runs is built */
     uint64_t transitions, expanded; /* published for `search_progress` */
     pthread_t thread;
 } __attribute__((aligned(OWN)));
@@ -162,7 +163,7 @@ struct Search {
     uint64_t *witnesses;   /* the least states that show the finding with STOP_TARGET, in order; needs `mutex` */
     uint32_t witness_count;
     uint64_t *samples;     /* needs `mutex` */
-    void (*before_level)(void); /* NULL, or called before each level is expanded; for disk/ */
+    void (*before_level)(void); /* NULL, or called before each level is expanded */
     Range arena_range, table_range, frontier_ranges[2], segment_range, segment_table_range;
     double start;
     uint64_t bytes;

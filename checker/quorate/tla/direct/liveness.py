@@ -8,7 +8,7 @@ state with P, avoids Q, and serves a weak group. Any other case gets an `Automat
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from contextlib import closing, contextmanager
+from contextlib import AbstractContextManager, ExitStack, closing, contextmanager, nullcontext
 from dataclasses import dataclass, field, replace
 from typing import NamedTuple
 
@@ -17,13 +17,13 @@ from quorate.native.fair_runs import check_graph
 from quorate.native.library import FairStatus, NativeFairGraph, NativeQuestion, Search, Stop
 from quorate.search.answer import End
 from quorate.search.problem import Options
-from quorate.search.progress import OnProgress
-from quorate.support.budget import stop_for
+from quorate.search.progress import OnProgress, Progress
+from quorate.support.budget import Stopwatch, stop_for
 from quorate.support.frozen import frozen
 from quorate.tla.direct.automaton import Automaton
 from quorate.tla.direct.graph import Code, Graph, Node
 from quorate.tla.direct.runtime import Runtime
-from quorate.tla.direct.safety import FIRST_GOAL, Goal, searched, with_goals
+from quorate.tla.direct.safety import ERROR, FIRST_GOAL, Goal, searched, with_goals
 from quorate.tla.direct.system import Claim, Occasion, Roots, System
 from quorate.tla.direct.temporal import (
     AllOf,
@@ -114,11 +114,13 @@ class UndefinedInGraph(Exception):
 class FairRuns:
     """The results so far: `violations`, the claims that `hold`, and a behaviour of the specification, if there is one.
 
-    The claims that are `unbegun` have a premise that is never true.
+    The claims that are `unbegun` have a premise that is never true. All graphs without an automaton have the same
+    states, which are `stored` if the search for safety has them. `own_states` is the largest count of another search.
     """
 
-    def __init__(self, system: System, runtime: Runtime, claims: Sequence[Claim]) -> None:
-        self._system, self._runtime, self._graph = system, runtime, system.graph
+    def __init__(self, system: System, runtime: Runtime, claims: Sequence[Claim], stored: Search | None) -> None:
+        self._system, self._runtime, self._graph, self._stored = system, runtime, system.graph, stored
+        self._clock, self.own_states = Stopwatch(), 0
         self.violations: dict[Claim, Lasso] = {}
         self.behaviour: Lasso | None = None
         self.unbegun = {*claims}
@@ -142,13 +144,28 @@ class FairRuns:
 
     def search(self, options: Options, progress: OnProgress) -> None:
         """Raises UndefinedInGraph, and `STOPS`."""
-        while self._batches:
-            batch = self._batches[0]
-            if not all(self.is_decided(claim) for claim, _ in batch.cases):
-                with self._graph_of(batch, options, progress) as (search, graph):
-                    for claim, case in batch.cases:
-                        self._answer(claim, batch.question(case), search, graph)
-            del self._batches[0]
+        with ExitStack() as shared:
+            while self._batches:
+                batch = self._batches[0]
+                if not all(self.is_decided(claim) for claim, _ in batch.cases):
+                    with self._states_of(batch, shared, options, progress) as search:
+                        self._answer_all(batch, search, progress)
+                del self._batches[0]
+
+    def _answer_all(self, batch: _Batch, search: Search, progress: OnProgress) -> None:
+        def report() -> None:
+            if progress is not None:
+                progress(Progress(counts.states, counts.transitions, counts.depth, 0, self._clock.seconds))
+
+        counts, observed = search.counts(), b"\xff" * self._runtime.library.shape.state_bytes
+        with self._runtime.following(search):
+            graph = search.fair_graph(observed, (False, True), report)
+        with closing(graph):
+            if graph.status is FairStatus.UNSUPPORTED and not search.stopped:
+                raise UndefinedInGraph([*self._evaluations(batch)])
+            check_graph(search, graph)
+            for claim, case in batch.cases:
+                self._answer(claim, batch.question(case), search, graph)
 
     def _answer(self, claim: Claim | None, question: NativeQuestion, search: Search, graph: NativeFairGraph) -> None:
         if claim and graph.occurs(question.begin):
@@ -160,23 +177,27 @@ class FairRuns:
             self.behaviour = self.behaviour or _without_stuttering(states, found[1])
             self.violations |= {claim: _without_stuttering(states, found[1])} if claim else {}
 
-    @contextmanager
-    def _graph_of(
-        self, batch: _Batch, options: Options, progress: OnProgress
-    ) -> Iterator[tuple[Search, NativeFairGraph]]:
-        system, runtime, findings = self._system, self._runtime, FIRST_GOAL + len(batch.goals)
+    def _states_of(
+        self, batch: _Batch, shared: ExitStack, options: Options, progress: OnProgress
+    ) -> AbstractContextManager[Search]:
+        """Loads the model of a batch, and returns a search with all its states. `shared` closes the `stored` one."""
         roots, variables = self._model_of(batch)
-        runtime.load_model(system.root_node(roots), variables, findings)
-        with searched(runtime, [Stop.NEVER] * findings, replace(options, depth=None), progress) as (search, end):
+        self._runtime.load_model(self._system.root_node(roots), variables, FIRST_GOAL + len(batch.goals))
+        if batch.others:
+            return self._searched(batch, options, progress)
+        self._stored = self._stored or shared.enter_context(self._searched(batch, options, progress))
+        return nullcontext(self._stored)
+
+    @contextmanager
+    def _searched(self, batch: _Batch, options: Options, progress: OnProgress) -> Iterator[Search]:
+        stops = [Stop.ALONE if each == ERROR else Stop.IGNORED for each in range(FIRST_GOAL + len(batch.goals))]
+        with searched(self._runtime, stops, replace(options, depth=None), progress) as (search, end):
+            self.own_states = max(self.own_states, search.counts().states)
+            if search.finding(ERROR):
+                raise UndefinedInGraph([*self._evaluations(batch)])
             if end is not End.COMPLETE:
                 raise stop_for("interrupted" if end is End.INTERRUPTED else "time" if end is End.TIME else "memory")
-            with runtime.following(search):
-                graph = search.fair_graph(b"\xff" * runtime.library.shape.state_bytes, (False, True))
-            with closing(graph):
-                if graph.status is FairStatus.UNSUPPORTED and not search.stopped:
-                    raise UndefinedInGraph([*self._evaluations(batch)])
-                check_graph(search, graph)
-                yield search, graph
+            yield search
 
     def _model_of(self, batch: _Batch) -> tuple[Roots, list[Node]]:
         g, system, fairness = self._graph, self._system, [*batch.fairness]

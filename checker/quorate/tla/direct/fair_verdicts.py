@@ -1,0 +1,97 @@
+"""The results for the liveness properties of a module, from the search for its fair runs."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from contextlib import AbstractContextManager
+from dataclasses import replace
+from typing import NamedTuple
+
+from quorate.native.library import Search
+from quorate.search.problem import Options
+from quorate.search.progress import OnProgress, in_stage
+from quorate.support.budget import STOPS, cause_of
+from quorate.support.plurals import count
+from quorate.tla.direct.liveness import FairRuns
+from quorate.tla.direct.replay import Replay, open_result
+from quorate.tla.direct.runtime import Runtime
+from quorate.tla.direct.safety import FIRST_GOAL
+from quorate.tla.direct.sampling import Sampler
+from quorate.tla.direct.system import Claim, System
+from quorate.tla.direct.verdicts import with_results
+from quorate.verdict import Assurance, Census, PropertyResult, Status, Verdict, cut_text
+
+
+class LivenessCheck(NamedTuple):
+    """It uses no view and no symmetry, which can hide fair runs. `replay` and `sampler` make those of a runtime."""
+
+    system: System
+    options: Options
+    progress: OnProgress
+    replay: Callable[[Runtime], Replay]
+    sampler: Callable[[Runtime], Sampler]
+
+    def open_claims(self, verdict: Verdict) -> list[Claim]:
+        return [each for each in self.system.liveness if open_result(each) in verdict.properties]
+
+    def decide(
+        self, verdict: Verdict, opened: AbstractContextManager[Runtime], stored: Search | None = None
+    ) -> Verdict:
+        """Adds the results for the open claims to those for safety. Raises UndefinedInGraph.
+
+        The runtime has `Kernel.FAIR`. `stored` is a complete search in it.
+        """
+        system, claims, ignored = self.system, self.open_claims(verdict), self._ignored(verdict)
+        results = {each: open_result(each) for each in claims}
+        progress = in_stage(self.progress, f"fair runs without {ignored}" if ignored else "fair runs")
+        try:
+            with opened as runtime:
+                runs = FairRuns(system, runtime, claims, stored)
+                try:
+                    runs.search(self.options, progress)
+                except STOPS as stop:
+                    verdict = replace(verdict, cut=cause_of(stop))
+                if ignored:
+                    verdict = replace(verdict, notes=(*verdict.notes, self._note(verdict, ignored, runs.own_states)))
+                runtime.load_model(system.root_node(system.roots()), system.variables, FIRST_GOAL)
+                replay = self.replay(runtime)
+                results |= {claim: replay.endless_violation(claim, lasso) for claim, lasso in runs.violations.items()}
+                if not verdict.cut:
+                    held = [each for each in claims if each not in runs.violations]
+                    self.sampler(runtime).check_fair_runs(runs.behaviour, held)
+                    results |= {each: _of_all_runs(each, runs, verdict.census) for each in held}
+        except STOPS as stop:
+            verdict = replace(verdict, cut=cause_of(stop))
+        found = [
+            replace(x, message=x.message or cut_text(verdict.cut)) if x.status is Status.UNKNOWN else x
+            for x in results.values()
+        ]
+        if open_ := [each for each in found if each.status is Status.UNKNOWN or each.is_error]:
+            reason = "; ".join(f"{each.name} is not decided: {each.message}" for each in open_)
+            verdict = replace(verdict, assurance=Assurance.INCONCLUSIVE, reason=reason, error_free=None)
+        return with_results(verdict, found)
+
+    def _ignored(self, verdict: Verdict) -> str:
+        """The sections of the configuration that have reduced the search for safety."""
+        config = self.system.model.config
+        sections = {"VIEW": config.view, "SYMMETRY": config.symmetry if verdict.census.symmetry else None}
+        return " and ".join(f"`{section} {word.text}`" for section, word in sections.items() if word)
+
+    def _note(self, verdict: Verdict, ignored: str, states: int) -> str:
+        extent = f"{'was stopped after' if verdict.cut else 'took'} {count(states, 'state')} of its own"
+        note = f"the search for fair runs ignores {ignored}, which could hide one, and {extent}"
+        may_be_endless = verdict.cut and self.system.model.config.view
+        return f"{note}; if the view hides a counter, bound it with a `CONSTRAINT`" if may_be_endless else note
+
+
+def _of_all_runs(claim: Claim, runs: FairRuns, census: Census) -> PropertyResult:
+    """The result for a property that no fair run within the constraints violates."""
+    is_cut = bool(census.bounds)
+    if is_cut and runs.behaviour is None:
+        return replace(open_result(claim), message="every fair run leaves the constraints")
+    vacuous = "vacuous: its premise is never true" if claim in runs.unbegun else ""
+    vacuous = "vacuous: the specification has no behaviour" if runs.behaviour is None else vacuous
+    message = "; ".join(filter(None, (vacuous, "only within the constraints" * is_cut)))
+    return replace(
+        open_result(claim), status=Status.HOLDS, message=message, vacuous=bool(vacuous), only_within_bounds=is_cut
+    )
