@@ -6,6 +6,9 @@ import subprocess
 import sys
 import time
 from contextlib import nullcontext
+from dataclasses import replace
+from itertools import chain, repeat
+from types import SimpleNamespace
 
 import pytest
 from quorate.native.disk.local import shard
@@ -13,7 +16,8 @@ from quorate.native.disk.storage import Storage
 from quorate.search.answer import End
 from quorate.search.problem import Options
 from quorate.source import SpecError
-from quorate.tla.direct import disk, flat
+from quorate.support.budget import Budget
+from quorate.tla.direct import checkpoints, disk, flat, safety
 from quorate.tla.direct.check import DirectCheck
 from quorate.tla.request import Request
 from quorate.verdict import Assurance
@@ -36,13 +40,20 @@ Sizes == [n \in Node |-> Len(log[n])]
 Short == \E n \in Node : Len(log[n]) < 2 \/ log[n][2] = 2
 -- CONSTANT Node = {a, b, c} Most = 3
 """
+TIE = r"""CONSTANT Node
+VARIABLE n
+Init == n = 0
+Next == n < 9 /\ n' = n + 1
+Symmetry == Permutations(Node)
+Once == n # 5 \/ (CHOOSE each \in Node : n > 0) \in Node
+-- CONSTANT Node = {a, b} SYMMETRY Symmetry INVARIANT Once"""
 
 
 @pytest.fixture
-def on_disk(monkeypatch, tmp_path):
-    """Checks a module without the brief search in memory."""
-    monkeypatch.setattr(disk, "searched", lambda *_: nullcontext((None, End.STATES)))
-    monkeypatch.setattr(disk.DiskSearch, "_room_for", lambda *_: ROOM)
+def from_memory(monkeypatch, tmp_path):
+    """Checks a module with a directory. All tests use one size of states, since each is compiled."""
+    monkeypatch.setattr(checkpoints.Checkpoints, "_likely_room", lambda _: ROOM)
+    monkeypatch.setattr(disk, "LEAST_ROOM", ROOM)
 
     def check(text, options=None, directory="states", **storage):
         path = written(tmp_path, text)
@@ -52,16 +63,24 @@ def on_disk(monkeypatch, tmp_path):
     return check
 
 
+@pytest.fixture
+def on_disk(from_memory, monkeypatch):
+    """The same without any room in memory."""
+    monkeypatch.setattr(disk, "searched", lambda *_, **__: nullcontext((None, End.MEMORY)))
+    return from_memory
+
+
+def facts(verdict):
+    lengths = [(each.status, each.trace and len(each.trace.steps)) for each in verdict.properties]
+    return lengths, verdict.violations or (verdict.census.states, verdict.census.transitions)
+
+
 def test_each_construct_has_its_result(on_disk):
     for model in models("direct/constructs.txt"):
         assert result_of(on_disk(model.text, directory=model.name)) == model.result, model.name
 
 
 def test_random_modules_have_the_counts_and_the_lengths_of_memory(on_disk, tmp_path):
-    def facts(verdict):
-        lengths = [(each.status, each.trace and len(each.trace.steps)) for each in verdict.properties]
-        return lengths, verdict.violations or (verdict.census.states, verdict.census.transitions)
-
     for seed in range(20):
         theirs = facts(direct_verdict_of(written(tmp_path, random_module(seed))))
         ours = facts(on_disk(random_module(seed), directory=str(seed)))
@@ -85,16 +104,9 @@ def test_a_run_is_a_shortest_one(section, on_disk):
 
 
 def test_a_tie_before_a_checkpoint_keeps_the_symmetry_an_assumption(on_disk):
-    text = r"""CONSTANT Node
-VARIABLE n
-Init == n = 0
-Next == n < 9 /\ n' = n + 1
-Symmetry == Permutations(Node)
-Once == n # 5 \/ (CHOOSE each \in Node : n > 0) \in Node
--- CONSTANT Node = {a, b} SYMMETRY Symmetry INVARIANT Once"""
-    assert not on_disk(text, Options(depth=4), directory="early").assumes_view
-    assert on_disk(text, Options(depth=7)).assumes_view
-    assert on_disk(text, resume=True).assumes_view
+    assert not on_disk(TIE, Options(depth=4), directory="early").assumes_view
+    assert on_disk(TIE, Options(depth=7)).assumes_view
+    assert on_disk(TIE, resume=True).assumes_view
 
 
 @pytest.mark.parametrize(
@@ -124,7 +136,7 @@ def test_a_full_disk_loses_no_checkpoint(on_disk):
 
 
 def test_a_state_without_room_starts_the_search_again(on_disk, monkeypatch):
-    monkeypatch.setattr(disk.DiskSearch, "_room_for", lambda *_: ROOM // 2)
+    monkeypatch.setattr(disk, "LEAST_ROOM", ROOM // 2)
     assert result_of(on_disk("VARIABLE s\nInit == s = <<>>\nNext == Len(s) < 90 /\\ s' = Append(s, 1)")) == "91"
 
 
@@ -135,6 +147,86 @@ def test_the_heap_is_emptied_when_it_is_full(on_disk, monkeypatch):
     monkeypatch.setattr(flat.FlatModel, "opened", lambda self, _: opened(self, shard.SMALLEST_HEAP // 8))
     assert result_of(on_disk(LOGS.replace("Most = 3", "Most = 5"))) == str(63**3)
     assert len(loads) > 2
+
+
+def test_a_search_that_fits_into_memory_writes_no_states(from_memory, tmp_path):
+    assert result_of(from_memory(LOGS.replace("Most = 3", "Most = 5"))) == str(63**3)
+    assert not [*tmp_path.glob("states/*.index")]
+
+
+@pytest.mark.parametrize("section", ["", "SYMMETRY Symmetry", "VIEW Sizes"])
+def test_the_disk_continues_a_checkpoint_from_memory(section, from_memory, monkeypatch, tmp_path):
+    monkeypatch.setattr(checkpoints, "_MOST_BATCH", 16 * ROOM)
+    text = f"{LOGS}-- {section}\n"
+    whole = direct_verdict_of(written(tmp_path, text)).census
+    from_memory(text, Options(depth=6, threads=2), interval=0.0)
+    verdict = from_memory(text, resume=True)
+    assert verdict.notes[0].startswith("resumed from a checkpoint")
+    assert (verdict.census.states, verdict.census.transitions) == (whole.states, whole.transitions)
+    assert sum(each.discovered for each in verdict.census.actions) == whole.states - 1
+
+
+@pytest.mark.parametrize("section", ["", "SYMMETRY Symmetry"])
+def test_runs_lead_through_the_levels_from_memory(section, from_memory, tmp_path):
+    """A state, a step and a step beyond the constraint are violations before the checkpoint. `Short` is after it."""
+    text = rf"""{LOGS}Early == Cardinality(seen) < 1 \/ count < -19999998
+Slow == [][count' < -19999997]_count
+Within == \A n \in Node : Len(log[n]) < 3
+Inside == Within
+-- {section} INVARIANT Early Inside Short PROPERTY Slow CONSTRAINT Within"""
+    options = Options(threads=2, stop_at_first=False)
+    from_memory(text, replace(options, depth=5), interval=0.0)
+    verdict = from_memory(text, options, resume=True)
+    lengths = {each.name: len(each.trace.steps) for each in verdict.violations}
+    assert verdict.notes[0].startswith("resumed") and lengths == {"Early": 2, "Slow": 3, "Inside": 3, "Short": 6}
+
+
+def test_a_tie_in_memory_is_part_of_the_checkpoint(from_memory):
+    from_memory(TIE, Options(depth=8), interval=0.0)
+    verdict = from_memory(TIE, resume=True)
+    assert verdict.notes[0].startswith("resumed") and verdict.assumes_view
+
+
+def test_an_interrupt_saves_the_search_in_memory(from_memory, tmp_path):
+    def interrupt(now):
+        if now.depth > 3:
+            raise KeyboardInterrupt
+
+    text = LOGS.replace("Most = 3", "Most = 50")
+    check = DirectCheck(Request(written(tmp_path, text)))
+    verdict = check.verdict(Options(threads=1), interrupt, storage=Storage(tmp_path / "states"))
+    assert verdict.cut == "interrupted"
+    assert from_memory(text, Options(budget=Budget(0.5)), resume=True).notes[0].startswith("resumed")
+
+
+def test_a_search_with_full_memory_moves_to_disk(from_memory, monkeypatch):
+    limits_of = safety.limits_of
+    monkeypatch.setattr(safety, "limits_of", lambda *given: replace(limits_of(*given), memory=600_000))
+    verdict = from_memory(LOGS.replace("Most = 3", "Most = 4"))
+    assert result_of(verdict) == str(31**3) and "MiB" in verdict.notes[-1]
+
+
+def test_a_search_moves_to_disk_if_its_checkpoints_fall_behind(from_memory, monkeypatch):
+    monkeypatch.setattr(checkpoints, "MOST_LEVELS", 2)
+    clock = chain(repeat(0.0, 6), repeat(1e6))
+    monkeypatch.setattr(checkpoints, "time", SimpleNamespace(monotonic=lambda: next(clock)))
+    verdict = from_memory(LOGS)
+    assert result_of(verdict) == str(15**3) and "MiB" in verdict.notes[-1]
+
+
+def test_checkpoints_from_memory_get_more_room(from_memory, monkeypatch):
+    monkeypatch.setattr(checkpoints.Checkpoints, "_likely_room", lambda _: ROOM // 2)
+    text = "VARIABLE s\nInit == s = <<>>\nNext == Len(s) < 90 /\\ s' = Append(s, 1)"
+    assert result_of(from_memory(text, interval=0.0)) == result_of(from_memory(text, resume=True)) == "91"
+
+
+def test_a_finished_search_with_checkpoints_can_be_replaced(from_memory):
+    assert result_of(from_memory(LOGS, interval=0.0)) == result_of(from_memory(LOGS)) == str(15**3)
+
+
+def test_a_full_disk_ends_a_search_in_memory(from_memory):
+    assert from_memory(LOGS, space=40_000, interval=0.0).cut == "disk"
+    assert result_of(from_memory(LOGS, resume=True)) == str(15**3)
 
 
 def command(tmp_path, *options):

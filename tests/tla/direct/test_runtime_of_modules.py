@@ -40,7 +40,7 @@ from pathlib import Path
 from quorate.native.disk import merging
 from quorate.native.disk.storage import Storage
 from quorate.search.problem import Options
-from quorate.tla.direct import disk
+from quorate.tla.direct import checkpoints
 from quorate.tla.direct.check import DirectCheck
 from quorate.tla.request import Request
 from tests.tla.importing import direct_verdict_of, result_of
@@ -48,8 +48,10 @@ from tests.tla.importing import direct_verdict_of, result_of
 del os.environ["LD_PRELOAD"]
 print(result_of(direct_verdict_of(sys.argv[1], Options(threads=3))))
 if sys.argv[2:]:
-    disk.BRIEF_STATES, merging.SMALLEST_TASK = 1, 16
-    verdict = DirectCheck(Request(sys.argv[1])).verdict(Options(threads=3), storage=Storage(Path(sys.argv[2])))
+    merging.SMALLEST_TASK, checkpoints._MOST_BATCH = 16, 1 << 14
+    for options in Options(threads=3, depth=7), Options(threads=3):  # checkpoints from memory, and then the disk
+        storage = Storage(Path(sys.argv[2]), resume=True, interval=0.0)
+        verdict = DirectCheck(Request(sys.argv[1])).verdict(options, storage=storage)
     assert verdict.census.states == 31 * 32 * 33 // 6 and verdict.notes
 """
 _GROWING = r"""CONSTANT Node

@@ -8,6 +8,8 @@
   form under symmetry is part of this format.
 * Shards have files, but no state of the search. Files never change, and one immutable value lists them: the checkpoint.
   One machine is a cluster with one shard, and the loss of a shard is handled as a `--resume`.
+* Levels that a module has searched in memory are *adopted*. Their states have no link to a parent, so a run takes the
+  steps of the level before again.
 * A search is identified by its meaning: the format, the options, the instance, the layout of states and the typed spec.
   After an upgrade, `resuming` computes the first levels and samples of the others again, and compares them.
 """

@@ -18,7 +18,7 @@ class MemoryLevels:
         (self._member,) = shards.members
         self._search, self._shards, self._state = search, shards, empty
         self._operations = self._member.shard.operations
-        self._operations.observe(search, self._before_level)
+        search.observe(self._before_level)
 
     def move(self) -> Manifest:
         """Write the levels and a checkpoint. The search must have ended, and can only be closed afterwards."""

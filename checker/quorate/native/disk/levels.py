@@ -94,7 +94,7 @@ class LevelSearch:
     def _opened(self) -> OpenLevel:
         if self.state.depth < 0:
             first = self.shards.members[0]
-            return self._delivered(first, first.shard.begin())
+            return self.shards.delivered(first, first.shard.begin())
         return OpenLevel(tuple(RowRange(file, 0, file.rows) for file in self.state.files_at(self.state.depth)))
 
     def _expanded(self, level: OpenLevel) -> OpenLevel:
@@ -125,16 +125,10 @@ class LevelSearch:
         try:
             while done.waiting and not self.shards.stopped and (at_least_once or time.monotonic() < deadline):
                 more = member.shard.expand(done.waiting[0], found, deadline - time.monotonic())
-                done, at_least_once = replace(done, waiting=()) + self._delivered(member, more), False
+                done, at_least_once = replace(done, waiting=()) + self.shards.delivered(member, more), False
         except Suspended as reason:
             self.shards.stop(reason.end)
         return done
-
-    def _delivered(self, maker: Member, work: OpenLevel) -> OpenLevel:
-        maker.made(work.spills)
-        for file in work.spills:
-            self.shards.copy(file, self.shards.owners[file.part])
-        return work
 
     def _closed(self, state: Manifest) -> Manifest:
         frontier, discovered = merged(self.shards, state.level.spills, state.files)

@@ -14,7 +14,7 @@ from functools import partial
 from typing import TypeVar
 
 from quorate.native.build import use_large_stacks
-from quorate.native.disk.checkpoint import NOT_BEGUN, Manifest, StateFile, rows_of
+from quorate.native.disk.checkpoint import NOT_BEGUN, Manifest, OpenLevel, StateFile, rows_of
 from quorate.native.disk.errors import DamagedFile, ShardLost, Suspended, damaged
 from quorate.native.disk.local.directory import file_names
 from quorate.native.disk.local.evaluated import EvaluatedModel
@@ -121,6 +121,13 @@ class Shards:
         for member in self.members:
             member.names &= kept
         self.on_all(lambda member: member.shard.keep_only(member.names))
+
+    def delivered(self, maker: Member, work: OpenLevel) -> OpenLevel:
+        """Brings the spills of some work to their owners, and returns the work."""
+        maker.made(work.spills)
+        for file in work.spills:
+            self.copy(file, self.owners[file.part])
+        return work
 
     def copy(self, file: StateFile, target: Member) -> None:
         if file.name in target.names:

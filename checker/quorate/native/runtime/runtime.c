@@ -376,6 +376,23 @@ bool search_state(const Search *search, uint64_t number, uint64_t *state)
     return true;
 }
 
+void search_states(const Search *search, uint64_t first, uint64_t end, uint64_t *states)
+{
+    for (; first < end; first++, states += search->kernel.state_words)
+        search->kernel.load_entry(search, entry_at(search, first), states);
+}
+
+void search_witness(const Search *search, uint32_t finding, uint64_t *states)
+{
+    uint32_t words = search->kernel.state_words;
+    memcpy(states, record_at(search->records, finding, words)->words, 2 * words * sizeof *states);
+}
+
+void search_observe(Search *search, void (*before_level)(void))
+{
+    search->before_level = before_level;
+}
+
 void search_used_bits(const Search *search, uint64_t *used, uint64_t *state)
 {
     for (uint64_t number = 0; number < search->level_start && search_state(search, number, state); number++)

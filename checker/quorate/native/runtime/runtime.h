@@ -83,6 +83,12 @@ const uint64_t *search_samples(const Search *search);
 bool search_has(const Search *search, const uint64_t *state); /* after the search: whether it has stored the state */
 /* After the search: write the stored state with a number. Returns false if there is none, or only its hash is stored. */
 bool search_state(const Search *search, uint64_t number, uint64_t *state);
+/* Write the stored states from `first` to before `end`. They must be in complete levels, and not only hashes. */
+void search_states(const Search *search, uint64_t first, uint64_t end, uint64_t *states);
+/* Write the state that shows a finding, and the one after its step. Its level must be complete. */
+void search_witness(const Search *search, uint32_t finding, uint64_t *states);
+/* Call a function before each level is expanded, in the thread of `search_run`. No worker runs meanwhile. */
+void search_observe(Search *search, void (*before_level)(void));
 /* After a search: set each bit of `used` that a state before its last level has. `state` is room for one state. */
 void search_used_bits(const Search *search, uint64_t *used, uint64_t *state);
 

@@ -1,20 +1,21 @@
 """The search of a module on disk, with the levels, the checkpoints and the shards of `native/disk`.
 
-A brief search in memory comes first. It answers a small model, and else shows how much room the states need.
+The search begins in memory, and writes its `checkpoints` from there. It continues on disk once memory is full, or after
+`--resume`. On a cluster, it does so after a brief time.
 """
 
 from __future__ import annotations
 
 import ctypes
 import zlib
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import replace
-from random import Random
+from functools import partial
 from typing import TypeVar
 
 from quorate.native.disk.checkpoint import NOT_BEGUN, Manifest, SearchIdentity, digest, engine_digest, rows_of
 from quorate.native.disk.engine import disk_errors, on_shards
-from quorate.native.disk.errors import DiskError, ListsTooShort, not_resumable
+from quorate.native.disk.errors import DiskError, ListsTooShort, Suspended, not_resumable
 from quorate.native.disk.levels import LevelSearch
 from quorate.native.disk.results import DiskResults
 from quorate.native.disk.shards import Shards
@@ -22,24 +23,24 @@ from quorate.native.disk.storage import Storage
 from quorate.native.disk.watching import DiskWatch
 from quorate.native.engine import limits_of
 from quorate.native.kernels import including
-from quorate.native.library import Search, Stop
+from quorate.native.library import Stop, in_thread
 from quorate.search.answer import End
 from quorate.search.problem import Options
 from quorate.search.progress import OnProgress
 from quorate.source import is_option
-from quorate.support.budget import Stopwatch
+from quorate.support.budget import Cause, Stopwatch
 from quorate.support.version import __version__
+from quorate.support.waiting import EVERY, on_wait
+from quorate.tla.direct.checkpoints import LEAST_ROOM, MOST_ROOM, Checkpoints, Files
 from quorate.tla.direct.flat import FlatModel
 from quorate.tla.direct.image import SOURCE
-from quorate.tla.direct.runtime import NoValue, Remark, Row, Runtime
+from quorate.tla.direct.runtime import Remark, Row, Runtime
 from quorate.tla.direct.safety import Searched, searched
 from quorate.tla.direct.system import System
 from quorate.tla.errors import BegunWithTextOrder
 from quorate.tla.pluscal.origins import span_in_code
 
-BRIEF_STATES = 100_000
-LEAST_ROOM, MOST_ROOM = 64, 1 << 15
-_WALKS, _LONGEST_WALK, _MOST_STEPS = 30, 100, 10_000
+BRIEF_STATES = 100_000  # in memory, before a cluster takes over
 _REMARK_BITS = 8
 _CHANGED = "a module, the configuration or an option that changes the search is not the same"
 _TLC_ORDER = "order of TLC"
@@ -48,12 +49,20 @@ _T = TypeVar("_T")
 
 
 class DiskSearch:
-    """The runtime has the model loaded. `stops` has an entry for each finding, and `goals` names them."""
+    """The runtime has the model loaded, and `load` loads it again. `stops` has an entry for each finding, and `goals`
+    names them."""
 
     def __init__(
-        self, system: System, runtime: Runtime, stops: Sequence[Stop], goals: Sequence[str], storage: Storage
+        self,
+        system: System,
+        runtime: Runtime,
+        load: Callable[[], None],
+        stops: Sequence[Stop],
+        goals: Sequence[str],
+        storage: Storage,
     ) -> None:
         self._system, self._runtime, self._stops, self._goals, self._storage = system, runtime, stops, goals, storage
+        self._load = load
         texts = (f"{n.code.name} {n.span and span_in_code(n.span).text}" for n in runtime.nodes)
         self._node_keys = [zlib.crc32(each.encode()) << _REMARK_BITS for each in texts]
         self._has_text_order = system.model.order.other_ranks is None
@@ -65,48 +74,77 @@ class DiskSearch:
         """What `conclude` makes of the search, and notes. Raises SpecError, Suspended and BegunWithTextOrder."""
 
         def attempt(shards: Shards, resumed: Manifest | None) -> tuple[_T, Sequence[str]]:
-            if resumed is not None:
-                return self._on_disk(shards, resumed, options, progress, conclude)
-            with searched(self._runtime, self._stops, replace(options, states=BRIEF_STATES), progress) as (brief, end):
-                if end not in (End.STATES, End.MEMORY):
-                    return conclude(Searched.in_memory(self._runtime, brief, end)), ()
-                room = self._runtime.interruptible(lambda: self._room_for(brief))
-            return self._on_disk(shards, self._empty(shards, room), options, progress, conclude)
+            if resumed is None:
+                return self._in_memory(shards, options, progress, conclude)
+            notes = [f"resumed from a checkpoint with {rows_of(resumed.files):,} states"]
+            found, own = self._on_disk(
+                shards, self._resumed(shards, resumed, options.depth), options, progress, conclude
+            )
+            return found, (*notes, *own)
 
         with disk_errors():
             (found, own), notes = on_shards(self._storage, options, attempt)
         return found, (*notes, *own)
 
+    def _in_memory(
+        self, shards: Shards, options: Options, progress: OnProgress, conclude: Callable[[Searched], _T]
+    ) -> tuple[_T, Sequence[str]]:
+        runtime, storage = self._runtime, self._storage
+        files = Files(shards, partial(self._begun, shards), self._remarks)
+        checkpoints = Checkpoints(files, runtime, self._stops, storage.interval, options.budget.memory_left)
+        limited = options if storage.cluster is None else replace(options, states=BRIEF_STATES)
+        with searched(runtime, self._stops, limited, progress, on_start=checkpoints.observe) as (search, end):
+            end = self._saved(checkpoints, end, is_brief=limited is not options)
+            if end is not End.MEMORY:
+                saved = [f"the states are in `{storage.directory}`; only `--resume` needs them"]
+                return conclude(Searched.in_memory(runtime, search, end)), saved * bool(checkpoints.saved)
+        runtime.reopen()
+        self._load()
+        if (state := checkpoints.saved) is None:
+            return self._on_disk(shards, self._begun(shards, LEAST_ROOM), options, progress, conclude)
+        shards.load(self._model(state.room), state.parts)  # it can now use the memory
+        return self._on_disk(shards, state, options, progress, conclude)
+
+    def _saved(self, checkpoints: Checkpoints, end: End, *, is_brief: bool) -> End:
+        """Writes the checkpoint that a search in memory needs at its end. With `End.MEMORY`, it continues on disk."""
+        end, stops, wait = End.MEMORY if is_brief and end is End.STATES else end, list[Cause](), on_wait.get()
+        try:
+            checkpoints.check()
+            if end in (End.MEMORY, End.TIME, End.INTERRUPTED):
+                in_thread(checkpoints.save, partial(wait, "writing a checkpoint"), EVERY, stops.append)
+            else:
+                checkpoints.finish()
+        except Suspended as reason:
+            if end not in (End.COMPLETE, End.FOUND, End.DEPTH):
+                return reason.end
+        return next((End(each) for each in stops if each != "memory"), end)
+
     def _on_disk(
         self,
         shards: Shards,
-        first: Manifest,
+        state: Manifest,
         options: Options,
         progress: OnProgress,
         conclude: Callable[[Searched], _T],
     ) -> tuple[_T, Sequence[str]]:
+        order = "the search keeps the order of values that it began with, which can differ from TLC's"
         while True:
-            notes = [f"resumed from a checkpoint with {rows_of(first.files):,} states"] * bool(first.files)
-            if self._has_text_order:
-                notes.append("the search keeps the order of values that it began with, which can differ from TLC's")
-            state = self._resumed(shards, first, options.depth) if first.files else self._begun(shards, first)
             search = LevelSearch(shards, state, limits_of(options, self._stops), self._storage.interval)
-            watch = DiskWatch(search, options.budget, progress, self._clock, is_resumed=bool(first.files))
+            watch = DiskWatch(search, options.budget, progress, self._clock, is_resumed=bool(state.files))
             try:
                 end = watch.result_of(search.run)
             except ListsTooShort:
-                first = self._empty(shards, 2 * first.room)
+                state = self._begun(shards, 2 * state.room)
             else:
-                return conclude(self._searched(shards, search.state, end)), (*notes, watch.note(self._storage))
+                notes = [*[order] * self._has_text_order, watch.note(self._storage)]
+                return conclude(self._searched(shards, search.state, end)), notes
 
     # --- checkpoints --------------------------------------------------------------------------------
 
-    def _empty(self, shards: Shards, room: int) -> Manifest:
+    def _begun(self, shards: Shards, room: int) -> Manifest:
         if room > MOST_ROOM:
             raise DiskError("Q0714", f"`--disk`: a state has more than {MOST_ROOM:,} bytes", "remove `--disk`")
-        return Manifest(self._identity(), room, len(shards.members))
-
-    def _begun(self, shards: Shards, empty: Manifest) -> Manifest:
+        empty = Manifest(self._identity(), room, len(shards.members))
         shards.load(self._model(empty.room), empty.parts)
         shards.start(empty)
         return empty
@@ -156,26 +194,8 @@ class DiskSearch:
         parts = atoms, known_order, runtime.image(), findings, runtime.permutations, self._node_keys
         return FlatModel(including(SOURCE), *parts, runtime.has_view, room)
 
-    def _room_for(self, brief: Search) -> int:
-        """More than the states on some random walks need. With too little room, the search would start again."""
-        most, buffer = LEAST_ROOM // 2, ctypes.create_string_buffer(2 * MOST_ROOM)
-        try:
-            for each in self._walks(brief):
-                most = max(most, self._runtime.write_flat(each, buffer) or MOST_ROOM)
-        except NoValue:  # the search finds this error, if it gets there
-            pass
-        return min(MOST_ROOM, 1 << (most * 5 // 4).bit_length())
-
-    def _walks(self, brief: Search) -> Iterator[bytes]:
-        chance, starts = Random(0), [each.packed for each in brief.samples()]
-        if not starts and brief.counts().states:
-            starts = [brief.state(0)]
-        for state in chance.choices(starts, k=_WALKS) if starts else ():
-            for _ in range(_LONGEST_WALK):
-                yield state
-                if not (successors := brief.successors(state, _MOST_STEPS)):
-                    break
-                state = chance.choice(sorted(successors))
+    def _remarks(self) -> tuple[int, ...]:
+        return tuple(sorted({self._node_keys[number] + found for number, found in self._runtime.evaluator.remarks()}))
 
     def _searched(self, shards: Shards, state: Manifest, end: End) -> Searched:
         runtime, room, remarks = self._runtime, state.room, dict[int, int]()

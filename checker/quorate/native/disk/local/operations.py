@@ -5,7 +5,7 @@ from __future__ import annotations
 import ctypes
 import os
 import struct
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from functools import cache
 from pathlib import Path
@@ -84,11 +84,6 @@ class DiskOperations:
 
     # --- searches in memory ---
 
-    def observe(self, search: Search, before_level: Callable[[], None]) -> None:
-        """Call a function before each level is expanded, in the thread of the search."""
-        self._observer = ctypes.CFUNCTYPE(None)(before_level)
-        self._call("observe", search.handle, self._observer)
-
     def totals(self, search: Search, expanded: int, level: int | None = None) -> StepTotals:
         """The totals of a search between two levels, or of a table for the successors of a `level`."""
         taken, _, bounds = search.by_action()
@@ -109,6 +104,10 @@ class DiskOperations:
         """Add the initial states."""
         self._call("begin", table.handle)
 
+    def adopt(self, table: Search, states: bytes) -> None:
+        """Add packed states whose parents are not known."""
+        self._call("adopt", table.handle, states, len(states) // self.library.shape.state_bytes)
+
     def expand(self, table: Search, rows: RowRange, found: Iterable[int], seconds: float) -> int:
         """Add successors until the table is full or the time is over. Returns the first row that is not expanded."""
         for finding in found:
@@ -124,6 +123,18 @@ class DiskOperations:
     def leads_to(self, table: Search, before: StoredState, after: StoredState) -> bool:
         states = (self._state(packed(each.words)) for each in (before, after))
         return bool(self._call("leads_to", table.handle, *states))
+
+    def find_parent(self, table: Search, rows: RowRange, state: StoredState) -> tuple[int, StoredState | None]:
+        """Looks for a parent of a state. Returns the position that it has reached, and the parent there or None."""
+        at, after = ctypes.c_uint64(rows.start), self._state(packed(state.words))
+        hit = self._call(
+            "find_parent", table.handle, _files(rows.file), ctypes.byref(at), rows.end, state.depth - 1, after
+        )
+        return at.value, self._row(rows.file, at.value) if hit else None
+
+    def lacks_parent(self, state: StoredState) -> bool:
+        """Whether a state was adopted, so that its link matches no parent."""
+        return bool(self._call("lacks_parent", state.link))
 
     # --- files ---
 

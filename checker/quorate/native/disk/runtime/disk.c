@@ -16,12 +16,6 @@ uint64_t disk_view_at(Job *job)
 
 /* --- a search in memory ------------------------------------------------------------------------------------------ */
 
-void disk_observe(Job *job, Search *search, void (*before_level)(void))
-{
-    (void)job;
-    search->before_level = before_level;
-}
-
 /* Copy the findings of complete levels, or those of the first worker in the current level. */
 void disk_records(Job *job, const Search *search, uint64_t complete, char *out)
 {
@@ -55,6 +49,14 @@ void disk_begin(Job *job, Search *search)
     job->kernel->begin(search->workers);
     job->kernel->flush(search->workers);
     if (search->stopped) fail(job, search->outcome == STOPPED_CAPACITY ? LISTS_TOO_SHORT : ENOMEM, 0);
+}
+
+/* Add states that another search has found. They get the link of an initial state, which says nothing about a parent. */
+void disk_adopt(Job *job, Search *search, const uint8_t *states, uint64_t count)
+{
+    search->options.starts = states;
+    search->options.start_count = (uint32_t)count;
+    disk_begin(job, search);
 }
 
 /* Expand the rows [first, end). If the table becomes full, their steps are not counted, and they must be expanded again.
@@ -109,6 +111,29 @@ uint64_t disk_leads_to(Job *job, Search *search, const uint64_t *before, const u
     Pursuit pursuit = {.hash = job->kernel->hash_state(after), .target = after, .best = reached};
     run_pursuit(job->kernel, search->workers, before, &pursuit);
     return pursuit.hit;
+}
+
+/* Look for a row of a level that has a step to a state, among the rows [*at, end). Returns whether `*at` is such a row
+ * now. Otherwise it is the row to continue with, which is before `end` if the evaluator's memory is full. */
+uint64_t disk_find_parent(Job *job, Search *search, const File *file, uint64_t *at, uint64_t end, uint64_t depth,
+                          const uint64_t *after)
+{
+    Reader reader = new_reader(job, *file);
+    uint64_t first = *at, hit = false;
+    for (; *at < end && read_row(&reader, *at); ++*at) {
+        hit = reader.row[job->kernel->state_words] >> 32 == depth && disk_leads_to(job, search, reader.row, after);
+        if (hit || search->stopped) break;
+    }
+    close_reader(&reader);
+    if (!hit && search->outcome == STOPPED_INTERRUPTED) fail(job, CANCELLED, 0);
+    if (!hit && *at == first) fail(job, ENOMEM, 0);
+    return hit;
+}
+
+/* Whether a link is that of `disk_adopt`. */
+uint64_t disk_lacks_parent(Job *job, uint64_t link)
+{
+    return (link >> parent_width(job)) - 1 == job->kernel->shape.actions;
 }
 
 /* --- files ------------------------------------------------------------------------------------------------------- */
