@@ -96,5 +96,10 @@ class ResourceGuard:
             raise Stopped(self.limit) from None
 
 
+def strictly_within(budget: Budget) -> ResourceGuard:
+    """The guard for work that does not check the budget itself, and has no partial result."""
+    return ResourceGuard(budget.seconds_left, budget.memory, strict=True)
+
+
 _SETTING_TIMERS = (ResourceGuard.__enter__.__code__, ResourceGuard.__exit__.__code__)
 """An exception in these would leave a timer running, and it would stop whatever the process does later."""

@@ -4,11 +4,23 @@
 
 #include <pthread.h>
 #include <stdbool.h>
+#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/resource.h>
 
 #define STACK_BYTES ((size_t)64 << 20) /* as in build.py */
+#define THREADS_SHARE 16 /* of limited addresses, a search leaves one in so many for the data of a model's threads */
 #define OWN 128 /* two cache lines: distance between data that different threads write */
+
+/* The most bytes of addresses that the process may have, as with `ulimit -v` or `-d`. */
+static inline uint64_t address_limit(void)
+{
+    struct rlimit all, data;
+    if (getrlimit(RLIMIT_AS, &all) || getrlimit(RLIMIT_DATA, &data)) return UINT64_MAX;
+    rlim_t least = all.rlim_cur < data.rlim_cur ? all.rlim_cur : data.rlim_cur;
+    return least == RLIM_INFINITY ? UINT64_MAX : (uint64_t)least;
+}
 
 /* Returns whether the thread has started. */
 static inline bool start_thread(pthread_t *thread, void *(*function)(void *), void *argument)

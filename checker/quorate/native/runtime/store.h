@@ -143,13 +143,14 @@ static bool reserve_table(Search *search, uint64_t slots)
 }
 
 /* Reserve all ranges. If the system limits addresses, lower the memory limit until they fit, and leave as many as the
- * arena has, up to SPARE_ADDRESSES, for threads, traces and the caller. */
+ * arena has, up to SPARE_ADDRESSES and the share of the model, for threads, traces and the caller. */
 static bool reserve_all(Search *search, uint64_t slots)
 {
+    uint64_t limit = address_limit(), for_model = limit == UINT64_MAX ? 0 : limit / THREADS_SHARE;
     for (uint64_t *bytes = &search->options.max_bytes;; *bytes -= *bytes / 4) {
         Range spare = {0};
-        bool fits = reserve(&spare, *bytes < SPARE_ADDRESSES ? *bytes : SPARE_ADDRESSES) && reserve_arena(search)
-                    && reserve_segments(search) && reserve_frontiers(search) && reserve_table(search, slots);
+        bool fits = reserve(&spare, *bytes < SPARE_ADDRESSES + for_model ? *bytes : SPARE_ADDRESSES + for_model)
+                    && reserve_arena(search) && reserve_segments(search) && reserve_frontiers(search) && reserve_table(search, slots);
         release(&spare);
         if (fits) return true;
         release_all(search);

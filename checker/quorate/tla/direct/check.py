@@ -15,6 +15,7 @@ from quorate.search.problem import Options
 from quorate.search.progress import OnProgress
 from quorate.source import Diagnostic
 from quorate.support.budget import Stopwatch
+from quorate.support.resource_limits import strictly_within
 from quorate.tla.direct.assumptions import BRIEF_WORK, check_long_assumptions
 from quorate.tla.direct.replay import DEADLOCK_RESULT, open_result
 from quorate.tla.direct.runtime import Kernel, NoValue, Remark, Remarks, opened
@@ -128,7 +129,8 @@ class DirectCheck:
         try:
             with deep_calls(self._request.path):
                 if self.module.unchecked:
-                    check_long_assumptions(self.module, self._remarks, options.budget)
+                    with strictly_within(options.budget):
+                        check_long_assumptions(self.module, self._remarks, options.budget)
                 if self._system is None:
                     return replace(self._of_assumptions(verdict), seconds=clock.seconds)
                 hunt = self._hunt_command(options)
