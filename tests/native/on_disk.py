@@ -23,7 +23,6 @@ from quorate.language.load import load
 from quorate.native import engine as native
 from quorate.native.disk import cluster, engine, merging
 from quorate.native.disk.checkpoint import Manifest, decode
-from quorate.native.disk.levels import LevelSearch
 from quorate.native.disk.local import shard
 from quorate.native.disk.local.directory import CHECKPOINT
 from quorate.native.disk.local.operations import DiskOperations
@@ -99,14 +98,14 @@ def checkpoint(directory: Path) -> Manifest:
 
 def within_level(patch: pytest.MonkeyPatch, depth: int, event: Callable[[Shards], object]) -> None:
     """Cause an event once, when the first table of a level has been written."""
-    delivered, once = LevelSearch._delivered, threading.Lock()
+    delivered, once = Shards.delivered, threading.Lock()
 
-    def with_event(search: LevelSearch, *arguments: Any) -> Any:
-        if search.state.depth == depth and once.acquire(blocking=False):
-            event(search.shards)
-        return delivered(search, *arguments)
+    def with_event(shards: Shards, maker: Any, work: Any) -> Any:
+        if any(file.depths[0] == depth + 1 for file in work.spills) and once.acquire(blocking=False):
+            event(shards)
+        return delivered(shards, maker, work)
 
-    patch.setattr(LevelSearch, "_delivered", with_event)
+    patch.setattr(Shards, "delivered", with_event)
 
 
 # --- scenarios --------------------------------------------------------------------------------------

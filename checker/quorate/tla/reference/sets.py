@@ -45,8 +45,8 @@ def ascending(m: Machine, t: Term, *, is_for_choice: bool = False) -> Callable[[
     unlisted = m.set(t, True) if is_for_choice and t.kind in ("definition", "parameter") else None
 
     def run(frame: Frame) -> Iterable[Any]:
-        items = unlisted(frame) if unlisted and unfolded(m, t, frame)[0].kind == "\\powerset" else code(frame)
-        if type(items) is frozenset:
+        items: AnySet = (unlisted if unlisted and unfolded(m, t, frame)[0].kind == "\\powerset" else code)(frame)
+        if isinstance(items, frozenset):
             return m.sorted(items)
         if is_for_choice and items.base is not None:
             return items
