@@ -94,6 +94,8 @@ def _lacks_coverage(verdict: Verdict, context: click.Context) -> bool:
     is_large = verdict.cut and verdict.census.states and not verdict.failures
     if given.get("coverage") is not False or verdict.steered or not is_large:
         return False
+    if verdict.assumes_view and not verdict.census.frontier:  # it has stopped in fair runs, which ignore the view
+        return False
     from quorate.check.instance import obstacle_to_plain_search
 
     return not obstacle_to_plain_search(given["engine"], on_disk=bool(given["disk"]), hashed=given["hash_compact"])

@@ -152,7 +152,7 @@ static void link_to(Subgraph *s, uint32_t vertex, uint32_t action)
 
 /* --- the fair steps of a state ------------------------------------------------------------------------------------ */
 
-HOT uint64_t group_key(const Worker *w) { return w->group << 12 | w->leader; } /* as in fair_runs.c */
+HOT uint64_t group_key(const Worker *w) { return w->group << 12 | w->leader; } /* as in stored_graph.h */
 
 static void add_move(Subgraph *s, uint64_t id, bool fair)
 {
