@@ -99,6 +99,7 @@ struct Worker {
     uint64_t *bounds;
     char *records;       /* a Record for each finding of the current level */
     Pursuit *pursuit;    /* NULL, except while a trace is built */
+    struct GraphPart *part; /* NULL, except while the graph of fair runs is built */
     /* With TWINS, a model may store one state in place of several. The others are its twins, and all counts include them. */
     uint32_t twins, next_twins; /* of the state that is expanded, and of the one that is emitted */
     uint64_t transitions, expanded, stored_twins; /* published for `search_progress` */
