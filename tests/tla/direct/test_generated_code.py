@@ -8,10 +8,11 @@ from unittest.mock import patch
 import pytest
 from quorate.hunt.rounds import Hunt
 from quorate.native.build import SOURCES, Compilation, find_compiler
+from quorate.native.disk.storage import Storage
 from quorate.search.problem import Options
 from quorate.support import processes
 from quorate.support.budget import Budget
-from quorate.tla.direct import acceleration, hunting
+from quorate.tla.direct import acceleration, flat, hunting
 from quorate.tla.direct.acceleration import HEADER, Timing, repays
 from quorate.tla.direct.check import DirectCheck
 from quorate.tla.direct.compiler import entries
@@ -175,6 +176,24 @@ def test_a_hunt_takes_the_same_walks_also_with_an_emptied_heap(tmp_path, monkeyp
     with patch.object(Evaluator, "install", autospec=True, side_effect=Evaluator.install) as install:
         assert census(Timing.AT_ONCE) == plain
     assert install.call_count > 2
+
+
+@pytest.mark.usefixtures("at_once")
+def test_a_search_on_disk_keeps_it_when_the_heap_is_emptied(tmp_path, monkeypatch):
+    run, used = flat.FlatEvaluator.run, []
+
+    def run_and_empty(self, task):
+        used.append(self._evaluator.has_generated_code)
+        result = run(self, task)
+        self._is_loaded = False
+        return result
+
+    monkeypatch.setattr(flat.FlatEvaluator, "run", run_and_empty)
+    check = DirectCheck(Request(written(tmp_path, MAILBOXES)))
+    storage = Storage(tmp_path / "states", resume=True, interval=0.0)
+    check.verdict(Options(threads=1, depth=2), storage=storage)  # a resumed search is on disk
+    assert result_of(check.verdict(Options(threads=1), storage=storage)) == MAILBOX_STATES
+    assert len(used) > 2 and all(used)
 
 
 @pytest.mark.usefixtures("soon")

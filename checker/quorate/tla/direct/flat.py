@@ -19,6 +19,7 @@ from quorate.native.library import Library
 from quorate.search.answer import End
 from quorate.support.budget import UNLIMITED, Stopped
 from quorate.support.frozen import frozen
+from quorate.tla.direct.acceleration import Accelerator
 from quorate.tla.direct.image import SOURCE, Atoms, Evaluator, Image, KnownOrder
 
 _T = TypeVar("_T")
@@ -48,7 +49,10 @@ class FlatModel:
         defines = f"FLAT={self.room}", *[f"VIEW_AT={self.room // 8}"] * self.has_view
         with own_copy(self.source, defines, "-O2", BREADTH_FIRST, UNLIMITED) as library:
             try:
-                yield FlatEvaluator(self, Evaluator(library, self.atoms, self.known_order), memory)
+                evaluator = Evaluator(library, self.atoms, self.known_order)
+                loaded = FlatEvaluator(self, evaluator, memory)
+                with Accelerator(evaluator).running():
+                    yield loaded
             finally:
                 library.module_close()
 
