@@ -34,9 +34,15 @@ _HINTS = {
 def flag_of_tlc(arguments: Sequence[str]) -> Diagnostic | None:
     """The error for the first argument that is a flag of TLC or of its Java, if there is one."""
     for word in arguments[: arguments.index("--") if "--" in arguments else None]:
-        hint = _HINTS.get(word[1:].lower()) if word.startswith("-") else None
-        hint = hint or ("write `--memory SIZE`" if word.startswith("-Xmx") else None)
-        hint = hint or ("write `--library DIR`" if word.startswith("-DTLA-Library") else None)
-        if hint:
+        if hint := hint_for_flag(word):
             return Diagnostic("Q0712", f"`{word}` is a flag of TLC", hint=hint)
     return None
+
+
+def hint_for_flag(word: str) -> str | None:
+    """Return what to write for a flag in the other commands."""
+    if word.startswith("-Xmx"):
+        return "write `--memory SIZE`"
+    if word.startswith("-DTLA-Library"):
+        return "write `--library DIR`"
+    return _HINTS.get(word[1:].lower()) if word.startswith("-") else None

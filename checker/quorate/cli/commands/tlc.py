@@ -1,0 +1,169 @@
+"""`quorate tlc`: checks a module with the command line, the exit codes and the result lines of TLC."""
+
+from __future__ import annotations
+
+import sys
+from collections.abc import Callable
+from contextlib import ExitStack
+from datetime import datetime
+from typing import TYPE_CHECKING
+
+import click
+
+from quorate.cli.errors import exceeded
+from quorate.cli.output.console import Console
+from quorate.cli.output.progress import SearchProgress
+from quorate.cli.tlc.arguments import TlcArguments, parse_arguments
+from quorate.report.formats import tlc
+from quorate.report.formats.tlc import TlcExit, TlcResult, tlc_error
+from quorate.source import SpecError
+from quorate.support.budget import Budget, Stopped, Stopwatch
+from quorate.support.resource_limits import ResourceGuard
+from quorate.support.version import __version__
+from quorate.tla import errors
+from quorate.verdict import Assurance, Outcome, Verdict
+
+if TYPE_CHECKING:
+    from quorate.check.modules import ModuleInstance
+    from quorate.search.progress import OnProgress
+    from quorate.tla.direct.kept import KeptStates
+
+
+class _RawCommand(click.Command):
+    """A command that gets its arguments unchanged. Click would read `-checkpoint` as a row of short options."""
+
+    def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
+        asks_for_help = not {"-h", "-help", "--help"}.isdisjoint(args)
+        return super().parse_args(ctx, ["--help"] if asks_for_help else ["--", *args])
+
+
+@click.command("tlc", cls=_RawCommand, options_metavar="[OPTIONS OF TLC]")
+@click.argument("words", nargs=-1, metavar="MODULE")
+def command(words: tuple[str, ...]) -> int:
+    """Check a TLA+ module with the options, the exit codes and the result lines of TLC.
+
+    In a script, write `quorate tlc` in place of `java -jar tla2tools.jar`, or only in place of `java`. Options that
+    only tune Java or TLC have no effect. Any other option that is not listed here is refused.
+
+    \b
+      -config FILE             The configuration; default: MODULE.cfg.
+      -DTLA-Library=DIR:DIR    Also look for modules here.
+      -deadlock                Do not report deadlocks.
+      -inv EXPR                Add this invariant.
+      -continue                Find a violation for each property.
+      -workers N               Number of cores to use; default: all.
+      -Dtlc2.TLC.stopAfter=N   Fail after N seconds.
+      -simulate [num=N]        Take random walks; also -depth N, -seed N.
+      -coverage N              Show how often each action is taken.
+      -dump [dot] FILE         Write the states, or their graph.
+      -dumpTrace json FILE     Write the counterexample.
+      -nowarning               Print no warnings and no progress.
+    """
+    console, clock = Console(), Stopwatch()
+    if words in (("-version",), ("--version",)):  # scripts test for Java in this way
+        console.out(f"quorate {__version__}")
+        return TlcExit.SUCCESS
+    try:
+        arguments = parse_arguments(words)
+    except SpecError as error:
+        console.diagnose(error.diagnostics)
+        return TlcExit.COMMAND_LINE
+    console = Console(quiet=not arguments.shows_warnings)
+    try:
+        code = _print_verdict(_check_and_dump(arguments, console), arguments, console)
+    except (SpecError, Stopped) as error:
+        result = _describe_error(error)
+        console.out("\n".join(result.lines))
+        console.diagnose(error.diagnostics if isinstance(error, SpecError) else [exceeded(error)])
+        code = result.code
+    console.out(tlc.finish_line(clock.seconds, datetime.now().astimezone()))
+    return code
+
+
+def _check_and_dump(arguments: TlcArguments, console: Console) -> Verdict:
+    """Raises SpecError, and Stopped if a limit is reached outside of the search."""
+    from quorate.cli.tlc.dumps import write_dumps
+    from quorate.cli.tlc.inputs import load_model
+
+    with SearchProgress(console, arguments.module), ResourceGuard(arguments.limit_seconds):
+        model = load_model(arguments)
+    console.diagnose(first_warnings := model.warnings)
+    kept: list[KeptStates] = []
+    with ExitStack() as searches:
+
+        def keep(states: KeptStates) -> None:
+            searches.enter_context(states.resources)
+            kept.append(states)
+
+        with SearchProgress(console, model.name) as progress, ResourceGuard(arguments.limit_seconds):
+            verdict = _search(model, arguments, progress, keep if arguments.states_file else None)
+        if verdict.cut != "interrupted":
+            with SearchProgress(console, f"dump of {model.name}") as progress:
+                write_dumps(arguments, model, verdict, kept, progress)
+    printed = {warning.order for warning in first_warnings}
+    console.diagnose(warning for warning in model.warnings if warning.order not in printed)
+    return verdict
+
+
+def _search(
+    model: ModuleInstance, arguments: TlcArguments, progress: OnProgress, keep: Callable[[KeptStates], None] | None
+) -> Verdict:
+    from quorate.search.interpreted.simulate import Walks, fresh_seed
+    from quorate.search.problem import Options
+
+    options = Options(
+        budget=Budget(arguments.limit_seconds),
+        stop_at_first=not arguments.continues,
+        threads=arguments.workers,
+        coverage=arguments.shows_coverage,
+    )
+    if not arguments.simulates:
+        return model.check(options, progress, engine="plain", keep=keep)
+    number = sys.maxsize if arguments.walks is None else arguments.walks * (arguments.workers or 1)
+    seed = fresh_seed() if arguments.seed is None else arguments.seed
+    return model.simulate(Walks(number, arguments.walk_length, seed), options, progress)
+
+
+def _print_verdict(verdict: Verdict, arguments: TlcArguments, console: Console) -> TlcExit:
+    """Print TLC's lines around the report, and return the exit code."""
+    from quorate.report.text.verdicts import report
+
+    result = tlc.tlc_result(verdict)
+    # Scripts search for words such as "deadlock", which the table of a success also has.
+    is_brief = result.code is TlcExit.SUCCESS and not arguments.shows_coverage
+    text = _describe_success(verdict, console) if is_brief else report(verdict, console.style)
+    console.out("\n".join([*result.lines, "", text, "", *tlc.statistics_lines(verdict)]))
+    return result.code
+
+
+def _describe_success(verdict: Verdict, console: Console) -> str:
+    """Return the last line of a report. TLC passes in two cases in which that line would say `unknown`."""
+    from quorate.report.text.style import sentence
+    from quorate.report.text.translations import name_stale_translations
+    from quorate.report.text.verdicts import verdict_line
+
+    if verdict.assurance is Assurance.SAMPLED:
+        text = "the random walks have ended; they cover only some runs"
+    elif verdict.outcome is Outcome.NOTHING:
+        text = "the search has ended; the configuration has no properties"
+    else:
+        return verdict_line(verdict, console.style)
+    return sentence(name_stale_translations((text, "plain"), verdict), console.style)
+
+
+def _describe_error(error: SpecError | Stopped) -> TlcResult:
+    """Return what TLC reports for an error that leaves no verdict."""
+    match error:
+        case errors.BadModule() | errors.BadAlgorithm() | errors.UnknownName():
+            return tlc_error(TlcExit.MODULE, "Parsing or semantic analysis failed.")
+        case errors.BadConfiguration():
+            return tlc_error(TlcExit.CONFIGURATION, "The configuration is not valid.")
+        case errors.FalseAssertion():
+            return tlc.FALSE_ASSERTION
+        case errors.Undefined() if error.message == errors.false_assumption(None).message:
+            place = f" {error.span.place}" if error.span else ""
+            return tlc_error(TlcExit.ASSUMPTION, f"Assumption{place} is false.")
+        case errors.Undefined():
+            return tlc.NO_VALUE
+        case _:
+            return tlc_error(TlcExit.OTHER, "The check has not ended.")

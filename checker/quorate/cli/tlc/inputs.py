@@ -1,0 +1,46 @@
+"""Finds the module, its configuration and its libraries where TLC does. The settings of a project do not apply."""
+
+from __future__ import annotations
+
+import os
+from pathlib import Path
+
+from quorate.check.modules import ModuleInstance
+from quorate.cli.tlc.arguments import TlcArguments, with_suffix
+from quorate.source import is_module
+from quorate.tla.errors import BadConfiguration, BadModule
+from quorate.tla.request import Request
+
+
+def load_model(arguments: TlcArguments) -> ModuleInstance:
+    """Raises SpecError."""
+    path = arguments.module if is_module(arguments.module) else f"{arguments.module}.tla"
+    home = os.path.dirname(path)
+    # TLC looks in the working directory first, unless the path of the module is absolute.
+    first = home if os.path.isabs(path) else ""
+    libraries = [os.curdir] if home and not first else []
+    libraries += [*arguments.libraries, *filter(os.path.isdir, arguments.class_path)]
+    config = _find_configuration(arguments.config, [first, home, *libraries, ""]) if arguments.config else None
+    request = Request(path, config, libraries, invariants=arguments.invariants, deadlock=arguments.checks_deadlock)
+    model = ModuleInstance(request)
+    if home and not first:
+        _refuse_hidden_modules(model)
+    return model
+
+
+def _find_configuration(name: str, directories: list[str]) -> str:
+    if is_module(name):
+        raise BadConfiguration(f"`-config {name}` names a module", None, "move the configuration to a `.cfg` file")
+    name = with_suffix(name, ".cfg")
+    for path in (os.path.join(directory, name) for directory in directories):
+        if os.path.exists(path):
+            return path
+    raise BadConfiguration(f"there is no configuration `{name}`", None, "check the path after `-config`")
+
+
+def _refuse_hidden_modules(model: ModuleInstance) -> None:
+    """Raise BadModule if the working directory has another module with the name of one that the root module uses."""
+    for path in (Path(source.name) for source in model.module.sources[1:] if is_module(source.name)):
+        if (own := Path(path.name)).is_file() and own.read_bytes() != path.read_bytes():
+            hint = f"delete one, or run the command in `{path.parent}`"
+            raise BadModule(f"TLC would read `{own}`, and not `{path}`", None, hint)

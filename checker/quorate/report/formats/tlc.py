@@ -1,0 +1,116 @@
+"""A verdict about a module as the exit code of TLC, and as the lines of its output that scripts search for."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from datetime import datetime
+from enum import IntEnum
+
+from quorate.support.frozen import frozen
+from quorate.verdict import Assurance, Census, Outcome, PropertyResult, Status, Verdict
+from quorate.verdict.check import FAILED_ASSERTION
+
+_SUCCESS = "Model checking completed. No error has been found."
+_RUN_FOLLOWS = "Error: The behavior up to this point is:"
+
+
+class TlcExit(IntEnum):
+    SUCCESS = 0
+    COMMAND_LINE = 1
+    ASSUMPTION = 10
+    DEADLOCK = 11
+    INVARIANT = 12
+    PROPERTY = 13
+    ASSERTION = 14
+    EVALUATION = 75
+    MODULE = 150
+    CONFIGURATION = 151
+    OTHER = 255
+
+
+@frozen
+class TlcResult:
+    """An exit code, and the lines that announce it."""
+
+    code: TlcExit
+    lines: tuple[str, ...]
+
+
+def tlc_error(code: TlcExit, *sentences: str) -> TlcResult:
+    return TlcResult(code, tuple(f"Error: {sentence}" for sentence in sentences))
+
+
+def tlc_result(verdict: Verdict) -> TlcResult:
+    """Return the lines for each violation with the code of the first, or else a success, or else an error."""
+    if failures := [*map(_describe_failure, verdict.failures)]:
+        has_steps = any(each.trace and each.trace.steps for each in verdict.failures)
+        lines = [line for failure in failures for line in failure.lines]
+        return TlcResult(failures[0].code, (*lines, _RUN_FOLLOWS) if has_steps else (*lines,))
+    if _is_complete_search(verdict):
+        return TlcResult(TlcExit.SUCCESS, (_SUCCESS,))
+    if not _has_ended(verdict, Assurance.SAMPLED):
+        return tlc_error(TlcExit.OTHER, "The result is unknown.")
+    if skipped := [each.name for each in verdict.properties if each.kind == "liveness"]:
+        return tlc_error(TlcExit.OTHER, f"The result is unknown: `-simulate` does not check {', '.join(skipped)}.")
+    return TlcResult(TlcExit.SUCCESS, ())
+
+
+def _has_ended(verdict: Verdict, assurance: Assurance) -> bool:
+    # The outcome `NOTHING` does not say whether the search has ended.
+    return verdict.outcome in (Outcome.PASSED, Outcome.NOTHING) and verdict.assurance is assurance and not verdict.cut
+
+
+def _is_complete_search(verdict: Verdict) -> bool:
+    """Whether everything holds in all states. Like TLC, this trusts a `VIEW`."""
+    return (
+        _has_ended(verdict, Assurance.EXHAUSTIVE)
+        and all(each.status is Status.HOLDS for each in verdict.properties)
+        and (verdict.assumes_view or not verdict.unchecked)
+    )
+
+
+def _describe_failure(result: PropertyResult) -> TlcResult:
+    match result.kind:
+        case "deadlock":
+            return tlc_error(TlcExit.DEADLOCK, "Deadlock reached.")
+        case "invariant" if result.trace and not result.trace.steps:
+            return tlc_error(TlcExit.INVARIANT, f"Invariant {result.name} is violated by the initial state:")
+        case "invariant":
+            return tlc_error(TlcExit.INVARIANT, f"Invariant {result.name} is violated.")
+        case "step":
+            return tlc_error(TlcExit.PROPERTY, f"Action property {result.name} is violated.")
+        case "liveness":  # TLC has changed this line, and scripts search for either form
+            former, present = "Temporal properties were violated.", f"Temporal property {result.name} was violated."
+            return tlc_error(TlcExit.PROPERTY, former, present)
+        case _ if result.code == FAILED_ASSERTION:
+            return FALSE_ASSERTION
+        case _:
+            return NO_VALUE
+
+
+FALSE_ASSERTION = tlc_error(TlcExit.ASSERTION, "The first argument of Assert evaluated to FALSE.")
+NO_VALUE = tlc_error(TlcExit.EVALUATION, "An expression cannot be evaluated.")
+
+
+def statistics_lines(verdict: Verdict) -> Iterator[str]:
+    """TLC counts a depth in states, and not in steps."""
+    census = verdict.census
+    if verdict.seed is not None:
+        yield f"The number of states generated: {_generated_states(census)}"
+        yield f"Simulation using seed {verdict.seed}"
+        return
+    found = f"{census.states} distinct states found, {census.frontier} states left on queue"
+    yield f"{_generated_states(census)} states generated, {found}."
+    if not verdict.cut:
+        yield f"The depth of the complete state graph search is {census.depth + 1 if census.states else 0}."
+
+
+def _generated_states(census: Census) -> int:
+    initial = census.states - sum(action.discovered for action in census.actions)
+    return max(census.states, initial + census.transitions)
+
+
+def finish_line(seconds: float, now: datetime) -> str:
+    minutes, rest = divmod(int(seconds), 60)
+    duration = f"{minutes:02}min {rest:02}s" if minutes else f"{rest:02}s"
+    return f"Finished in {duration} at ({now:%Y-%m-%d %H:%M:%S})"

@@ -1,0 +1,96 @@
+"""The files that TLC writes for `-dump`, `-dump dot` and `-dumpTrace json`."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from pathlib import PurePath
+from typing import Any
+
+from quorate.verdict import MapValue, SeqValue, SetValue, ShownValue, StateGraph, Step, Trace, Variable
+from quorate.verdict.values import TlaLiteral, show
+
+_COLORS = 12  # of the scheme `paired12` of Graphviz
+
+
+def dump_entries(states: Iterable[Mapping[str, ShownValue]]) -> Iterator[str]:
+    for number, state in enumerate(states, 1):
+        yield f"State {number}:\n{_formula(state)}\n\n"
+
+
+def dot_lines(graph: StateGraph, *, has_labels: bool, has_colors: bool) -> Iterator[str]:
+    """Initial states are filled. The labels and colours of edges are those of their actions."""
+    yield "strict digraph DiskGraph {\n"
+    yield 'node [shape=box,style=rounded]\nedge [colorscheme="paired12"]\n'
+    for number, values in enumerate(graph.states):
+        label = _quoted(_formula(_by_name(graph.variables, values)))
+        yield f"{number} [label={label}{',style = filled' if number < graph.initial else ''}]\n"
+    colors: dict[str, int] = {}
+    for edge in graph.edges:
+        label = _quoted(_action_label(edge.step) if has_labels else "")
+        color = colors.setdefault(edge.step.action, len(colors) % _COLORS + 1) if has_colors else "black"
+        yield f'{edge.source} -> {edge.target} [label={label},color="{color}",fontcolor="{color}"];\n'
+    yield "}\n"
+
+
+def trace_json(trace: Trace) -> str:
+    """States are numbered from 1. The last action of a loop leads to an earlier number."""
+    states: list[Any] = [
+        [number, {name: _plain(value) for name, value in _by_name(trace.variables, values).items()}]
+        for number, values in enumerate(trace.states, 1)
+    ]
+    visited = states
+    if trace.loop and trace.loop_from is not None:
+        states = states[:-1]
+        visited = [*states, states[trace.loop_from]]
+    actions = [[visited[n], _action_json(step), visited[n + 1]] for n, step in enumerate(trace.steps)]
+    names = [variable.name for variable in trace.variables]
+    return json.dumps({"counterexample": {"action": actions, "state": states}, "vars": names}) + "\n"
+
+
+def _by_name(variables: Sequence[Variable], values: Sequence[ShownValue]) -> dict[str, ShownValue]:
+    return {variable.name: value for variable, value in zip(variables, values, strict=True)}
+
+
+def _formula(state: Mapping[str, ShownValue]) -> str:
+    bullet = "/\\ " if len(state) > 1 else ""
+    return "\n".join(f"{bullet}{name} = {show(value)}" for name, value in state.items())
+
+
+def _quoted(text: str) -> str:
+    return json.dumps(text, ensure_ascii=False)
+
+
+def _action_label(step: Step) -> str:
+    arguments = ",".join(show(value) for _, value in step.arguments)
+    return f"{step.action}({arguments})" if arguments else step.action
+
+
+def _action_json(step: Step) -> dict[str, Any]:
+    action: dict[str, Any] = {"name": step.action}
+    if place := step.place:
+        module = PurePath(place.file).stem
+        action["location"] = {"beginLine": place.line, "beginColumn": place.column, "module": module}
+    if step.arguments:
+        action["parameters"] = [name for name, _ in step.arguments]
+        action["context"] = {name: _plain(value) for name, value in step.arguments}
+    return action
+
+
+def _plain(value: ShownValue) -> Any:
+    """Convert a value as the module `Json` does: sets and sequences to arrays, and other functions to objects."""
+    match value:
+        case TlaLiteral(literal):
+            return literal
+        case SetValue(items) | SeqValue(items):
+            return [*map(_plain, items)]
+        case MapValue(entries):
+            return {_key(key): _plain(entry) for key, entry in entries}
+        case int():
+            return value
+        case _:
+            return show(value)
+
+
+def _key(key: ShownValue) -> str:
+    return key.value if isinstance(key, TlaLiteral) and isinstance(key.value, str) else show(key)

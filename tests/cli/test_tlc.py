@@ -1,0 +1,194 @@
+"""`quorate tlc`. The exit codes and lines are those of TLC for the same files, unless a test says otherwise."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+from quorate.cli import run
+from quorate.report.formats.tlc import tlc_result
+from quorate.verdict import Assurance, PropertyResult, Status, Verdict
+from quorate.verdict.agenda import NO_DEADLOCK
+
+Tlc = Callable[..., tuple[int, str]]
+
+SUCCESS = "Model checking completed. No error has been found."
+STAIRS = r"""---- MODULE Stairs ----
+EXTENDS Naturals, TLC
+CONSTANT Top
+ASSUME Top > 0
+VARIABLE step
+Init == step = 0
+Climb == step < Top /\ step' = step + 1
+Circle == step' = IF step = Top THEN 1 ELSE step + 1
+Endless == step' = step + 1
+Stumble == Assert(step < 1, "fell") /\ Climb
+Slip == step' = <<1>>[step + 1]
+Spec == Init /\ [][Circle]_step /\ WF_step(Circle)
+Unbounded == Init /\ [][Endless]_step /\ WF_step(Endless)
+Inside == step <= Top
+Low == step < 2
+Started == step > 0
+StaysLow == [][step' < 2]_step
+Returns == []<>(step = 0)
+Shallow == TLCGet("level") < 3
+Parity == step % 2
+====
+"""
+
+
+@pytest.fixture
+def tlc(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> Tlc:
+    monkeypatch.chdir(tmp_path)
+    Path("Stairs.tla").write_text(STAIRS)
+
+    def call(words: str, config: str = "SPECIFICATION Spec INVARIANT Inside", top: int = 3) -> tuple[int, str]:
+        Path("Stairs.cfg").write_text(f"CONSTANT Top = {top} {config}")
+        return run(["tlc", "-workers", "1", *words.split()]), "".join(capsys.readouterr())
+
+    return call
+
+
+@pytest.mark.compiler
+@pytest.mark.parametrize(
+    ("config", "code", "line"),
+    [
+        ("SPECIFICATION Spec INVARIANT Inside", 0, "5 states generated, 4 distinct states found, 0 states left"),
+        ("SPECIFICATION Spec CHECK_DEADLOCK FALSE", 0, "The depth of the complete state graph search is 4."),
+        ("", 0, "0 states generated"),
+        ("INIT Init NEXT Endless CONSTRAINT Shallow INVARIANT Inside", 0, SUCCESS),
+        ("INIT Init NEXT Endless VIEW Parity INVARIANT Inside", 0, "hides nothing"),
+        ("INIT Init NEXT Climb", 11, "Error: Deadlock reached."),
+        ("SPECIFICATION Spec INVARIANT Low", 12, "Error: Invariant Low is violated."),
+        ("SPECIFICATION Spec INVARIANT Started", 12, "Error: Invariant Started is violated by the initial state:"),
+        ("SPECIFICATION Spec PROPERTY StaysLow", 13, "Error: Action property StaysLow is violated."),
+        ("SPECIFICATION Spec PROPERTY Returns", 13, "Error: Temporal property Returns was violated."),
+        ("INIT Init NEXT Stumble", 14, "Error: The first argument of Assert evaluated to FALSE"),
+        ("INIT Init NEXT Slip", 75, "Error: "),
+        ("SPECIFICATION Spec INVARIANT Absent", 151, "`Absent` is not defined"),
+    ],
+)
+def test_each_result_has_its_code_and_its_line(tlc: Tlc, config: str, code: int, line: str) -> None:
+    found, output = tlc("Stairs", config)
+    assert (found, SUCCESS in output) == (code, code == 0) and line in output, output
+    assert code != 0 or "unknown" not in output
+
+
+def test_errors_before_the_search_have_their_codes(tlc: Tlc) -> None:
+    assert tlc("Stairs", top=0)[0] == 10
+    assert tlc("-config Absent Stairs")[0] == 151
+    Path("Stairs.tla").write_text(STAIRS.replace("step = 0", "step = = 0"))
+    assert tlc("Stairs")[0] == 150
+
+
+@pytest.mark.compiler
+@pytest.mark.every_commit
+@pytest.mark.parametrize(
+    ("words", "config", "code"),
+    [
+        ("-continue", "SPECIFICATION Spec INVARIANT Low", 12),
+        ("-simulate num=2", "SPECIFICATION Spec PROPERTY Returns", 255),
+        ("", "SPECIFICATION Unbounded CONSTRAINT Inside PROPERTY Returns", 255),
+        pytest.param(
+            "-Dtlc2.TLC.stopAfter=1", "INIT Init NEXT Endless CHECK_DEADLOCK FALSE", 255, marks=pytest.mark.slow
+        ),
+        pytest.param("-Dtlc2.TLC.stopAfter=1 -simulate", "SPECIFICATION Spec", 255, marks=pytest.mark.slow),
+    ],
+)
+def test_a_violated_or_undecided_model_fails_also_where_tlc_passes(
+    tlc: Tlc, words: str, config: str, code: int
+) -> None:
+    found, output = tlc(f"{words} Stairs", config)
+    assert found == code and "No error" not in output, output
+
+
+@pytest.mark.every_commit
+def test_only_a_complete_search_is_a_success() -> None:
+    holds = PropertyResult("Safe", "invariant", Status.HOLDS)
+    whole = Verdict("M", "model", "native", Assurance.EXHAUSTIVE, (holds,))
+    assert tlc_result(whole).lines == (SUCCESS,)
+    partial = [
+        replace(whole, cut="memory"),
+        replace(whole, cut="interrupted"),
+        replace(whole, assurance=Assurance.BOUNDED, depth_bound=3),
+        replace(whole, assurance=Assurance.INCONCLUSIVE, properties=()),
+        replace(whole, properties=(replace(holds, status=Status.UNKNOWN),)),
+        replace(whole, agenda=(NO_DEADLOCK,)),
+    ]
+    assert [tlc_result(each).code for each in partial] == [255] * len(partial)
+
+
+@pytest.mark.compiler
+@pytest.mark.every_commit
+def test_neither_settings_nor_a_depth_hide_a_violation(tlc: Tlc) -> None:
+    Path("quorate.toml").write_text('[[module]]\npath = "Stairs.tla"\nexpect-violated = ["Low"]\n')
+    assert tlc("-depth 1 Stairs", "SPECIFICATION Spec INVARIANT Low")[0] == 12
+
+
+@pytest.mark.compiler
+@pytest.mark.parametrize(
+    "words",
+    [
+        "-XX:+UseParallelGC -Xmx1m -cp a.jar:b.jar tlc2.TLC -deadlock -cleanup -checkpoint 0 -fpmem .5 Stairs.tla",
+        "-Dtlc2.tool.fp.FPSet.impl=Any -jar a.jar Stairs -config Stairs -metadir states -note -lncheck final -deadlock",
+    ],
+)
+def test_a_script_can_keep_all_that_follows_java(tlc: Tlc, words: str) -> None:
+    assert tlc(words, "INIT Init NEXT Climb")[0] == 0
+
+
+@pytest.mark.parametrize(
+    ("words", "named"),
+    [
+        ("-dfid 3 Stairs", "`-dfid`"),
+        ("-deadlok Stairs", "did you mean `-deadlock`"),
+        ("-Dtlc2.overrides.TLCOverrides=Mine Stairs", "`-Dtlc2.overrides.TLCOverrides`"),
+        ("-simulate num=1,file=runs Stairs", "`-simulate file=runs`"),
+        ("-dump dot,snapshot graph Stairs", "`-dump dot,snapshot`"),
+        ("-dumpTrace tlc run Stairs", "`-dumpTrace tlc`"),
+        ("-simulate -dump states Stairs", "`-dump`"),
+        ("-cp a.jar pcal.trans Stairs", "quorate pluscal"),
+        ("-coverage Stairs", "`-coverage` needs a number"),
+        ("-version Stairs", "`-version`"),
+        ("Stairs -config", "`-config` needs a value"),
+        ("Stairs Other", "one module"),
+        ("-deadlock", "the module is missing"),
+    ],
+)
+def test_a_wrong_option_is_refused_by_name(tlc: Tlc, words: str, named: str) -> None:
+    code, output = tlc(words)
+    assert code == 1 and named in output, output
+
+
+@pytest.mark.compiler
+def test_files_are_found_where_tlc_finds_them(tlc: Tlc) -> None:
+    Path("models").mkdir()
+    Path("models/Tall.tla").write_text("---- MODULE Tall ----\nEXTENDS Stairs\n====\n")
+    Path("models/Stairs.cfg").write_text("CONSTANT Top = 3 SPECIFICATION Spec INVARIANT Low")
+    assert tlc("-config Stairs models/Tall")[0] == 0
+    assert tlc(f"-DTLA-Library=absent:{Path.cwd()} -config Stairs {Path.cwd()}/models/Tall")[0] == 12
+    Path("models/Stairs.tla").write_text(STAIRS.replace("step < 2", "TRUE"))
+    code, output = tlc("-config Stairs models/Tall")
+    assert code == 150 and "TLC would read `Stairs.tla`" in output
+
+
+@pytest.mark.compiler
+def test_walks_find_a_violation_and_claim_no_complete_search(tlc: Tlc) -> None:
+    assert tlc("-simulate -seed -7 Stairs", "SPECIFICATION Spec INVARIANT Low")[0] == 12
+    code, output = tlc("-simulate num=2 -depth 1 Stairs", "SPECIFICATION Spec INVARIANT Low")
+    assert code == 0 and "No error" not in output
+
+
+@pytest.mark.compiler
+def test_states_graphs_and_traces_are_written(tlc: Tlc) -> None:
+    words = "-dump out/all -dump dot,actionlabels graph -dumpTrace json run.json -coverage 1 Stairs"
+    assert tlc(words, "SPECIFICATION Spec PROPERTY Returns", top=2)[0] == 13
+    assert Path("out/all.dump").read_text() == "".join(f"State {n + 1}:\nstep = {n}\n\n" for n in range(3))
+    assert '2 -> 1 [label="Circle"' in Path("graph.dot").read_text()
+    found = json.loads(Path("run.json").read_text())["counterexample"]
+    assert found["state"] == [[1, {"step": 0}], [2, {"step": 1}], [3, {"step": 2}]]
+    assert [(before[0], after[0]) for before, _, after in found["action"]] == [(1, 2), (2, 3), (3, 2)]
+    assert tlc("-dump dot graph Stairs", "INIT Init NEXT Endless INVARIANT Low")[0] == 12
