@@ -7,7 +7,7 @@ let client;
 let panel;
 
 async function activate(context) {
-  const watcher = vscode.workspace.createFileSystemWatcher("**/*.{quorate,spec}");
+  const watcher = vscode.workspace.createFileSystemWatcher("**/*.{quorate,spec,tla,cfg}");
   const output = vscode.window.createOutputChannel("Quorate", { log: true });
   let started = Promise.resolve();
   const restart = () => (started = started.then(deactivate).then(() => start(watcher, output)));
@@ -25,7 +25,10 @@ async function start(watcher, output) {
   if (!vscode.workspace.isTrusted) return; // the settings of a workspace can name any program
   const command = vscode.workspace.getConfiguration("quorate").get("path") || "quorate";
   client = new LanguageClient("quorate", "Quorate", { command, args: ["lsp"] }, {
-    documentSelector: ["file", "untitled"].map((scheme) => ({ language: "quorate", scheme })),
+    documentSelector: [
+      ...["file", "untitled"].map((scheme) => ({ language: "quorate", scheme })),
+      { scheme: "file", pattern: "**/*.{tla,cfg}" }, // by name, so that their language stays that of the TLA+ extension
+    ],
     initializationOptions: { showsReports: true },
     synchronize: { fileEvents: watcher },
     outputChannel: output,

@@ -79,3 +79,10 @@ def test_proofs_in_a_browser_need_no_threads_or_processes(monkeypatch: pytest.Mo
     assert ask("prove", replaced(text, ("n < 9", "n < 7")))["line"] == "proved for every size"
     refuted = ask("prove", replaced(text, ("n < 8", "n < 2")))
     assert refuted["counterexample"] and refuted["tone"] != "good"
+
+
+@pytest.mark.parametrize("task", ["lint", "check", "prove"])
+def test_a_module_of_tla_gets_one_remark_and_no_errors(task: str) -> None:
+    answer = ask(task, "A title\n---- MODULE Bit ----\nVARIABLE bit\nInit == bit \\in {0, 1}\n====\n")
+    (mark,) = answer["marks"]
+    assert mark["severity"] == "warning" and "quorate check" in mark["message"] and answer["line"].startswith("unknown")

@@ -14,6 +14,7 @@ from quorate.language.name_uses import Entity
 from quorate.lsp.completion import completions
 from quorate.lsp.index import Index
 from quorate.lsp.keyword_help import construct_at
+from quorate.lsp.modules import is_of_tla
 from quorate.lsp.protocol import Converter, completion_item
 from quorate.lsp.references import references
 from quorate.lsp.rename import renamable, rename
@@ -36,6 +37,10 @@ class Document:
     @cached_property
     def index(self) -> Index:
         return self.workspace.index(self.name)
+
+    @property
+    def lenses(self) -> Iterator[Lens]:
+        return lenses(self.workspace.any_index(self.name), self.runs)
 
     def at(self, position: lsp.Position) -> tuple[Span, Entity] | None:
         return self.index.at(*self.convert.line_and_column(self.index.source, position))
@@ -133,18 +138,17 @@ def _changes(source: Source, text: str) -> list[Edit]:
 
 def _lenses(document: Document, _: lsp.CodeLensParams) -> list[lsp.CodeLens]:
     convert = document.convert
-    found = lenses(document.index, document.runs)
-    return [lsp.CodeLens(convert.range(lens.span), convert.command(lens)) for lens in found]
+    return [lsp.CodeLens(convert.range(lens.span), convert.command(lens)) for lens in document.lenses]
 
 
 def _actions(document: Document, params: lsp.CodeActionParams) -> list[lsp.CodeAction]:
     """The quick fixes on these lines, and the commands of their code lenses, for editors that do not show those."""
     only = params.context.only
     found: list[lsp.CodeAction] = []
-    if not only or lsp.CodeActionKind.QuickFix in only:
+    if (not only or lsp.CodeActionKind.QuickFix in only) and not is_of_tla(document.name):
         found += [*_fixes(document, params.range), *_repairs(document, params.range)]
     if not only:
-        here = (lens for lens in lenses(document.index, document.runs) if _touches(lens.span, params.range))
+        here = (lens for lens in document.lenses if _touches(lens.span, params.range))
         found += [lsp.CodeAction(lens.title, command=document.convert.command(lens)) for lens in here]
     return found
 
@@ -197,4 +201,6 @@ REQUESTS: dict[str, Callable[[Document, Any], object]] = {
     lsp.TEXT_DOCUMENT_CODE_LENS: _lenses,
     lsp.TEXT_DOCUMENT_CODE_ACTION: _actions,
 }
+REQUESTS_FOR_MODULES = (lsp.TEXT_DOCUMENT_CODE_LENS, lsp.TEXT_DOCUMENT_CODE_ACTION)
+"""The others get no answer, which leaves them to an extension for TLA+."""
 OPTIONS = {lsp.TEXT_DOCUMENT_COMPLETION: lsp.CompletionOptions(trigger_characters=["."])}

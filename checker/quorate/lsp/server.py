@@ -24,9 +24,10 @@ from pygls.lsp.server import LanguageServer
 from pygls.protocol import LanguageServerProtocol
 
 from quorate.lsp.edited_syntax import errors_near_edit
+from quorate.lsp.modules import ModuleIndex, is_of_tla
 from quorate.lsp.protocol import Converter, name_of
 from quorate.lsp.rename import Refused
-from quorate.lsp.requests import OPTIONS, REQUESTS, Document
+from quorate.lsp.requests import OPTIONS, REQUESTS, REQUESTS_FOR_MODULES, Document
 from quorate.lsp.runs import CHECK, GRACE, PROVE, REPAIR, SHOW, STOP, CommandRun, Target, proof_answer, targets
 from quorate.lsp.workspace import Workspace
 from quorate.source import Diagnostic, Source, SpecError
@@ -111,6 +112,8 @@ class Server(LanguageServer):
     def _register_request(self, method: str, answer: Callable[[Document, Any], object]) -> None:
         async def handler(params: Any) -> object:
             name = name_of(params.text_document.uri)
+            if is_of_tla(name) and method not in REQUESTS_FOR_MODULES:
+                return None
             client = self.client_capabilities.text_document or lsp.TextDocumentClientCapabilities()
             document = Document(name, self._specs, self._converter(), dict(self._runs), client)
             try:
@@ -178,7 +181,7 @@ class Server(LanguageServer):
         self._specs = before.with_text(name, self.workspace.get_text_document(params.text_document.uri).source)
         with suppress(SpecError):  # the index has this error
             source = self._specs.read(name)
-            if errors := errors_near_edit(before.read(name), source):
+            if not is_of_tla(name) and (errors := errors_near_edit(before.read(name), source)):
                 self._publish(source, errors)
         self._diagnose(name)
 
@@ -199,7 +202,11 @@ class Server(LanguageServer):
 
     async def _publish_all(self, names: Iterable[str]) -> None:
         for name in names:
-            index = await self._work(self._specs.index, name)
+            index = await self._work(self._specs.any_index, name)
+            if isinstance(index, ModuleIndex):
+                if name not in index.unsaved:  # until then, the editor moves the last diagnostics with the text
+                    self._publish(index.source, await self._work(index.lint))
+                continue
             answer = proof_answer(index, self._runs)
             marks = [self._converter().unproved(each, index) for each in answer.unproved] if answer else []
             self._publish(index.source, index.diagnostics, marks)
@@ -216,8 +223,11 @@ class Server(LanguageServer):
 
     async def _start(self, target: Target, repairs: bool = False) -> None:
         """Start a run without waiting for it, because some editors block until a command returns."""
-        index = await self._work(self._specs.index, target.file)
-        if index.spec is None:
+        index = await self._work(self._specs.any_index, target.file)
+        if isinstance(index, ModuleIndex):
+            if index.unsaved:
+                raise Refused(f"save {', '.join(Path(name).name for name in index.unsaved)} first")
+        elif index.spec is None:
             raise Refused(f"the spec has errors: {index.diagnostics[0].message}")
         if target not in targets(index):
             raise Refused("there is no such instance")
@@ -254,6 +264,8 @@ class Server(LanguageServer):
 
     async def _repair(self, target: Target) -> None:
         """Apply the repair that was found for the current text, or else search for one."""
+        if is_of_tla(target.file):
+            raise Refused("for a module, run `quorate infer` in a terminal")
         index = await self._work(self._specs.index, target.file)
         answer = proof_answer(index, self._runs)
         if answer is None or answer.repair is None:
@@ -312,7 +324,7 @@ class Server(LanguageServer):
         self._open(await self._title(target, run), run.answer.page)
 
     async def _title(self, target: Target, run: CommandRun) -> str:
-        index = await self._work(self._specs.index, target.file)
+        index = await self._work(self._specs.any_index, target.file)
         return target.title if run.is_about(index) else f"{target.title} (before your last changes)"
 
     def _open(self, title: str, page: Path) -> None:

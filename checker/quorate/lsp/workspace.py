@@ -13,6 +13,7 @@ from quorate.language.syntax import tree as s
 from quorate.language.syntax.compose import base_file, chain, with_abstract_specs
 from quorate.language.syntax.parser import parse_head, parse_refinements, read_source, source_of
 from quorate.lsp.index import Index, index_of, parsed
+from quorate.lsp.modules import ModuleIndex, index_module, is_of_tla
 from quorate.source import Diagnostic, Source, SpecError, has_spec_suffix
 from quorate.support.frozen import frozen
 
@@ -42,6 +43,10 @@ class Workspace:
         if not os.path.isabs(name) or not os.path.isfile(name):  # reading from a pipe would block
             raise SpecError([Diagnostic("Q0701", f"there is no file `{name}`")])
         return _shared(name, read_source(name).text)
+
+    def any_index(self, name: str) -> Index | ModuleIndex:
+        """The index of a spec, a module or a configuration."""
+        return index_module(name, self.texts) if is_of_tla(name) else self.index(name)
 
     def index(self, name: str) -> Index:
         """The index of a spec. If the spec or a base cannot be read, the index has that error."""

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import field
 from typing import Any, Literal
@@ -19,7 +20,7 @@ from quorate.search.check import check
 from quorate.search.interpreted.reference import up_to
 from quorate.search.problem import Options
 from quorate.search.progress import Progress
-from quorate.source import Diagnostic, Source, SpecError
+from quorate.source import Diagnostic, Severity, Source, SpecError
 from quorate.support.frozen import frozen
 from quorate.support.plurals import count
 from quorate.verdict import Verdict
@@ -28,6 +29,8 @@ MOST_STATES = 200_000
 """The interpreter can need minutes for so many states in a browser."""
 
 _EXPLORE = 10.0  # seconds in which a proof that may fail searches the instances for a violation
+
+_MODULE_HEADER = re.compile(r"^[^\S\n]*-{4,}[^\S\n]*MODULE\b", re.M)
 
 Notify = Callable[[dict[str, Any]], None]
 
@@ -63,6 +66,8 @@ def answer(request: Request, notify: Notify) -> dict[str, Any]:
 
     A result has a `line` with its `tone` and a `report` with the colours of a terminal. It can have a `page` of traces.
     """
+    if _MODULE_HEADER.search(request.text):
+        return _decline_module(request)
     try:
         loaded = load_source(_source(request.name, request.text), read=request.read)
         found = {"marks": _marks(loaded.warnings, request), **_outline(loaded.spec)}
@@ -77,6 +82,18 @@ def answer(request: Request, notify: Notify) -> dict[str, Any]:
             "report": "\n\n".join(d.render() for d in error.diagnostics),
         }
     return found | _result(verdict, loaded.warnings, request.width)
+
+
+def _decline_module(request: Request) -> dict[str, Any]:
+    """The parser of TLA+ and its evaluator are compiled code, which the page does not have."""
+    message, hint = "the playground does not read modules of TLA+", "install Quorate, and run `quorate check NAME.tla`"
+    remark = Diagnostic("Q1103", message, hint=hint, severity=Severity.WARNING)
+    return {
+        "marks": _marks([remark], request),
+        "line": f"unknown: {message}",
+        "tone": "warn",
+        "report": remark.render(),
+    }
 
 
 def _source(name: str, content: str) -> Source:
