@@ -15,6 +15,7 @@ from operator import eq
 from pathlib import Path
 
 from quorate.ci.digests import start_of
+from quorate.ci.scripts import scripted_modules
 from quorate.ci.spec_files import configurations_in, files_in, modules_with_configuration
 from quorate.source import SpecError, is_module
 from quorate.tla.configuration import Configuration
@@ -31,7 +32,7 @@ _EXPECTED = re.compile(r"violat|counterexample|expect\w* (?:to )?fail", re.I)
 
 
 class Proposal:
-    """`tables` has a text for each configuration. For the `strays`, no module fits."""
+    """`tables` has a text for each configuration. For the `strays`, no module fits. The `scripts` mention TLC."""
 
     def __init__(self, directory: Path, heading: str) -> None:
         self._directory, self._heading = directory, heading
@@ -42,20 +43,22 @@ class Proposal:
         ]
         self._modules = [each for each in files if is_module(each)]
         scripts = (each for each in files if each.name.lower().endswith(_SCRIPTS) and self._modules)
-        self._scripts = {each: text for each in scripts if re.search(r"tlc|tla2tools", text := _text_of(each), re.I)}
+        self.scripts = {each: text for each in scripts if re.search(r"tlc|tla2tools", text := _text_of(each), re.I)}
         self.tables: list[str] = []
         self.strays: list[str] = []
+        scripted = scripted_modules(self.scripts, self._modules, directory)
         for config in map(Path, configurations_in([directory]) if self._modules else ()):
-            if (request := self._request_for(config)) is None:
+            named = (self._fitting(module, config) for module in scripted.get(os.path.abspath(config), ()))
+            requests = [*filter(None, named)] or [*filter(None, [self._request_for(config)])]
+            self.tables += ("\n".join(self._lines(request)) + "\n" for request in requests)
+            if not requests:
                 self.strays.append(self._relative(config))
-            else:
-                self.tables.append("\n".join(self._lines(request)) + "\n")
         self.strays += map(self._relative, modules_with_configuration([directory]))
 
     def _request_for(self, config: Path) -> Request | None:
-        """The module of the same name; or else a near one that fits, and whose name begins most like that name."""
+        """The module of the same name, or without one the near module whose name begins most like it. It must fit."""
         if (own := config.with_suffix(".tla")).is_file():
-            return self._fitting(own, config) or Request(str(own), str(config))
+            return self._fitting(own, config)
         home = Path(os.path.abspath(config)).parent
         near = (each for each in self._modules if Path(os.path.abspath(each)).parent in (home, home.parent))
 
@@ -92,13 +95,13 @@ class Proposal:
             yield from self._guesses(request.config_path, config)
 
     def _guesses(self, path: Path, config: Configuration) -> Iterator[str]:
-        texts = {path: config.source.text, **self._scripts}
+        texts = {path: config.source.text, **self.scripts}
         if config.check_deadlock and (file := next((x for x in texts if _NO_DEADLOCK.search(texts[x])), None)):
             yield f"# deadlock = false  # {_toml(self._relative(file))} has `-deadlock`"
         names = [each.text for each in (*config.invariants, *config.properties)]
         is_variant = not path.with_suffix(".tla").exists()
         mentions = re.compile(rf"(?<![\w.-]){re.escape(path.stem)}(?:\.cfg){'?' * is_variant}(?![\w.-])")
-        lines = [line for text in self._scripts.values() for line in text.split("\n") if mentions.search(line)]
+        lines = [line for text in self.scripts.values() for line in text.split("\n") if mentions.search(line)]
         lines += filter(_EXPECTED.search, config.source.lines) if is_variant and not lines else ()
         if expected := [name for name in names if any(re.search(rf"\b{re.escape(name)}\b", line) for line in lines)]:
             yield f"# expect-violated = {_toml(expected)}"

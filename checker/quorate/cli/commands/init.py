@@ -47,7 +47,7 @@ def command(directory: Path, system: str | None) -> Exit:
         return [("kept", "warn"), (str(directory / name), "name"), ("it exists already", "plain")]
 
     in_pyproject = _pyproject_has_settings(directory)  # `quorate.toml` would hide them
-    tables = _module_tables(directory, "tool.quorate.module" if in_pyproject else "module", console)
+    tables, has_scripts = _propose_tables(directory, "tool.quorate.module" if in_pyproject else "module", console)
     others = (each for each in specs_at([directory] * os.path.isdir(directory)) if Path(each).name != "lock.spec")
     is_new = not any(others) and not any(map(is_module, files_in(directory)))
     rows = (
@@ -63,6 +63,8 @@ def command(directory: Path, system: str | None) -> Exit:
         workflow = ManualPage("docs/ci.md").listing(_WORKFLOWS[system])
         rows.append(add(_WORKFLOWS[system], workflow, "put Quorate's repository and commit into the line with COMMIT"))
     steps = _FIRST_STEPS if is_new else {"quorate ci": "check the project", "quorate explain ci": "adjust the settings"}
+    if has_scripts:
+        steps = {**steps, "quorate tlc --help": "or keep your scripts, with `quorate tlc` in place of Java"}
     next_rows: list[list[Cell]] = [[(step, "strong"), (f"# {why}", "plain")] for step, why in steps.items()]
     change = "" if directory == Path() else f"  cd {shlex.quote(str(directory))}\n"
     proposal = f"\n\nFor the modules of TLA+, the settings need:\n{tables.rstrip()}" if tables and has_settings else ""
@@ -70,10 +72,10 @@ def command(directory: Path, system: str | None) -> Exit:
     return Exit.OK
 
 
-def _module_tables(directory: Path, heading: str, console: Console) -> str:
-    """The settings for the configurations of TLC in a directory."""
+def _propose_tables(directory: Path, heading: str, console: Console) -> tuple[str, bool]:
+    """Return the settings for the configurations of TLC in a directory, and whether a script mentions TLC."""
     if not any(map(is_module, files_in(directory))):
-        return ""
+        return "", False
     from quorate.ci.proposal import Proposal
 
     with SearchProgress(console, "reading the modules"):
@@ -82,7 +84,7 @@ def _module_tables(directory: Path, heading: str, console: Console) -> str:
         console.note(
             f"no module fits these configurations, so they are not listed: {', '.join(proposal.strays)}", "warn"
         )
-    return "".join(f"\n{each}" for each in proposal.tables)
+    return "".join(f"\n{each}" for each in proposal.tables), bool(proposal.scripts)
 
 
 def _pyproject_has_settings(directory: Path) -> bool:
