@@ -3,6 +3,9 @@
 from __future__ import annotations
 
 import json
+import os
+import subprocess
+import sys
 from collections.abc import Callable
 from dataclasses import replace
 from pathlib import Path
@@ -80,6 +83,7 @@ def test_each_result_has_its_code_and_its_line(tlc: Tlc, config: str, code: int,
 def test_errors_before_the_search_have_their_codes(tlc: Tlc) -> None:
     assert tlc("Stairs", top=0)[0] == 10
     assert tlc("-config Absent Stairs")[0] == 151
+    assert tlc("Absent")[0] == 150
     Path("Stairs.tla").write_text(STAIRS.replace("step = 0", "step = = 0"))
     assert tlc("Stairs")[0] == 150
 
@@ -192,3 +196,12 @@ def test_states_graphs_and_traces_are_written(tlc: Tlc) -> None:
     assert found["state"] == [[1, {"step": 0}], [2, {"step": 1}], [3, {"step": 2}]]
     assert [(before[0], after[0]) for before, _, after in found["action"]] == [(1, 2), (2, 3), (3, 2)]
     assert tlc("-dump dot graph Stairs", "INIT Init NEXT Endless INVARIANT Low")[0] == 12
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("invariant", "code"), [("Inside", 0), ("Low", 12)])
+def test_a_small_model_needs_no_compiler(tlc: Tlc, invariant: str, code: int) -> None:
+    Path("Own.cfg").write_text(f"CONSTANT Top = 3 SPECIFICATION Spec INVARIANT {invariant}")
+    command = [sys.executable, "-m", "quorate", "tlc", "-workers", "1", "-config", "Own", "Stairs"]
+    ran = subprocess.run(command, env={**os.environ, "PATH": "", "CC": "absent"}, capture_output=True, text=True)
+    assert ran.returncode == code, ran.stdout + ran.stderr

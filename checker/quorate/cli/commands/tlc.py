@@ -118,7 +118,7 @@ def _search(
         coverage=arguments.shows_coverage,
     )
     if not arguments.simulates:
-        return model.check(options, progress, engine="plain", keep=keep)
+        return model.check(options, progress, keep=keep)
     number = sys.maxsize if arguments.walks is None else arguments.walks * (arguments.workers or 1)
     seed = fresh_seed() if arguments.seed is None else arguments.seed
     return model.simulate(Walks(number, arguments.walk_length, seed), options, progress)

@@ -15,6 +15,8 @@ from quorate.tla.request import Request
 def load_model(arguments: TlcArguments) -> ModuleInstance:
     """Raises SpecError."""
     path = arguments.module if is_module(arguments.module) else f"{arguments.module}.tla"
+    if not os.path.exists(path):
+        raise BadModule(f"there is no module `{path}`", None, "check the path")
     home = os.path.dirname(path)
     # TLC looks in the working directory first, unless the path of the module is absolute.
     first = home if os.path.isabs(path) else ""
