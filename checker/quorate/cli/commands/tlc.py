@@ -160,7 +160,7 @@ def _describe_error(error: SpecError | Stopped) -> TlcResult:
             return tlc_error(TlcExit.CONFIGURATION, "The configuration is not valid.")
         case errors.FalseAssertion():
             return tlc.FALSE_ASSERTION
-        case errors.Undefined() if error.message == errors.false_assumption(None).message:
+        case errors.FalseAssumption():
             place = f" {error.span.place}" if error.span else ""
             return tlc_error(TlcExit.ASSUMPTION, f"Assumption{place} is false.")
         case errors.Undefined():
