@@ -2,33 +2,38 @@
 
 from __future__ import annotations
 
-from itertools import islice
+from collections.abc import Sequence
 from random import Random
 
 from quorate.search.answer import Answer, End
-from quorate.search.interpreted.simulate import MOST_STARTS, WalkProgress, Walks
+from quorate.search.interpreted.simulate import WalkProgress, Walks
 from quorate.search.problem import Options
 from quorate.search.progress import OnProgress
 from quorate.support.budget import STOPS, Stopwatch
-from quorate.tla.direct.runtime import Row
+from quorate.tla.direct.runtime import Row, Successor
 from quorate.tla.direct.safety import DEADLOCK, ERROR, FIRST_GOAL
 from quorate.tla.direct.stepping import Stepper
+from quorate.tla.errors import Undefined
 
 
 class Simulation:
-    """`runs` has a run for each finding, and `walks` counts the complete ones."""
+    """Tests all initial states, and each step from a state of a walk, also one that a constraint cuts.
+
+    `runs` has a run for each finding, and `walks` counts the complete ones.
+    """
 
     def __init__(self, stepper: Stepper, options: Options, progress: OnProgress, *, has_deadlock: bool) -> None:
         self._stepper, self._options, self._progress, self._has_deadlock = stepper, options, progress, has_deadlock
         self.runs: dict[int, list[Row]] = {}
         self.walks, self._depth, self._seen, self._clock = 0, 0, set[Row](), Stopwatch()
+        self._expanded = set[Row]()
         labels = len(stepper.system.actions.labels)
         self._taken, self._discovered = [0] * labels, [0] * labels
 
     def answer(self, walks: Walks) -> Answer:
         chance = Random(walks.seed)
         try:
-            starts = [*islice(self._stepper.initial(), MOST_STARTS)]
+            starts = self._test_initial_states()
             while self.walks < walks.number and not self._has_ended():
                 self._walk(chance, [chance.choice(starts)], walks.length)
                 self.walks += 1
@@ -43,25 +48,70 @@ class Simulation:
         is_new = any(names.get(each) not in self._options.known for each in self.runs)
         return ERROR in self.runs or (is_new and self._options.stop_at_first)
 
+    def _test_initial_states(self) -> list[Row]:
+        """Return those in which a walk can begin."""
+        starts = []
+        for row in self._stepper.initial():
+            starts.append(row)
+            if self._test_end([], row):
+                self._seen.add(row)
+                break
+            self._report_progress(0)
+        return starts
+
     def _walk(self, chance: Random, run: list[Row], length: int) -> None:
         stepper = self._stepper
-        while True:
-            self._seen.add(run[-1])
-            self._depth = max(self._depth, len(run) - 1)
-            for finding in stepper.findings(run):
-                self.runs.setdefault(finding, [*run])
-            if len(run) > length or self._has_ended():
-                return
-            self._options.budget.check()
-            if self._progress is not None:
-                self._progress(WalkProgress(len(self._seen), sum(self._taken), len(run) - 1, 0, self._clock.seconds))
+        self._seen.add(run[0])
+        while len(run) <= length:
+            self._report_progress(len(run) - 1)
             steps, has_error = stepper.expansion(run[-1])
             if has_error or (self._has_deadlock and not steps):
                 self.runs.setdefault(ERROR if has_error else DEADLOCK, [*run])
                 return
+            if run[-1] not in self._expanded:
+                self._expanded.add(run[-1])
+                if step := self._test_steps(run, steps):
+                    self._take(step, run)
+                    return
             moves = (each for each in chance.sample(steps, len(steps)) if each.values != run[-1])
             if (step := next((x for x in moves if not stepper.cutting_constraint(run[-1], x.values)), None)) is None:
                 return
-            self._taken[step.label] += 1
-            self._discovered[step.label] += step.values not in self._seen
-            run.append(step.values)
+            self._take(step, run)
+
+    def _take(self, step: Successor, run: list[Row]) -> None:
+        self._taken[step.label] += 1
+        self._discovered[step.label] += step.values not in self._seen
+        self._seen.add(step.values)
+        run.append(step.values)
+        self._depth = max(self._depth, len(run) - 1)
+
+    def _test_steps(self, run: list[Row], steps: Sequence[Successor]) -> Successor | None:
+        """Record the findings of the steps after a run. Return the step that ends the simulation, if there is one."""
+        for step in steps:
+            if self._test_end(run, step.values):
+                return step
+            if self._has_undefined_constraint(run[-1], step.values):
+                self.runs.setdefault(ERROR, [*run])
+                return step
+        return None
+
+    def _test_end(self, run: list[Row], last: Row) -> bool:
+        """Record the findings of one more state after a run. Return whether they end the simulation."""
+        findings = [*self._stepper.findings([*run[-1:], last])]
+        for finding in findings:
+            self.runs.setdefault(finding, [*run, last])
+        return bool(findings) and self._has_ended()
+
+    def _has_undefined_constraint(self, row: Row, after: Row) -> bool:
+        if self._stepper.cutting_constraint(row, after):
+            try:
+                self._stepper.replay.is_within_constraints(after, row)
+            except Undefined:
+                return True
+        return False
+
+    def _report_progress(self, depth: int) -> None:
+        """Raises Stopped at a limit."""
+        self._options.budget.check()
+        if self._progress is not None:
+            self._progress(WalkProgress(len(self._seen), sum(self._taken), depth, 0, self._clock.seconds))
