@@ -40,6 +40,13 @@ def test_a_script_pairs_files_of_different_directories(script: str, capsys: pyte
     assert "quorate tlc" in capsys.readouterr().out
 
 
+def test_no_other_module_replaces_one_that_a_script_names(capsys: pytest.CaptureFixture[str]) -> None:
+    Path("tla/specs/Gate.cfg").write_text("INIT Init NEXT Next")
+    Path("tla/specs/MC.tla").write_text("---- MODULE MC ----\nEXTENDS Gate\nOpen == (\n====\n")
+    Path("tla/specs/check.sh").write_text("tlc -config Gate.cfg MC.tla")
+    assert listed() == [] and "tla/specs/Gate.cfg with tla/specs/MC.tla" in " ".join(capsys.readouterr().err.split())
+
+
 def test_a_comment_pairs_nothing() -> None:
     Path("check.sh").write_text("# tlc -config tla/models/small.cfg tla/specs/Gate.tla")
     assert listed() == []

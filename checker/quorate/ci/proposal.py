@@ -32,7 +32,10 @@ _EXPECTED = re.compile(r"violat|counterexample|expect\w* (?:to )?fail", re.I)
 
 
 class Proposal:
-    """`tables` has a text for each configuration. For the `strays`, no module fits. The `scripts` mention TLC."""
+    """`tables` has a text for each configuration. The `scripts` mention TLC.
+
+    For the `strays`, no module fits, or not the one that a script names.
+    """
 
     def __init__(self, directory: Path, heading: str) -> None:
         self._directory, self._heading = directory, heading
@@ -48,11 +51,13 @@ class Proposal:
         self.strays: list[str] = []
         scripted = scripted_modules(self.scripts, self._modules, directory)
         for config in map(Path, configurations_in([directory]) if self._modules else ()):
-            named = (self._fitting(module, config) for module in scripted.get(os.path.abspath(config), ()))
-            requests = [*filter(None, named)] or [*filter(None, [self._request_for(config)])]
-            self.tables += ("\n".join(self._lines(request)) + "\n" for request in requests)
-            if not requests:
-                self.strays.append(self._relative(config))
+            named = scripted.get(os.path.abspath(config), ())
+            requests = {f" with {self._relative(module)}": self._fitting(module, config) for module in named}
+            for partner, request in (requests or {"": self._request_for(config)}).items():
+                if request:
+                    self.tables.append("\n".join(self._lines(request)) + "\n")
+                else:
+                    self.strays.append(self._relative(config) + partner)
         self.strays += map(self._relative, modules_with_configuration([directory]))
 
     def _request_for(self, config: Path) -> Request | None:
