@@ -4,14 +4,17 @@ from __future__ import annotations
 
 import json
 import os
+import shlex
 import subprocess
 import sys
 from collections.abc import Callable
 from dataclasses import replace
 from pathlib import Path
+from zipfile import ZipFile
 
 import pytest
 from quorate.cli import run
+from quorate.cli.tlc.arguments import parse_arguments
 from quorate.report.formats.tlc import tlc_result
 from quorate.verdict import Assurance, PropertyResult, Status, Verdict
 from quorate.verdict.agenda import NO_DEADLOCK
@@ -39,6 +42,14 @@ StaysLow == [][step' < 2]_step
 Returns == []<>(step = 0)
 Shallow == TLCGet("level") < 3
 Parity == step % 2
+Anywhere == step \in 0..10050
+Jump == step' \in 0..400
+Stay == UNCHANGED step
+Lucky == step \notin {13}
+NotLast == step # 10050
+Rises == step' > step
+KeepsRising == [][Rises]_step
+Fragile == <<TRUE, TRUE>>[step + 1]
 ====
 """
 
@@ -46,11 +57,13 @@ Parity == step % 2
 @pytest.fixture
 def tlc(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> Tlc:
     monkeypatch.chdir(tmp_path)
+    for name in ("CLASSPATH", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"):
+        monkeypatch.delenv(name, raising=False)
     Path("Stairs.tla").write_text(STAIRS)
 
     def call(words: str, config: str = "SPECIFICATION Spec INVARIANT Inside", top: int = 3) -> tuple[int, str]:
         Path("Stairs.cfg").write_text(f"CONSTANT Top = {top} {config}")
-        return run(["tlc", "-workers", "1", *words.split()]), "".join(capsys.readouterr())
+        return run(["tlc", "-workers", "1", *shlex.split(words)]), "".join(capsys.readouterr())
 
     return call
 
@@ -158,6 +171,10 @@ def test_a_script_can_keep_all_that_follows_java(tlc: Tlc, words: str) -> None:
         ("-coverage Stairs", "`-coverage` needs a number"),
         ("-version Stairs", "`-version`"),
         ("Stairs -config", "`-config` needs a value"),
+        ("-config '' Stairs", "`-config` is empty"),
+        ("-dumpTrace json '' Stairs", "`-dumpTrace` is empty"),
+        ("-dump dot '' Stairs", "`-dump` is empty"),
+        ("'' Stairs", "an argument is empty"),
         ("Stairs Other", "one module"),
         ("-deadlock", "the module is missing"),
     ],
@@ -196,6 +213,102 @@ def test_states_graphs_and_traces_are_written(tlc: Tlc) -> None:
     assert found["state"] == [[1, {"step": 0}], [2, {"step": 1}], [3, {"step": 2}]]
     assert [(before[0], after[0]) for before, _, after in found["action"]] == [(1, 2), (2, 3), (3, 2)]
     assert tlc("-dump dot graph Stairs", "INIT Init NEXT Endless INVARIANT Low")[0] == 12
+
+
+def add_to_module(text: str) -> None:
+    Path("Stairs.tla").write_text(STAIRS.replace("====", f"{text}\n===="))
+
+
+@pytest.mark.compiler
+@pytest.mark.parametrize("words", ["", "-simulate num=1"])
+@pytest.mark.parametrize("text", [r"ASSUME \A n \in Nat : n < 0 \/ n > Top", 'ASSUME TLCGet("config").depth = 7'])
+def test_a_doubt_is_shown_and_allows_no_success(tlc: Tlc, words: str, text: str) -> None:
+    add_to_module(text)
+    code, output = tlc(f"-nowarning {words} Stairs")
+    assert code == 255 and "warning[Q1109]" in output and "No error" not in output and "holds" not in output
+    assert tlc(f"{words} Stairs", "SPECIFICATION Spec INVARIANT Low")[0] == 12
+
+
+@pytest.mark.compiler
+def test_only_a_harmless_warning_lets_a_model_pass(tlc: Tlc) -> None:
+    add_to_module("Loose == Init /\\ [][Circle]_<<>>")
+    code, output = tlc("Stairs", "SPECIFICATION Loose")
+    assert code == 0 and "Q1112" in output
+    assert "Q1112" not in tlc("-nowarning Stairs", "SPECIFICATION Loose")[1]
+    Path("Stairs.class").touch()
+    code, output = tlc("-nowarning Stairs", "SPECIFICATION Loose")
+    assert code == 255 and "warning[Q1110]" in output
+
+
+def test_a_module_that_sany_rejects_is_refused(tlc: Tlc) -> None:
+    add_to_module("Early == Late\nLate == 1")
+    code, output = tlc("-nowarning Stairs")
+    assert code == 150 and "error[Q1120]" in output
+    Path("Stairs.tla").write_text(STAIRS.replace("MODULE Stairs", "MODULE Ladder"))
+    code, output = tlc("Stairs")
+    assert code == 150 and "has the module `Ladder`" in output
+
+
+@pytest.mark.compiler
+@pytest.mark.parametrize(
+    ("config", "code"),
+    [
+        ("INIT Init NEXT Endless CONSTRAINT Low INVARIANT Low", 12),
+        ("INIT Init NEXT Circle ACTION_CONSTRAINT Rises PROPERTY KeepsRising", 13),
+        ("INIT Init NEXT Jump INVARIANT Lucky", 12),
+        ("INIT Anywhere NEXT Stay INVARIANT NotLast", 12),
+        ("INIT Init NEXT Endless CONSTRAINT Fragile", 75),
+    ],
+)
+def test_a_walk_tests_all_initial_states_and_each_generated_step(tlc: Tlc, config: str, code: int) -> None:
+    found, output = tlc("-simulate num=1 -depth 5 -seed 1 Stairs", config)
+    assert found == code, output
+
+
+def test_the_variables_of_java_apply_in_its_order() -> None:
+    environment = {"CLASSPATH": "one:two", "JAVA_TOOL_OPTIONS": "-Dhttp.agent=any '-DTLA-Library=my lib'"}
+    found = parse_arguments(["M"], environment)
+    assert (found.libraries, found.class_path) == (["my lib"], ["one", "two"])
+    assert parse_arguments(["-jar", "tools.jar", "M"], environment).class_path == ["tools.jar"]
+    environment["JDK_JAVA_OPTIONS"] = "-DTLA-Library=jdk -cp three"
+    found = parse_arguments(["M"], environment)
+    assert (found.libraries, found.class_path) == (["jdk"], ["three"])
+    words = ["-DTLA-Library=own", "M"]
+    assert parse_arguments(words, environment).libraries == ["own"]
+    assert parse_arguments(words, {"_JAVA_OPTIONS": "-DTLA-Library=last"}).libraries == ["last"]
+
+
+@pytest.mark.compiler
+def test_a_library_of_java_is_read_or_refused(tlc: Tlc, monkeypatch: pytest.MonkeyPatch) -> None:
+    Path("lib").mkdir()
+    Path("lib/Folds.tla").write_text("---- MODULE Folds ----\nASSUME FALSE\n====\n")
+    Path("Stairs.tla").write_text(STAIRS.replace("Naturals,", "Naturals, Folds,"))
+    with ZipFile("lib/own.jar", "w") as jar:
+        jar.write("lib/Folds.tla", "Folds.tla")
+    for class_path in ("lib/own.jar", "absent.jar:lib/*"):
+        code, output = tlc(f"-cp {class_path} Stairs")
+        assert code == 150 and "`Folds.tla` from `lib/own.jar`" in output
+    with ZipFile("lib/own.jar", "a") as jar:
+        jar.writestr("tlc2/overrides/SequencesExt.class", "")
+    assert tlc("-cp lib/own.jar Stairs")[0] == 0
+    monkeypatch.setenv("CLASSPATH", "lib")
+    assert tlc("Stairs")[0] == 10
+
+
+@pytest.mark.compiler
+def test_a_dump_follows_the_verdict_and_keeps_the_code_of_a_violation(tlc: Tlc) -> None:
+    Path("graph.dot").mkdir()
+    code, output = tlc("-dump dot graph Stairs", "SPECIFICATION Spec INVARIANT Low")
+    assert code == 12 and output.index("Low is violated") < output.index("A dump is not written")
+    assert tlc("-dump dot graph Stairs")[0] == 255
+    assert tlc("-dump dot empty Stairs", "")[0] == 0 and "digraph" in Path("empty.dot").read_text()
+
+
+@pytest.mark.compiler
+@pytest.mark.slow
+def test_the_search_for_a_graph_ends_at_the_time_limit(tlc: Tlc) -> None:
+    code, output = tlc("-Dtlc2.TLC.stopAfter=2 -dump dot graph Stairs", "INIT Init NEXT Endless VIEW Parity")
+    assert code == 255 and "Q0721" not in output and not Path("graph.dot").exists(), output
 
 
 @pytest.mark.slow

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+import os
 import sys
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from contextlib import ExitStack
 from datetime import datetime
 from typing import TYPE_CHECKING
@@ -14,9 +15,10 @@ from quorate.cli.errors import exceeded
 from quorate.cli.output.console import Console
 from quorate.cli.output.progress import SearchProgress
 from quorate.cli.tlc.arguments import TlcArguments, parse_arguments
+from quorate.cli.tlc.warnings import select_doubts, select_sany_errors
 from quorate.report.formats import tlc
 from quorate.report.formats.tlc import TlcExit, TlcResult, tlc_error
-from quorate.source import SpecError
+from quorate.source import Diagnostic, SpecError
 from quorate.support.budget import Budget, Stopped, Stopwatch
 from quorate.support.resource_limits import ResourceGuard
 from quorate.support.version import __version__
@@ -57,38 +59,39 @@ def command(words: tuple[str, ...]) -> int:
       -coverage N              Show how often each action is taken.
       -dump [dot] FILE         Write the states, or their graph.
       -dumpTrace json FILE     Write the counterexample.
-      -nowarning               Print no warnings and no progress.
+      -nowarning               Print no progress and no harmless warnings.
     """
     console, clock = Console(), Stopwatch()
     if words in (("-version",), ("--version",)):  # scripts test for Java in this way
         console.out(f"quorate {__version__}")
         return TlcExit.SUCCESS
     try:
-        arguments = parse_arguments(words)
+        arguments = parse_arguments(words, os.environ)
     except SpecError as error:
         console.diagnose(error.diagnostics)
         return TlcExit.COMMAND_LINE
     console = Console(quiet=not arguments.shows_warnings)
     try:
-        code = _print_verdict(_check_and_dump(arguments, console), arguments, console)
+        code = _check_and_dump(arguments, console)
     except (SpecError, Stopped) as error:
-        result = _describe_error(error)
-        console.out("\n".join(result.lines))
-        console.diagnose(error.diagnostics if isinstance(error, SpecError) else [exceeded(error)])
-        code = result.code
+        code = _print_error(_describe_error(error), _diagnostics_of(error), console)
     console.out(tlc.finish_line(clock.seconds, datetime.now().astimezone()))
     return code
 
 
-def _check_and_dump(arguments: TlcArguments, console: Console) -> Verdict:
-    """Raises SpecError, and Stopped if a limit is reached outside of the search."""
+def _check_and_dump(arguments: TlcArguments, console: Console) -> TlcExit:
+    """Print the verdict, and then write the dumps. Raises SpecError or Stopped if there is no verdict."""
     from quorate.cli.tlc.dumps import write_dumps
     from quorate.cli.tlc.inputs import load_model
 
     with SearchProgress(console, arguments.module), ResourceGuard(arguments.limit_seconds):
         model = load_model(arguments)
-    console.diagnose(first_warnings := model.warnings)
+    if mistakes := select_sany_errors(warnings := model.warnings):
+        return _print_error(tlc.BAD_MODULE, mistakes, console)
+    doubts = select_doubts(warnings)  # these are printed after the search, which can add or resolve some
+    console.diagnose(each for each in warnings if each not in doubts)
     kept: list[KeptStates] = []
+    budget = Budget(arguments.limit_seconds)
     with ExitStack() as searches:
 
         def keep(states: KeptStates) -> None:
@@ -96,23 +99,31 @@ def _check_and_dump(arguments: TlcArguments, console: Console) -> Verdict:
             kept.append(states)
 
         with SearchProgress(console, model.name) as progress, ResourceGuard(arguments.limit_seconds):
-            verdict = _search(model, arguments, progress, keep if arguments.states_file else None)
+            verdict = _search(model, arguments, budget, progress, keep if arguments.states_file else None)
+        Console().diagnose(doubts := select_doubts(model.warnings))
+        code = _print_verdict(verdict, doubts, arguments, console)
         if verdict.cut != "interrupted":
-            with SearchProgress(console, f"dump of {model.name}") as progress:
-                write_dumps(arguments, model, verdict, kept, progress)
-    printed = {warning.order for warning in first_warnings}
-    console.diagnose(warning for warning in model.warnings if warning.order not in printed)
-    return verdict
+            try:
+                with SearchProgress(console, f"dump of {model.name}") as progress:
+                    write_dumps(arguments, model, verdict, kept, budget, progress)
+            except (SpecError, Stopped) as error:
+                failure = tlc_error(code or TlcExit.OTHER, "A dump is not written.")
+                return _print_error(failure, _diagnostics_of(error), console)
+    return code
 
 
 def _search(
-    model: ModuleInstance, arguments: TlcArguments, progress: OnProgress, keep: Callable[[KeptStates], None] | None
+    model: ModuleInstance,
+    arguments: TlcArguments,
+    budget: Budget,
+    progress: OnProgress,
+    keep: Callable[[KeptStates], None] | None,
 ) -> Verdict:
     from quorate.search.interpreted.simulate import Walks, fresh_seed
     from quorate.search.problem import Options
 
     options = Options(
-        budget=Budget(arguments.limit_seconds),
+        budget=budget,
         stop_at_first=not arguments.continues,
         threads=arguments.workers,
         coverage=arguments.shows_coverage,
@@ -121,17 +132,37 @@ def _search(
         return model.check(options, progress, keep=keep)
     number = sys.maxsize if arguments.walks is None else arguments.walks * (arguments.workers or 1)
     seed = fresh_seed() if arguments.seed is None else arguments.seed
-    return model.simulate(Walks(number, arguments.walk_length, seed), options, progress)
+    verdict = model.simulate(Walks(number, arguments.walk_length, seed), options, progress)
+    if verdict.failures or verdict.cut or not model.module.has_behaviour:
+        return verdict
+    # This refuses a module that needs a translation, whose walks test only the steps that they take.
+    with model.stepping("-simulate", Options()):
+        return verdict
 
 
-def _print_verdict(verdict: Verdict, arguments: TlcArguments, console: Console) -> TlcExit:
+def _print_error(result: TlcResult, diagnostics: Sequence[Diagnostic], console: Console) -> TlcExit:
+    console.out("\n".join(result.lines))
+    console.diagnose(diagnostics)
+    return result.code
+
+
+def _diagnostics_of(error: SpecError | Stopped) -> Sequence[Diagnostic]:
+    return error.diagnostics if isinstance(error, SpecError) else [exceeded(error)]
+
+
+def _print_verdict(
+    verdict: Verdict, doubts: Sequence[Diagnostic], arguments: TlcArguments, console: Console
+) -> TlcExit:
     """Print TLC's lines around the report, and return the exit code."""
     from quorate.report.text.verdicts import report
 
-    result = tlc.tlc_result(verdict)
+    result = tlc.tlc_result(verdict, doubts)
     # Scripts search for words such as "deadlock", which the table of a success also has.
     is_brief = result.code is TlcExit.SUCCESS and not arguments.shows_coverage
-    text = _describe_success(verdict, console) if is_brief else report(verdict, console.style)
+    if doubts and not verdict.failures:  # the report could say `holds`
+        text = "unknown: TLC may get another result"
+    else:
+        text = _describe_success(verdict, console) if is_brief else report(verdict, console.style)
     console.out("\n".join([*result.lines, "", text, "", *tlc.statistics_lines(verdict)]))
     return result.code
 
@@ -155,7 +186,7 @@ def _describe_error(error: SpecError | Stopped) -> TlcResult:
     """Return what TLC reports for an error that leaves no verdict."""
     match error:
         case errors.BadModule() | errors.BadAlgorithm() | errors.UnknownName():
-            return tlc_error(TlcExit.MODULE, "Parsing or semantic analysis failed.")
+            return tlc.BAD_MODULE
         case errors.BadConfiguration():
             return tlc_error(TlcExit.CONFIGURATION, "The configuration is not valid.")
         case errors.FalseAssertion():

@@ -13,6 +13,8 @@ from quorate.report.formats.tlc_files import dot_lines, dump_entries, trace_json
 from quorate.search.answer import TooManyStates
 from quorate.search.problem import Options
 from quorate.search.progress import OnProgress
+from quorate.support.budget import Budget
+from quorate.support.resource_limits import ResourceGuard
 from quorate.tla.direct.kept import KeptStates
 from quorate.verdict import StateGraph, Verdict
 
@@ -20,9 +22,17 @@ _MAX_GRAPH_STATES = 200_000
 
 
 def write_dumps(
-    arguments: TlcArguments, model: ModuleInstance, verdict: Verdict, kept: Sequence[KeptStates], progress: OnProgress
+    arguments: TlcArguments,
+    model: ModuleInstance,
+    verdict: Verdict,
+    kept: Sequence[KeptStates],
+    budget: Budget,
+    progress: OnProgress,
 ) -> None:
-    """Raises SpecError if a file cannot be written. Without a counterexample, there is no file for it."""
+    """Write the files that the arguments ask for. Without a counterexample, there is no file for it.
+
+    Raises SpecError if a file cannot be written, and Stopped if the search for the graph exceeds the budget.
+    """
     traces = [failure.trace for failure in verdict.failures if failure.trace]
     if arguments.trace_file and traces:
         _save([trace_json(traces[0])], arguments.trace_file)
@@ -30,16 +40,19 @@ def write_dumps(
         _save(dump_entries(kept[-1].states() if kept else ()), arguments.states_file)
     if arguments.graph_file and not verdict.cut:
         styles = arguments.graph_styles
-        graph = _searched_graph(model, verdict, progress)
+        graph = _searched_graph(model, verdict, budget, progress)
         lines = dot_lines(graph, has_labels="actionlabels" in styles, has_colors="colorize" in styles)
         _save(lines, arguments.graph_file)
 
 
-def _searched_graph(model: ModuleInstance, verdict: Verdict, progress: OnProgress) -> StateGraph:
+def _searched_graph(model: ModuleInstance, verdict: Verdict, budget: Budget, progress: OnProgress) -> StateGraph:
     """After a violation, the graph ends one step beyond the search, because the whole can be infinite."""
-    options = Options(depth=verdict.census.depth + 1 if verdict.failures else None)
+    if not model.module.has_behaviour:
+        return StateGraph(model.name, verdict.instance, (), (), (), 0, (), (), frozenset())
+    options = Options(budget=budget, depth=verdict.census.depth + 1 if verdict.failures else None)
     try:
-        return model.state_graph("-dump dot", _MAX_GRAPH_STATES, options, progress)
+        with ResourceGuard(budget.seconds_left, strict=True):
+            return model.state_graph("-dump dot", _MAX_GRAPH_STATES, options, progress)
     except TooManyStates:
         message = f"`-dump dot` writes at most {_MAX_GRAPH_STATES:,} states"
         raise usage("Q0721", message, "use smaller constants, or `-dump FILE` for only the states") from None

@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from datetime import datetime
 from enum import IntEnum
 
+from quorate.source import Diagnostic
 from quorate.support.frozen import frozen
 from quorate.verdict import Assurance, Census, Outcome, PropertyResult, Status, Verdict
 from quorate.verdict.check import FAILED_ASSERTION
@@ -40,12 +41,17 @@ def tlc_error(code: TlcExit, *sentences: str) -> TlcResult:
     return TlcResult(code, tuple(f"Error: {sentence}" for sentence in sentences))
 
 
-def tlc_result(verdict: Verdict) -> TlcResult:
-    """Return the lines for each violation with the code of the first, or else a success, or else an error."""
+def tlc_result(verdict: Verdict, doubts: Sequence[Diagnostic] = ()) -> TlcResult:
+    """Return the lines for each violation with the code of the first, or else a success, or else an error.
+
+    `doubts` are warnings that TLC's result may differ. With one of them, there is no success.
+    """
     if failures := [*map(_describe_failure, verdict.failures)]:
         has_steps = any(each.trace and each.trace.steps for each in verdict.failures)
         lines = [line for failure in failures for line in failure.lines]
         return TlcResult(failures[0].code, (*lines, _RUN_FOLLOWS) if has_steps else (*lines,))
+    if doubts:
+        return tlc_error(TlcExit.OTHER, f"The result is unknown: see the warning {doubts[0].code}.")
     if _is_complete_search(verdict):
         return TlcResult(TlcExit.SUCCESS, (_SUCCESS,))
     if not _has_ended(verdict, Assurance.SAMPLED):
@@ -89,6 +95,7 @@ def _describe_failure(result: PropertyResult) -> TlcResult:
 
 
 FALSE_ASSERTION = tlc_error(TlcExit.ASSERTION, "The first argument of Assert evaluated to FALSE.")
+BAD_MODULE = tlc_error(TlcExit.MODULE, "Parsing or semantic analysis failed.")
 NO_VALUE = tlc_error(TlcExit.EVALUATION, "An expression cannot be evaluated.")
 
 

@@ -1,0 +1,22 @@
+"""What the warnings about a module mean for a command that stands in for TLC."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import replace
+
+from quorate.source import Diagnostic, Severity
+
+_HARMLESS = frozenset({"Q1112", "Q1131"})
+"""A subscript that lacks a variable, and a stale translation of PlusCal. TLC checks the same model in both cases."""
+_REFUSED_BY_SANY = "Q1120"
+
+
+def select_doubts(warnings: Iterable[Diagnostic]) -> list[Diagnostic]:
+    """Return the warnings with which TLC's result may differ."""
+    return [each for each in warnings if each.code not in _HARMLESS]
+
+
+def select_sany_errors(warnings: Iterable[Diagnostic]) -> list[Diagnostic]:
+    """Return as errors the warnings for which TLC refuses the module."""
+    return [replace(each, severity=Severity.ERROR) for each in warnings if each.code == _REFUSED_BY_SANY]
