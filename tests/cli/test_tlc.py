@@ -257,6 +257,7 @@ def test_a_module_that_sany_rejects_is_refused(tlc: Tlc) -> None:
         ("INIT Init NEXT Circle ACTION_CONSTRAINT Rises PROPERTY KeepsRising", 13),
         ("INIT Init NEXT Jump INVARIANT Lucky", 12),
         ("INIT Anywhere NEXT Stay INVARIANT NotLast", 12),
+        ("INIT Anywhere NEXT Stay CONSTRAINT Low INVARIANT Lucky", 12),
         ("INIT Init NEXT Endless CONSTRAINT Fragile", 75),
     ],
 )

@@ -10,6 +10,7 @@ from quorate.search.interpreted.simulate import WalkProgress, Walks
 from quorate.search.problem import Options
 from quorate.search.progress import OnProgress
 from quorate.support.budget import STOPS, Stopwatch
+from quorate.tla.direct.replay import no_initial_state
 from quorate.tla.direct.runtime import Row, Successor
 from quorate.tla.direct.safety import DEADLOCK, ERROR, FIRST_GOAL
 from quorate.tla.direct.stepping import Stepper
@@ -50,14 +51,17 @@ class Simulation:
 
     def _test_initial_states(self) -> list[Row]:
         """Return those in which a walk can begin."""
-        starts = []
-        for row in self._stepper.initial():
-            starts.append(row)
+        starts = dict[Row, None]()
+        for row in self._stepper.generated_initial():
             if self._test_end([], row):
                 self._seen.add(row)
-                break
+                return []
+            if self._stepper.replay.is_within_constraints(row, None):
+                starts[row] = None
             self._report_progress(0)
-        return starts
+        if not starts:
+            raise no_initial_state(self._stepper.system.model)
+        return [*starts]
 
     def _walk(self, chance: Random, run: list[Row], length: int) -> None:
         stepper = self._stepper

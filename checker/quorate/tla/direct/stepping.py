@@ -44,11 +44,14 @@ class Stepper:
         goals += (Goal(Occasion.IN_STEPS, each) for each in roots.step_constraints)
         self._runtime.load_model(system.root_node(with_goals(system, roots, goals)), system.variables, FIRST_GOAL)
 
+    def generated_initial(self) -> Iterator[Row]:
+        """The initial states, also those that a constraint cuts. Some can occur twice."""
+        return ((*state.values(), *[1] * self.system.has_level) for state in self._reference.initial_states())
+
     def initial(self) -> Iterator[Row]:
         """The different initial states within the constraints. Raises Undefined if there is none."""
         seen = set[Row]()
-        for state in self._reference.initial_states():
-            row = (*state.values(), *[1] * self.system.has_level)
+        for row in self.generated_initial():
             if row not in seen and self.replay.is_within_constraints(row, None):
                 seen.add(row)
                 yield row
