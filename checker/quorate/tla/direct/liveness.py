@@ -23,7 +23,7 @@ from quorate.support.frozen import frozen
 from quorate.tla.direct.automaton import Automaton
 from quorate.tla.direct.graph import Code, Graph, Node
 from quorate.tla.direct.runtime import Runtime
-from quorate.tla.direct.safety import ERROR, FIRST_GOAL, Goal, searched, with_goals
+from quorate.tla.direct.safety import ERROR, FIRST_GOAL, Goal, compare_generated_code, searched, with_goals
 from quorate.tla.direct.system import Claim, Occasion, Roots, System
 from quorate.tla.direct.temporal import (
     AllOf,
@@ -164,6 +164,7 @@ class FairRuns:
             if graph.status is FairStatus.UNSUPPORTED and not search.stopped:
                 raise UndefinedInGraph([*self._evaluations(batch)])
             check_graph(search, graph)
+            compare_generated_code(self._runtime, search)
             for claim, case in batch.cases:
                 self._answer(claim, batch.question(case), search, graph)
 
