@@ -173,3 +173,15 @@ def test_a_value_that_doubles_stays_within_the_memory(tmp_path):
     path = written(tmp_path, "VARIABLE x\nInit == x = <<1>>\nNext == x' = x \\o x\nInv == x # <<>>\n-- INVARIANT Inv")
     code, peak = _peak_of_check(path, "--jobs", "1", "--memory", "250M")
     assert code == 4 and peak < 275
+
+
+@pytest.mark.parametrize("first", [r"CHOOSE y \in S : TRUE", r"FoldSet(LAMBDA y, z : y, 0, S)"])
+def test_a_symmetry_lists_a_set_whose_elements_depend_on_an_order(first, tmp_path):
+    text = rf"""{_SETS}CONSTANT Node
+First(S) == {first}
+Init == x = {{}}
+Next == \E n \in Node : x' = {{n}}
+Inv == \E t \in {{SUBSET {{First(Node \ {{n}})}} : n \in Node}} : x \in t
+Symmetry == Permutations(Node)
+-- CONSTANT Node = {{a, b, c}} SYMMETRY Symmetry INVARIANT Inv"""
+    assert result_of(direct_verdict_of(written(tmp_path, text))) == "violated"

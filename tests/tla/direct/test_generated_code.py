@@ -241,3 +241,23 @@ def test_the_order_of_a_set_in_python_does_not_change_the_program():
     first, second = frozenset([0, 8]), frozenset([8, 0])
     assert [*first] != [*second]
     assert len({(*(part.detail for part in Graph().literal(each).parts),) for each in (first, second)}) == 1
+
+
+@pytest.mark.usefixtures("at_once")
+def test_a_chain_of_shared_definitions_keeps_its_memos(tmp_path):
+    levels = "".join(f"A{i + 1} == (A{i} + B{i} + 1) % 7\nB{i + 1} == (A{i} - B{i} + 1) % 5\n" for i in range(90))
+    text = f"VARIABLE x\nA0 == x\nB0 == x + 1\n{levels}Init == x = 0\nNext == x' = (x + 1) % 4\nInv == A90 < 7\n"
+    options = Options(threads=1, budget=Budget(seconds=120))
+    assert result_of(direct_verdict_of(written(tmp_path, text + "-- INVARIANT Inv"), options)) == "4"
+
+
+def test_it_leaves_the_frames_of_a_recursion_to_the_evaluator(tmp_path, monkeypatch):
+    text = """VARIABLE x
+RECURSIVE Depth(_)
+Depth(n) == IF n = 0 THEN x ELSE 1 + Depth(n - 1)
+Init == x = 0
+Next == x' = 1 - x
+Inv == Depth(110000 + x) > 0
+-- INVARIANT Inv"""
+    monkeypatch.setattr(acceleration, "TIMING", Timing.AT_ONCE)
+    assert result_of(direct_verdict_of(written(tmp_path, text))) == "2"

@@ -242,3 +242,34 @@ def test_a_killed_command_is_resumed(tmp_path):
     assert process.returncode == -signal.SIGKILL
     (verdict,) = json.loads(subprocess.run(command(tmp_path, "--resume"), capture_output=True).stdout)["verdicts"]
     assert (verdict["assurance"], verdict["census"]["states"]) == ("exhaustive", 63**3)
+
+
+def test_a_resumed_search_has_a_deadlock_that_the_first_one_did_not_ask_for(from_memory):
+    text = r"""VARIABLE n
+Init == n = 0
+Next == (n >= 0 /\ n' = (n + 1) % 10) \/ (n = 0 /\ n' = -1)
+Inv == n < 10
+-- INVARIANT Inv CHECK_DEADLOCK TRUE"""
+    assert not from_memory(text, Options(threads=1, depth=6, deadlock=False), interval=0.0).violations
+    verdict = from_memory(text, resume=True)
+    assert verdict.notes[0].startswith("resumed") and len(verdict.violations[0].trace.steps) == 1
+
+
+@pytest.mark.parametrize("section", ["CONSTRAINT Small", "VIEW Number"])
+def test_a_run_passes_a_step_to_a_large_state_that_is_not_stored(section, from_memory):
+    text = rf"""VARIABLES n, extra
+Init == n = 0 /\ extra = {{}}
+Next == (n = 1 /\ extra' = 1..300 /\ n' = n) \/ (n' = (n + 1) % 10 /\ extra' = extra)
+Small == Cardinality(extra) < 3
+Number == n
+Inv == n # 8
+-- INVARIANT Inv {section}"""
+    from_memory(text, Options(threads=1, depth=5), interval=0.0)
+    assert len(from_memory(text, resume=True).violations[0].trace.steps) == 8
+
+
+def test_a_long_search_is_saved_at_its_depth(from_memory, monkeypatch):
+    monkeypatch.setattr(disk, "BRIEF_STATES", 10)
+    from_memory(LOGS, Options(threads=1, depth=4))
+    verdict = from_memory(LOGS, resume=True)
+    assert result_of(verdict) == str(15**3) and verdict.notes[0].startswith("resumed")
