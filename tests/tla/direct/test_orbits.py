@@ -2,6 +2,7 @@
 
 from collections import Counter
 from dataclasses import replace
+from itertools import pairwise, permutations
 
 import pytest
 from quorate.search.problem import Options
@@ -202,3 +203,45 @@ def test_a_search_that_becomes_far_slower_gives_up_the_symmetry(tmp_path, monkey
     )
     verdict = compared(written(tmp_path, text.replace("Init ==", definition + "Init ==")))
     assert result_of(verdict) == "27" and not note_of(verdict)
+
+
+_EACH_VALUE = r"{f[s] : s \in S} = 0..2 => "
+
+
+@pytest.mark.parametrize("sets", ["{}, 7, {1}", "7, {}, {1}", "{1}, {}, 7", "{}, {1}, 7", "{1}, 7, {}", "7, {1}, {}"])
+def test_an_empty_intersection_hides_no_error(sets, tmp_path):
+    fold = rf"FoldSet(LAMBDA s, common : common \cap <<{sets}>>[f[s] + 1], {{1}}, S) = {{}}"
+    assert not note_of(compared(counters(tmp_path, _EACH_VALUE + fold)))
+
+
+@pytest.mark.parametrize("order", permutations(range(3)))
+def test_kinds_that_are_no_neighbours_in_a_set_end_the_reduction(order, tmp_path):
+    def row(odd, last):
+        return rf"[s \in S |-> IF f[s] = {order[0]} THEN 0 ELSE IF f[s] = {order[1]} THEN {odd} ELSE {last}]"
+
+    rows = ", ".join([row('"y"', 1), row("Rows", 2), row(1, 3)])
+    path = counters(tmp_path, _EACH_VALUE + f"Cardinality({{{rows}}}) = 3", constants="S = {a, b, c} Rows = nil")
+    assert not note_of(compared(path))
+
+
+def test_a_run_to_a_stored_state_keeps_the_constraints(tmp_path):
+    text = r"""CONSTANT S
+VARIABLES x, n
+Init == x = {} /\ n = 0
+Next == n < 2 /\ n' = n + 1 /\ \E s \in S : x' = {s}
+Moves == x' # x
+-- CONSTANT S = {a, b, c} ACTION_CONSTRAINT Moves CHECK_DEADLOCK TRUE"""
+    (deadlock,) = compared(written(tmp_path, text)).violations
+    assert all(before != after for before, after in pairwise(state[0] for state in deadlock.trace.states))
+
+
+def test_values_with_one_hash_keep_their_count(tmp_path):
+    """The sets of the words 139 and 152, and of 112 and 179, have the same hash."""
+    words = ", ".join(f"v{i:03}" for i in range(1, 180))
+    text = rf"""CONSTANTS All, Pairs
+VARIABLES x, n
+Init == x = {{}} /\ n = 0
+Next == n < 2 /\ n' = n + 1 /\ \E pair \in Pairs : x \subseteq pair /\ \E v \in pair \ x : x' = x \cup {{v}}
+-- CONSTANTS All = {{{words}}} Pairs = {{{{v139, v152}}, {{v112, v179}}}}"""
+    verdict = compared(written(tmp_path, text))
+    assert verdict.census.states == 7 and not note_of(verdict)

@@ -10,7 +10,7 @@ An operation can tell values apart in these ways, and a search that meets one of
 * The result depends on their order, as with a tie of `CHOOSE`, or a sum that may overflow. The evaluator notes this.
 * It reads the characters of a string.
 * A loop ends early, before an element for which it is undefined. So loops go on, and any error counts.
-* A comparison ends early, before values of different kinds. So comparisons go on too, and any clash counts.
+* A comparison ends early, before values of different kinds. So any such values count; see reordering.h.
 """
 
 from __future__ import annotations
@@ -20,10 +20,11 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from itertools import combinations
 
 from quorate.native.library import Search
-from quorate.support.budget import Stopped
+from quorate.support.budget import Stopped, stop_for
 from quorate.tla.direct.graph import INFINITE, REGISTERS, STATEMENTS, Code, Node
 from quorate.tla.direct.permutations import Permutation, extend_group, rename
 from quorate.tla.direct.runtime import NoValue, Remark, Row, Runtime, type_of
+from quorate.tla.direct.safety import ERROR
 from quorate.tla.direct.symmetry import is_commutative
 from quorate.tla.errors import Difference
 from quorate.tla.values import Atom, ModelValue, is_same, word
@@ -49,8 +50,8 @@ _BLIND_TO_NAMES = frozenset({
     Code.LABEL, Code.CHOOSE_SUBSET, Code.SUBSETS_OF_SIZE,
 })  # fmt: skip
 """The operations that tell values apart only in the ways above. `EACH` can assign in the order of its elements."""
-_SAFE_IN_ANY_ORDER = frozenset({Code.PLUS, Code.UNION, Code.INTERSECTION})
-"""A fold of Booleans can end before an undefined element, and a product can overflow before it meets a zero."""
+_SAFE_IN_ANY_ORDER = frozenset({Code.PLUS, Code.UNION})
+"""A fold of Booleans or intersections can pass over an undefined element, and a product can overflow before a zero."""
 
 
 class Asymmetric(Exception):
@@ -66,6 +67,7 @@ class Orbits:
         self._moved: list[Atom] = []
         self._group: list[Permutation] = []
         self._is_moved = b""  # the search reads it
+        self._has_stopped = False
         self._failures: list[BaseException] = []
         self._callback = ctypes.CFUNCTYPE(None)(self._begin_merging)
         self._c, self._work_per_state = runtime.functions, 0
@@ -76,43 +78,51 @@ class Orbits:
     def are_merged(self) -> bool:
         return bool(self._group)
 
-    def require_symmetry(self, *, has_error: bool = False) -> None:
-        """Raise Asymmetric if orbits were merged, and an operation may have told their values apart."""
+    def follow(self, search: Search) -> None:
+        """Take the search, before it starts."""
+        self._search = search
+
+    def stop_if_useless(self) -> None:
+        """Stop a running search that must be repeated, or that does far more work than a plain one would."""
+        if self.are_merged:
+            allowed = _SPARE_WORK + _SLOWDOWN * self._work_per_state * self._search.counts().states
+            if self._c.module_work() > allowed or self._tells_apart(self._moved):
+                self._has_stopped = True
+                self._search.stop()
+
+    def require_symmetry(self) -> None:
+        """Raise Asymmetric if the finished search must be repeated, or instead the stop that it got from outside."""
         if self._failures:
             raise self._failures[0]
-        if self.are_merged and (has_error or self._tells_apart(self._moved)):
-            raise Asymmetric
+        search = self._search
+        if self.are_merged and (self._has_stopped or search.finding(ERROR) or self._tells_apart(self._moved)):
+            raise stop_for(search.stopped) if search.stopped else Asymmetric
 
-    def require_gain(self, states: int) -> None:
-        """Raise Asymmetric if a search with so many states has done far more work than a plain one would have."""
-        if self.are_merged and self._c.module_work() > _SPARE_WORK + _SLOWDOWN * self._work_per_state * states:
-            raise Asymmetric
-
-    def describe(self, search: Search) -> str:
+    def describe(self) -> str:
         """Return the note for a search that has merged orbits."""
-        stored = self._c.module_stored_states(search.handle)
+        stored = self._c.module_stored_states(self._search.handle)
         images = ({each[number] for each in self._group} for number in range(len(self._moved)))
         sets = dict.fromkeys(", ".join(_show(x) for x in self._moved if x in each) for each in images)
         names = " and ".join(f"{{{each}}}" for each in sets)
         return f"the model is symmetric in {names}, so only {stored:,} states were stored; `--no-symmetry` stores all"
 
-    def connect_run(self, stored: Sequence[Row], is_allowed: Callable[[Row, Row], bool]) -> list[Row]:
+    def connect_run(
+        self, stored: Sequence[Row], ends_with_step: bool, is_allowed: Callable[[Row, Row], bool]
+    ) -> list[Row]:
         """Return a run with the last of these states, and with an image of each other one.
 
+        If the run `ends_with_step` that shows a finding, the search has not renamed its last state.
         `is_allowed` gets the states after and before a step, and says whether the constraints allow it.
         """
         run = [*stored]
-        for number in reversed(range(len(run) - 1)) if self.are_merged else ():
-            run[number] = self._image_before(run[number], run[number + 1], is_allowed, is_last=number + 2 == len(run))
+        for number in reversed(range(len(run) - 1 - ends_with_step)) if self.are_merged else ():
+            run[number] = self._image_before(run[number], run[number + 1], is_allowed)
         return run
 
-    def _image_before(self, state: Row, target: Row, is_allowed: Callable[[Row, Row], bool], *, is_last: bool) -> Row:
+    def _image_before(self, state: Row, target: Row, is_allowed: Callable[[Row, Row], bool]) -> Row:
         """Return an image of a state that has a step to the target."""
         runtime, orbit = self._runtime, self._runtime.packed(target)
-        successors = [each.values for each in runtime.successors(state)]
-        if is_last and any(is_same(each, target) for each in successors):  # this step may leave the constraints
-            return state
-        for successor in successors:
+        for successor in (each.values for each in runtime.successors(state)):
             if runtime.packed(successor) == orbit and is_allowed(successor, state):
                 for images in (dict(zip(self._moved, each, strict=True)) for each in self._group):
                     if all(is_same(rename(x, images), y) for x, y in zip(successor, target, strict=True)):
@@ -130,7 +140,7 @@ class Orbits:
                 moved = [number for number, atom in enumerate(atoms) if any(x[number] != atom for x in group)]
                 self._moved = [atoms[number] for number in moved]
                 self._is_moved = bytes([False, *(each in self._moved for each in self._runtime.atoms)])
-                done = self._c.module_work() // self._c.module_stored_states(None)
+                done = self._c.module_work() // self._c.module_stored_states(self._search.handle)
                 self._work_per_state = max(done, _LEAST_WORK_PER_STATE)
                 self._c.module_merge_orbits(self._is_moved)
                 self._group = [tuple(each[number] for number in moved) for each in group]

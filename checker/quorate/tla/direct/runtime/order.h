@@ -8,16 +8,7 @@
 
 #include "reordering.h"
 
-typedef enum { MODEL_KIND, STRING_KIND, BOOLEAN_KIND, NUMBER_KIND, SET_KIND, FUNCTION_KIND } Kind; /* as in graph.py */
-
 #define SCANNED 128 /* the most elements that are searched one by one */
-
-HOT Kind kind_of(Value v)
-{
-    static const uint8_t kinds[] = {0, SET_KIND, FUNCTION_KIND, FUNCTION_KIND, STRING_KIND, NUMBER_KIND};
-    if (v >= FIRST_STORED) return (Kind)kinds[form_of(v)];
-    return (Kind)((v >= heap.first_string) + (v >= FALSE_VALUE) + (v >= FIRST_NUMBER));
-}
 
 static __attribute__((noinline)) int64_t large_integer(Machine *m, Value v)
 {
@@ -65,18 +56,6 @@ static int compare_different(Machine *m, Value a, Value b);
 
 HOT int compare(Machine *m, Value a, Value b) { return a == b ? 0 : compare_different(m, a, b); }
 
-/* Compares the later items of two sets or functions of one size, which can decide in a symmetric state, and clash. */
-static __attribute__((noinline)) void compare_all_items(Machine *m, Value a, Value b)
-{
-    const Value *x = items_of(a), *y = items_of(b), *x_end = x + length_of(a), *y_end = y + length_of(b);
-    check_depth(m);
-    while (x < x_end && y < y_end) {
-        int order = compare(m, *x, *y);
-        x += order <= 0 || form_of(a) == FUNCTION;
-        y += order >= 0 || form_of(a) == FUNCTION;
-    }
-}
-
 static int compare_different(Machine *m, Value a, Value b)
 {
     for (;;) {
@@ -84,8 +63,10 @@ static int compare_different(Machine *m, Value a, Value b)
             const Value *x = items_of(a), *y = items_of(b);
             uint32_t length = length_of(a);
             uint32_t i = form_of(a) == FUNCTION && x[length] != y[length] ? length : first_difference(x, y, length);
-            if (reordering.is_on && i < length && form_of(a) != SEQUENCE && needs_all_elements(m, form_of(a) == SET ? a : x[length]))
-                compare_all_items(m, a, b);
+            if (reordering.is_on && i < length && form_of(a) != SEQUENCE && needs_all_elements(m, form_of(a) == SET ? a : x[length])) {
+                m->has_compared_moved = true;
+                doubt_mixed_kinds(m, a, b, false);
+            }
             a = x[i];
             b = y[i];
             continue;
@@ -227,6 +208,7 @@ HOT void note_clash(Machine *m, const Node *n)
 HOT bool are_same(Machine *m, const Node *n, Value a, Value b)
 {
     compare(m, a, b);
+    m->has_compared_moved = false;
     note_clash(m, n);
     return a == b;
 }
@@ -237,6 +219,7 @@ HOT bool are_equal(Machine *m, const Node *n, Value a, Value b)
     if (a == b) return true;
     if ((a | b) < FIRST_STORED && kind_of(a) == kind_of(b) && !heap.types) return false;
     compare_different(m, a, b);
+    m->has_compared_moved = false;
     if (m->has_clashed && !n->detail) require(m, !always_clash(m, a, b));
     note_clash(m, n);
     return false;
@@ -246,6 +229,7 @@ HOT bool are_equal(Machine *m, const Node *n, Value a, Value b)
 static void compare_missing(Machine *m, const Node *n, Value set, Value v)
 {
     rank_among(m, items_of(set), length_of(set), v);
+    doubt_mixed_set(m, set, v);
     if (m->has_clashed && !n->detail) FOR_EACH_ITEM(item, set) require(m, !always_clash(m, v, *item));
     note_clash(m, n);
 }
@@ -306,7 +290,7 @@ static Value pop_set(Machine *m, const Node *n, Value *first)
 {
     m->top = first + sort_items(m, first, (uint32_t)(m->top - first));
     note_clash(m, n);
-    return pop_value(m, SET, first);
+    return doubt_mixed_set(m, pop_value(m, SET, first), NO_VALUE);
 }
 
 /* Like `pop_value`, for the values of a function in the order of its domain. */

@@ -28,4 +28,61 @@ HOT bool needs_all_elements(Machine *m, Value set)
     return __builtin_expect(reordering.is_on, 0) && length_of(set) > 1 && has_moved_atom(m, set);
 }
 
+/* --- values of different kinds ------------------------------------------------------------------------------------------
+ *
+ * Whether a comparison clashes can depend on the order of the items of a set or a function. It cannot if the values have
+ * only one kind at each place. A place is a way into a value, on which all items that can be reordered count as one.
+ */
+
+#define MOST_PLACES 128
+
+typedef struct {
+    uint64_t places[MOST_PLACES]; /* their hashes. Two that collide can only cause a doubt */
+    uint16_t kinds[MOST_PLACES];
+    uint32_t count;
+} Places;
+
+enum { ELEMENT_STEP = 1, ENTRY_STEP, DOMAIN_STEP };
+
+/* Notes the kinds within a value. Returns false if a place has two, or if there are too many places. */
+static bool note_kinds(Machine *m, Places *known, Value v, uint64_t place)
+{
+    uint16_t kind = (uint16_t)(kind_of(v) | type_of(v) << 8);
+    if (kind == MODEL_KIND) return true;
+    uint32_t at = 0;
+    while (at < known->count && known->places[at] != place) at++;
+    if (at == MOST_PLACES) return false;
+    if (at == known->count) known->places[at] = place, known->kinds[known->count++] = kind;
+    if (known->kinds[at] != kind) return false;
+    if (kind_of(v) < SET_KIND) return true;
+    check_depth(m);
+    spend(m, length_of(v));
+    Value domain = form_of(v) == FUNCTION ? items_of(v)[length_of(v)] : NO_VALUE;
+    bool is_moved = domain && has_moved_atom(m, domain);
+    for (uint32_t i = 0; i < length_of(v); i++) {
+        uint64_t step = form_of(v) == SET ? ELEMENT_STEP : is_moved ? ENTRY_STEP : ((uint64_t)domain + 1) << 32 | i;
+        if (!note_kinds(m, known, items_of(v)[i], mix(place, step))) return false;
+    }
+    return !is_moved || note_kinds(m, known, domain, mix(place, DOMAIN_STEP));
+}
+
+/* Doubts the symmetry unless two values have one kind at each place. `b` may be NO_VALUE, or stand for an element of `a`. */
+static __attribute__((noinline)) void doubt_mixed_kinds(Machine *m, Value a, Value b, bool is_element)
+{
+    uint64_t pair = (uint64_t)a << 32 | b | (is_element ? IS_MOVED : 0), *unmixed = &m->unmixed_pairs[pair % MOVED_VALUES];
+    if (*unmixed == pair) return;
+    Places known;
+    known.count = 0;
+    if (note_kinds(m, &known, a, 0) && note_kinds(m, &known, b, is_element ? mix(0, ELEMENT_STEP) : 0)) *unmixed = pair;
+    else doubt_order();
+}
+
+/* Returns a set that was sorted, or searched for a value. Only neighbours were compared, which another order can change. */
+HOT Value doubt_mixed_set(Machine *m, Value set, Value sought)
+{
+    if (__builtin_expect(m->has_compared_moved, 0)) doubt_mixed_kinds(m, set, sought, true);
+    m->has_compared_moved = false;
+    return set;
+}
+
 #endif

@@ -40,6 +40,7 @@ OPERATION(with)
     uint32_t count = length_of(set);
     if (position_in(m, set, v) < count) return set;
     uint32_t rank = rank_among(m, items_of(set), count, v);
+    doubt_mixed_set(m, set, v);
     note_clash(m, n);
     push_words(m, items_of(set), rank);
     push_word(m, v);
@@ -71,7 +72,7 @@ static Value union_of(Machine *m, const Node *n, Value a, Value b)
     Value *first = m->top;
     push_union(m, items_of(a), length_of(a), items_of(b), length_of(b));
     note_clash(m, n);
-    return pop_related_set(m, length_of(a) < length_of(b) ? b : a, first);
+    return doubt_mixed_set(m, pop_related_set(m, length_of(a) < length_of(b) ? b : a, first), NO_VALUE);
 }
 
 OPERATION(union)
