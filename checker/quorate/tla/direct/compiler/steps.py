@@ -171,6 +171,7 @@ class StepWriter(FormulaWriter):
         if aim.found:
             if is_new:
                 with self.unit.defining(f"APART bool {name}(Machine *m{parameters.declared})") as f:
+                    f.add("SPEND(1);")
                     with f.block() as found:
                         self._execute(inner, own, aim._replace(found=found))
                         f.end("return false;")
@@ -179,6 +180,7 @@ class StepWriter(FormulaWriter):
         else:
             if is_new:
                 with self.unit.defining(f"APART void {name}(Machine *m, const Rest *rest UNUSED{parameters.declared})"):
+                    self.f.add("SPEND(1);")
                     self._execute(inner, own, aim)
             self._with_primes(state, f"{name}(m, rest{parameters.arguments});")
 
