@@ -87,15 +87,26 @@ static void finish(Worker *w)
     pthread_mutex_unlock(&search->mutex);
 }
 
+/* Give a worker more states of the level. Returns false if there are none. */
+static bool take_states(Worker *w)
+{
+    Search *search = w->search;
+    uint64_t size = search->level_end - search->level_start, chunk = size / (16 * search->active) + 1;
+    if (chunk > 512) chunk = 512;
+    w->from = __atomic_fetch_add(&search->cursor, chunk, __ATOMIC_RELAXED);
+    w->to = w->from + chunk < search->level_end ? w->from + chunk : search->level_end;
+    return w->from < w->to;
+}
+
+/* Expand states until the level or the search ends, or the model needs a rest. */
 static void work(Worker *w)
 {
     Search *search = w->search;
-    uint64_t size = search->level_end - search->level_start, chunk = size / (16 * search->active) + 1, first;
-    if (chunk > 512) chunk = 512;
-    while (!__atomic_load_n(&search->stopped, __ATOMIC_RELAXED)
-           && (first = __atomic_fetch_add(&search->cursor, chunk, __ATOMIC_RELAXED)) < search->level_end) {
-        uint64_t end = first + chunk < search->level_end ? first + chunk : search->level_end;
-        __atomic_load_n(&search->code, __ATOMIC_ACQUIRE)->expand_range(w, first, end);
+    while (!__atomic_load_n(&search->stopped, __ATOMIC_RELAXED) && !needs_rest(search) && (w->from < w->to || take_states(w))) {
+        uint64_t first = w->from;
+        w->from = search->at_rest ? first + 1 : w->to;
+        __atomic_load_n(&search->code, __ATOMIC_ACQUIRE)->expand_range(w, first, w->from);
+        if (w->from < w->to) continue;
         while (__atomic_load_n(&search->paused, __ATOMIC_RELAXED)) nanosleep(&(struct timespec){0, PAUSE_NANOSECONDS}, NULL);
         poll_limits(search);
     }
@@ -143,15 +154,17 @@ static void expand_level(Search *search)
     if (parallel && !search->helpers) start_helpers(search);
     search->cursor = search->level_start;
     search->least_hash = UINT64_MAX;
-    pthread_mutex_lock(&search->mutex);
-    search->active = parallel ? search->helpers + 1 : 1;
-    search->finished = 0;
-    if (parallel) {
-        search->opened++;
-        pthread_cond_broadcast(&search->changed);
-    }
-    pthread_mutex_unlock(&search->mutex);
-    work(&search->workers[0]);
+    do {
+        pthread_mutex_lock(&search->mutex);
+        search->active = parallel ? search->helpers + 1 : 1;
+        search->finished = 0;
+        if (parallel) {
+            search->opened++;
+            pthread_cond_broadcast(&search->changed);
+        }
+        pthread_mutex_unlock(&search->mutex);
+        work(&search->workers[0]);
+    } while (take_rest(search));
     search->least_hash = 0;
     search->pace = (now() - start) * search->active / size;
 }
@@ -203,6 +216,29 @@ Ending search_run(Search *search)
     }
     stop_helpers(search);
     return __atomic_load_n(&search->outcome, __ATOMIC_RELAXED);
+}
+
+static void visit_records(const Search *search, char *records, void (*visit)(const uint64_t *state))
+{
+    for (uint32_t f = 0, words = search->kernel.state_words; f < search->kernel.shape.findings; f++) {
+        const Record *record = record_at(records, f, words);
+        if (record->found) visit(record->words);
+        if (record->found && record->is_step) visit(record->words + words);
+    }
+}
+
+/* Samples are stored states. A finding can have states that a bound has cut. Not with HASH_COMPACT. */
+void visit_states(const Search *search, void (*visit)(const uint64_t *state))
+{
+    uint64_t state[search->kernel.state_words];
+    for (uint64_t index = 0; index < search->used; index++) {
+        if (is_hole(search, index)) continue;
+        search->kernel.load_entry(search, entry_at(search, index), state);
+        visit(state);
+    }
+    visit_records(search, search->records, visit);
+    for (uint32_t i = 0; i < search->options.threads; i++) visit_records(search, search->workers[i].records, visit);
+    for (size_t i = 0; i < search->witness_count; i++) visit(search->witnesses + i * search->kernel.state_words);
 }
 
 /* --- allocation ------------------------------------------------------------------------------------------------------ */

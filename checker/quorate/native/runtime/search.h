@@ -93,6 +93,7 @@ struct Worker {
     void *batch;         /* BATCH candidates (visited.h), then other data of the kernel */
     uint32_t pending;
     uint32_t ticks;      /* batches done, to check the time regularly */
+    uint64_t from, to;   /* states of the level that it has taken, and not expanded yet */
     uint64_t next, end;  /* entries of this worker's block that are not used yet */
     uint64_t spare;      /* an unused entry, because another thread stored its state first, or NO_INDEX */
     int64_t *discovered; /* for each action, and for initial states */
@@ -139,6 +140,7 @@ struct Search {
     uint32_t stopped;      /* 1: workers must end the search */
     uint32_t paused;       /* 1: workers must wait before they take more states */
     uint32_t growing;      /* 1: workers must meet to grow the table */
+    uint32_t needs_rest;   /* 1: the model asks for a call of `at_rest` */
     uint32_t outcome;
     uint64_t rehashed;     /* next entry to insert into the enlarged table */
     uint64_t segments_used __attribute__((aligned(CACHE_LINE)));
@@ -166,6 +168,7 @@ struct Search {
     uint32_t witness_count;
     uint64_t *samples;     /* needs `mutex` */
     void (*before_level)(void); /* NULL, or called before each level is expanded, while no worker runs */
+    void (*at_rest)(void);      /* NULL, or called on request, while all workers are between states and have empty batches */
     Range arena_range, table_range, frontier_ranges[2], segment_range, segment_table_range;
     double start;
     uint64_t bytes;
@@ -179,6 +182,17 @@ static inline void run_pursuit(const Kernel *code, Worker *w, const uint64_t *st
     else code->begin(w);
     code->flush(w);
     w->pursuit = NULL;
+}
+
+HOT bool needs_rest(const Search *search) { return __atomic_load_n(&search->needs_rest, __ATOMIC_RELAXED); }
+
+/* Call this when all workers have returned. Returns true if they did so for a rest, and must go on. */
+static inline bool take_rest(Search *search)
+{
+    if (!needs_rest(search) || __atomic_load_n(&search->stopped, __ATOMIC_RELAXED)) return false;
+    __atomic_store_n(&search->needs_rest, 0, __ATOMIC_RELAXED);
+    search->at_rest();
+    return true;
 }
 
 static inline double now(void)
@@ -253,5 +267,6 @@ void keep_witness(Search *search, const uint64_t *state);
 void keep_sample(Search *search, uint64_t hash, const uint64_t *state);
 void meet_to_grow(Worker *w);      /* waits for all workers, and grows the table with them */
 void poll_limits(Search *search);  /* ends the search at its limit on time or states */
+void visit_states(const Search *search, void (*visit)(const uint64_t *state)); /* all that a search at rest holds */
 
 #endif

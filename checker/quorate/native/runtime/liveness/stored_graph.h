@@ -156,7 +156,7 @@ static void *take_steps(void *argument)
     Worker *w = argument;
     GraphPart *part = w->part;
     FairGraph *g = part->graph;
-    for (State state; part->source < part->to && (part->source % 1024 || going(g)); part->source++) {
+    for (State state; part->source < part->to && !needs_rest(g->search) && (part->source % 1024 || going(g)); part->source++) {
         load_state(g->search, entry_at(g->search, part->source), &state);
         check_state(w, ALL_TOUCHED, &state);
         report_steps(w, &state);
@@ -171,7 +171,7 @@ static void *take_steps(void *argument)
 static void take_all_steps(FairGraph *g)
 {
     Worker *workers = g->search->workers;
-    uint32_t threads = g->states < 4096 ? 1 : g->search->options.threads, running = 1;
+    uint32_t threads = g->states < 4096 ? 1 : g->search->options.threads;
     for (uint64_t i = 0; i < threads; i++) {
         GraphPart *part = workers[i].part = own_memory(sizeof *part);
         if (!part) {
@@ -182,10 +182,14 @@ static void take_all_steps(FairGraph *g)
         part->source = (uint32_t)(g->states * i / threads);
         part->to = (uint32_t)(g->states * (i + 1) / threads);
     }
-    while (running < threads && start_thread(&workers[running].thread, take_steps, &workers[running])) running++;
-    take_steps(&workers[0]);
-    for (uint32_t i = 1; i < running; i++) pthread_join(workers[i].thread, NULL);
-    for (uint32_t i = running; i < threads; i++) take_steps(&workers[i]);
+    do {
+        uint32_t running = 1;
+        while (running < threads && start_thread(&workers[running].thread, take_steps, &workers[running])) running++;
+        take_steps(&workers[0]);
+        for (uint32_t i = 1; i < running; i++) pthread_join(workers[i].thread, NULL);
+        for (uint32_t i = running; i < threads; i++) take_steps(&workers[i]);
+    } while (take_rest(g->search));
+    going(g); /* a stop during the last moments cancels a rest, and leaves states without their steps */
     for (uint32_t s = 0; s < g->states; s++) g->first[s + 1] += g->first[s];
     g->edges = new_array(g, g->first[g->states], sizeof(Edge));
     for (uint64_t i = 0, used = 0; i < threads; i++) {
