@@ -24,14 +24,15 @@ from pathlib import Path
 from quorate.hunt.rounds import Hunt
 from quorate.search.engine import Unavailable
 from quorate.search.problem import Options
-from quorate.tla.direct import acceleration
+from quorate.tla.direct import acceleration, runtime
 from quorate.tla.direct.check import DirectCheck
 from quorate.tla.request import Request
 from tests.tla.direct.test_generated_code import MAILBOX_STATES, MAILBOXES
 from tests.tla.importing import direct_verdict_of, models, result_of, written
 
 del os.environ["LD_PRELOAD"]
-for model in (*models(), *models("direct/constructs.txt")):
+for number, model in enumerate((*models(), *models("direct/constructs.txt"))):
+    runtime.LEAST_COLLECTED = 0 if number % 2 and model.result.isdigit() and int(model.result) < 100 else 1
     with tempfile.TemporaryDirectory() as directory:
         assert result_of(direct_verdict_of(written(Path(directory), model.text))) == model.result, model.name
         with suppress(Unavailable):
@@ -47,13 +48,14 @@ from pathlib import Path
 from quorate.native.disk import merging
 from quorate.native.disk.storage import Storage
 from quorate.search.problem import Options
-from quorate.tla.direct import acceleration, checkpoints
+from quorate.tla.direct import acceleration, checkpoints, runtime
 from quorate.tla.direct.check import DirectCheck
 from quorate.tla.request import Request
 from tests.tla.direct.test_generated_code import verdict_after_swap
 from tests.tla.importing import direct_verdict_of, result_of
 
 del os.environ["LD_PRELOAD"]
+runtime.LEAST_COLLECTED = 1  # so a small heap has some collections too
 print(result_of(direct_verdict_of(sys.argv[1], Options(threads=3))))
 if sys.argv[2:]:
     merging.SMALLEST_TASK, checkpoints._MOST_BATCH = 16, 1 << 14
