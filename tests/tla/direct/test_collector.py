@@ -1,6 +1,5 @@
 """A search frees the values that it no longer needs, and has the same results however often it does so."""
 
-from collections import Counter
 from dataclasses import replace
 
 import pytest
@@ -55,21 +54,25 @@ def summary(verdict):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("timing", "count"), [(Timing.NEVER, 6), (Timing.AT_ONCE, 1)], ids=["evaluated", "generated"])
+@pytest.mark.parametrize(
+    ("timing", "seeds"),
+    [(Timing.NEVER, range(60) if THOROUGH else range(11, 15)), (Timing.AT_ONCE, range(20) if THOROUGH else [18])],
+    ids=["evaluated", "generated"],
+)
 @pytest.mark.parametrize("kind", _KINDS)
-def test_a_collection_after_each_state_changes_no_result(kind, timing, count, tmp_path, monkeypatch):
+def test_a_collection_after_each_state_changes_no_result(kind, timing, seeds, tmp_path, monkeypatch):
     """Such a collection also overwrites what it frees."""
     monkeypatch.setattr(orbits, "LEAST_STATES", 3)
-    (text_of, options), states = _KINDS[kind], Counter()
-    for seed in range(count * (10 if THOROUGH else 1)):
+    (text_of, options), states = _KINDS[kind], []
+    for seed in seeds:
         path = written(tmp_path, text_of(seed))
         expected = direct_verdict_of(path, options)
         with monkeypatch.context() as patch:
             patch.setattr(runtime, "LEAST_COLLECTED", 0)
             patch.setattr(acceleration, "TIMING", timing)
             assert summary(direct_verdict_of(path, options)) == summary(expected), seed
-        states[expected.census.states > 1] += 1
-    assert states[True]
+        states.append(expected.census.states)
+    assert max(states) >= 10
 
 
 _CUT = r"""VARIABLE s

@@ -63,6 +63,6 @@ def test_a_long_key_tells_states_apart_by_its_last_register(tmp_path):
 
 
 def test_the_time_limit_ends_an_action_with_too_many_branches(tmp_path):
-    choices = r" /\ ".join(rf"(v0 < {i + 1} \/ v1 < {i + 1})" for i in range(60))
+    choices = r" /\ ".join(rf"(v0' = v1 * {i} \/ v0' = v2 * {i})" for i in range(60))
     path = module(tmp_path, guard=rf"{choices} /\ v2 = 1")
     assert direct_verdict_of(path, Options(threads=1, budget=Budget(1.0))).cut == "time"
