@@ -459,6 +459,7 @@ int64_t search_trace(Search *search, uint32_t finding, uint8_t *states, uint32_t
     uint64_t *path = calloc((size_t)length * (words + 1), sizeof *path); /* the states, then a hash for each */
     Worker scratch = {0};
     bool allocated = new_worker(&scratch, search) && path, whole = allocated;
+    search->has_lacked_memory = false;
     if (whole) {
         memcpy(path + (size_t)record->depth * words, record->words, (length - record->depth) * words * sizeof *path);
         whole = search->kernel.shape.hash_compact
@@ -468,5 +469,5 @@ int64_t search_trace(Search *search, uint32_t finding, uint8_t *states, uint32_t
     for (uint32_t i = 0; whole && i < length; i++) memcpy(states + i * bytes, path + (size_t)i * words, bytes);
     free_worker(&scratch);
     free(path);
-    return !allocated ? -1 : whole ? (int64_t)length : 0;
+    return whole ? (int64_t)length : !allocated || search->has_lacked_memory ? -1 : 0;
 }

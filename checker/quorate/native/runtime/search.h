@@ -142,6 +142,7 @@ struct Search {
     uint32_t growing;      /* 1: workers must meet to grow the table */
     uint32_t needs_rest;   /* 1: the model asks for a call of `at_rest` */
     uint32_t outcome;
+    bool has_lacked_memory; /* perhaps after it had another outcome */
     uint64_t rehashed;     /* next entry to insert into the enlarged table */
     uint64_t segments_used __attribute__((aligned(CACHE_LINE)));
 
@@ -168,7 +169,8 @@ struct Search {
     uint32_t witness_count;
     uint64_t *samples;     /* needs `mutex` */
     void (*before_level)(void); /* NULL, or called before each level is expanded, while no worker runs */
-    void (*at_rest)(void);      /* NULL, or called on request, while all workers are between states and have empty batches */
+    void (*at_rest)(void);      /* NULL, or called while all workers are between states and have empty batches: on request,
+                                 * and after each step of a trace */
     Range arena_range, table_range, frontier_ranges[2], segment_range, segment_table_range;
     double start;
     uint64_t bytes;

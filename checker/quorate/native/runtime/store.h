@@ -290,6 +290,7 @@ void meet_to_grow(Worker *w)
 void halt(Search *search, Ending outcome)
 {
     uint32_t none = COMPLETE;
+    if (outcome == STOPPED_MEMORY) __atomic_store_n(&search->has_lacked_memory, true, __ATOMIC_RELAXED);
     __atomic_compare_exchange_n(&search->outcome, &none, outcome, false, __ATOMIC_RELAXED, __ATOMIC_RELAXED);
     __atomic_store_n(&search->stopped, 1, __ATOMIC_RELEASE);
 }

@@ -62,6 +62,7 @@ static bool walk_back(Search *search, Worker *w, uint32_t depth, uint64_t *state
     for (uint32_t k = depth; k > 0; k--) {
         uint64_t *state = states + (size_t)k * search->kernel.state_words;
         if (!step_back(search, w, k, state, state - search->kernel.state_words)) return false;
+        if (search->at_rest) search->at_rest();
     }
     return true;
 }
