@@ -79,8 +79,8 @@ _CUT = r"""VARIABLE s
 Init == s \in {<<i>> : i \in 1..20}
 Next == \E i \in 1..2 : s' = Append(s, {i, s[1] + 2})
 Short == Len(s) < 3
-Inv == s # <<1, {1, 3}, {2, 3}>>
-Step == [][s' # <<2, {2, 4}, {1, 4}>>]_s
+Inv == Len(s) < 3 \/ s[1] # 1
+Step == [][Len(s') < 3 \/ s[1] # 2]_s
 -- CONSTRAINT Short INVARIANT Inv PROPERTY Step"""
 
 
