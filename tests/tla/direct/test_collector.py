@@ -122,3 +122,16 @@ def test_dropped_values_do_not_fill_the_memory(successors, checked, tmp_path, mo
         result_of(direct_verdict_of(written(tmp_path, _WASTEFUL.format(successors=successors, checked=checked))))
         == "401"
     )
+
+
+def test_a_long_run_is_traced_within_the_memory(tmp_path, monkeypatch):
+    """Each of its steps drops 48 KB."""
+    monkeypatch.setattr(Budget, "memory_left", 8 << 20)
+    text = r"""VARIABLE k
+Long == [i \in 1..12000 |-> i]
+Init == k = 0
+Next == k' = k + 1 /\ Len(Append(Long, k)) > 0
+Inv == k < 200
+-- INVARIANT Inv"""
+    (violation,) = direct_verdict_of(written(tmp_path, text)).violations
+    assert len(violation.trace.steps) == 200

@@ -3,14 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from itertools import pairwise
 
 from quorate.interpret.replay import place
 from quorate.support.plurals import count
 from quorate.tla.direct.liveness import Lasso
 from quorate.tla.direct.runtime import Row, Runtime, Successor
 from quorate.tla.direct.system import System
-from quorate.tla.errors import Difference
 from quorate.tla.reference.reasons import Read, Reason
 from quorate.tla.shown import shown
 from quorate.tla.values import Value
@@ -34,18 +32,12 @@ class Traces:
         return self.trace_of(run, self.steps_of(run), loop_from)
 
     def steps_of(self, run: Sequence[Row]) -> list[Successor]:
-        return [self._between(*pair) for pair in pairwise(run)]
+        return self._runtime.steps_along(run)
 
     def trace_of(self, run: Sequence[Row], taken: Sequence[Successor], loop_from: int | None = None) -> Trace:
         names = self._system.model.variables
         states = tuple(tuple(map(self._shown, row[: len(names)])) for row in run)
         return Trace(tuple(map(Variable, names)), states, tuple(map(self.step, taken)), loop_from=loop_from)
-
-    def _between(self, before: Row, after: Row) -> Successor:
-        for each in self._runtime.successors(before):
-            if each.values == after:
-                return each
-        raise Difference("a step of the search cannot be taken again")
 
     def step(self, taken: Successor) -> Step:
         name, span, parameters = self._labels[taken.label]
