@@ -245,3 +245,16 @@ Next == n < 2 /\ n' = n + 1 /\ \E pair \in Pairs : x \subseteq pair /\ \E v \in 
 -- CONSTANTS All = {{{words}}} Pairs = {{{{v139, v152}}, {{v112, v179}}}}"""
     verdict = compared(written(tmp_path, text))
     assert verdict.census.states == 7 and not note_of(verdict)
+
+
+@pytest.mark.parametrize(
+    ("invariant", "constants"),
+    [
+        ('x = B \\/ {<<B, 1>>, <<B, 2>>} # {<<B, "s">>, <<x, 1>>}', "A = a B = b C = c S = {a, c}"),
+        ('x = B \\/ {<<B, "s">>, <<x, 1>>} # {<<B, 1>>, <<B, 2>>}', "A = a B = b C = c S = {a, c}"),
+        ("x = B \\/ Cardinality({A, x, B}) = 3", "A = p_1 C = a B = q_1 S = {a, c}"),
+    ],
+)
+def test_a_fixed_value_between_two_moved_ones_hides_no_warning(invariant, constants, tmp_path):
+    text = f"CONSTANTS A, B, C, S\nVARIABLE x\nInit == x = B\nNext == x' \\in S\nInv == {invariant}\n"
+    assert not note_of(compared(written(tmp_path, f"{text}-- INVARIANT Inv CONSTANTS {constants}")))

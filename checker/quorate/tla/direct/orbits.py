@@ -20,10 +20,11 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from itertools import combinations
 
 from quorate.native.library import Search
+from quorate.search.answer import End
 from quorate.support.budget import Stopped, stop_for
 from quorate.tla.direct.graph import INFINITE, REGISTERS, STATEMENTS, Code, Node
 from quorate.tla.direct.permutations import Permutation, extend_group, rename
-from quorate.tla.direct.runtime import NoValue, Remark, Row, Runtime, type_of
+from quorate.tla.direct.runtime import NoValue, Remark, Row, Runtime
 from quorate.tla.direct.safety import ERROR
 from quorate.tla.direct.symmetry import is_commutative
 from quorate.tla.errors import Difference
@@ -34,6 +35,8 @@ LEAST_STATES = 20_000
 _MOST_PERMUTATIONS = 720
 _SLOWDOWN, _LEAST_WORK_PER_STATE, _SPARE_WORK = 10, 1000, 100_000_000
 """Loops that go on can take exponential time. So a search gives up its symmetry if it becomes so much slower."""
+_MOST_BYTES_PER_STATE = 10_000
+"""A search that is out of memory with fewer states may have spent it in such loops."""
 _MOST_ATOMS, _MOST_ATOMS_FOR_DOUBLE_SWAPS = 40, 10
 
 _BLIND_TO_NAMES = frozenset({
@@ -90,12 +93,17 @@ class Orbits:
                 self._has_stopped = True
                 self._search.stop()
 
-    def require_symmetry(self) -> None:
-        """Raise Asymmetric if the finished search must be repeated, or instead the stop that it got from outside."""
+    def require_symmetry(self, end: End, memory: int) -> None:
+        """Raise Asymmetric if the finished search must be repeated, or instead the stop that it got from outside.
+
+        It has had so many bytes of `memory`.
+        """
         if self._failures:
             raise self._failures[0]
         search = self._search
-        if self.are_merged and (self._has_stopped or search.finding(ERROR) or self._tells_apart(self._moved)):
+        is_starved = end is End.MEMORY and self._c.module_stored_states(search.handle) * _MOST_BYTES_PER_STATE < memory
+        has_failed = self._has_stopped or is_starved or search.finding(ERROR)
+        if self.are_merged and (has_failed or self._tells_apart(self._moved)):
             raise stop_for(search.stopped) if search.stopped else Asymmetric
 
     def describe(self) -> str:
@@ -151,6 +159,8 @@ class Orbits:
 
     def _find_group(self) -> tuple[list[Atom], list[Permutation]]:
         """Return some atoms, and a group of their permutations that keep all constants. It begins with the identity."""
+        if any(self._runtime.evaluator.atoms.types):  # whether two typed model values clash depends on those between
+            return [], [()]
         constants = self._find_constants()
         named = {each.detail for each in constants if each.code is Code.LITERAL}
         atoms = [each for each in self._atoms_of_steps() if each not in named]
@@ -211,26 +221,22 @@ def _depends_on_order(n: Node, remarks: Remark) -> bool:
     return Remark.TIE in remarks
 
 
-def _shape_of(n: Node) -> tuple[int, int | None] | None:
+def _shape_of(n: Node) -> tuple[int, type] | None:
     """Return the depth and the kind of atoms of a set that lists similar elements, as in a configuration, or None."""
     if n.code is Code.LITERAL and isinstance(n.detail, ModelValue | str):
-        return 0, _kind_of(n.detail)
+        return 0, type(n.detail)
     shapes = {*map(_shape_of, n.parts)} if n.code is Code.SET else set()
     return (shape[0] + 1, shape[1]) if len(shapes) == 1 and (shape := shapes.pop()) else None
 
 
 def _list_swaps(atoms: Sequence[Atom]) -> Iterator[Permutation]:
     """Yield the permutations that swap two atoms of one kind, and then those with two such swaps, as for a grid."""
-    pairs = [(a, b) for b in atoms for a in atoms[: atoms.index(b)] if _kind_of(a) == _kind_of(b)]
+    pairs = [(a, b) for b in atoms for a in atoms[: atoms.index(b)] if type(a) is type(b)]
     doubles = combinations(pairs, 2) if len(atoms) <= _MOST_ATOMS_FOR_DOUBLE_SWAPS else ()
     for swapped in (*zip(pairs), *doubles):
         images = {old: new for a, b in swapped for old, new in ((a, b), (b, a))}
         if len(images) == 2 * len(swapped):
             yield tuple(images.get(each, each) for each in atoms)
-
-
-def _kind_of(atom: Atom) -> int | None:
-    return type_of(atom) if isinstance(atom, ModelValue) else None
 
 
 def _show(atom: Atom) -> str:

@@ -63,10 +63,7 @@ static int compare_different(Machine *m, Value a, Value b)
             const Value *x = items_of(a), *y = items_of(b);
             uint32_t length = length_of(a);
             uint32_t i = form_of(a) == FUNCTION && x[length] != y[length] ? length : first_difference(x, y, length);
-            if (reordering.is_on && i < length && form_of(a) != SEQUENCE && needs_all_elements(m, form_of(a) == SET ? a : x[length])) {
-                m->has_compared_moved = true;
-                doubt_mixed_kinds(m, a, b, false);
-            }
+            if (reordering.is_on) doubt_mixed_pair(m, a, b);
             a = x[i];
             b = y[i];
             continue;

@@ -32,13 +32,14 @@ HOT bool needs_all_elements(Machine *m, Value set)
  *
  * Whether a comparison clashes can depend on the order of the items of a set or a function. It cannot if the values have
  * only one kind at each place. A place is a way into a value, on which all items that can be reordered count as one.
+ * No model value has a type here, so they clash with nothing.
  */
 
 #define MOST_PLACES 128
 
 typedef struct {
     uint64_t places[MOST_PLACES]; /* their hashes. Two that collide can only cause a doubt */
-    uint16_t kinds[MOST_PLACES];
+    Kind kinds[MOST_PLACES];
     uint32_t count;
 } Places;
 
@@ -47,14 +48,14 @@ enum { ELEMENT_STEP = 1, ENTRY_STEP, DOMAIN_STEP };
 /* Notes the kinds within a value. Returns false if a place has two, or if there are too many places. */
 static bool note_kinds(Machine *m, Places *known, Value v, uint64_t place)
 {
-    uint16_t kind = (uint16_t)(kind_of(v) | type_of(v) << 8);
+    Kind kind = kind_of(v);
     if (kind == MODEL_KIND) return true;
     uint32_t at = 0;
     while (at < known->count && known->places[at] != place) at++;
     if (at == MOST_PLACES) return false;
     if (at == known->count) known->places[at] = place, known->kinds[known->count++] = kind;
     if (known->kinds[at] != kind) return false;
-    if (kind_of(v) < SET_KIND) return true;
+    if (kind < SET_KIND) return true;
     check_depth(m);
     spend(m, length_of(v));
     Value domain = form_of(v) == FUNCTION ? items_of(v)[length_of(v)] : NO_VALUE;
@@ -75,6 +76,17 @@ static __attribute__((noinline)) void doubt_mixed_kinds(Machine *m, Value a, Val
     known.count = 0;
     if (note_kinds(m, &known, a, 0) && note_kinds(m, &known, b, is_element ? mix(0, ELEMENT_STEP) : 0)) *unmixed = pair;
     else doubt_order();
+}
+
+/* The set that gives the items of a set or a function their order. */
+HOT Value ordering_set(Value v) { return form_of(v) == FUNCTION ? items_of(v)[length_of(v)] : v; }
+
+/* Call this for two values of one form and length that are compared. */
+HOT void doubt_mixed_pair(Machine *m, Value a, Value b)
+{
+    if (form_of(a) == SEQUENCE || !(needs_all_elements(m, ordering_set(a)) || needs_all_elements(m, ordering_set(b)))) return;
+    m->has_compared_moved = true;
+    doubt_mixed_kinds(m, a, b, false);
 }
 
 /* Returns a set that was sorted, or searched for a value. Only neighbours were compared, which another order can change. */
