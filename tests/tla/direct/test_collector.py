@@ -135,3 +135,14 @@ Inv == k < 200
 -- INVARIANT Inv"""
     (violation,) = direct_verdict_of(written(tmp_path, text)).violations
     assert len(violation.trace.steps) == 200
+
+
+def test_a_small_value_between_dropped_ones_holds_no_more_than_its_page(tmp_path, monkeypatch):
+    """The dropped sets grow, so none fits where an earlier one was."""
+    monkeypatch.setattr(Budget, "memory_left", 16 << 20)
+    text = r"""VARIABLE x
+Init == x = <<0>>
+Next == x[1] < 600 /\ Len([i \in 1..(9000 + 2 * x[1]) |-> x[1]] \o x) > 0 /\ x' = <<x[1] + 1>>
+Inv == x[1] >= 0
+-- INVARIANT Inv"""
+    assert result_of(direct_verdict_of(written(tmp_path, text))) == "601"

@@ -175,6 +175,16 @@ def test_a_value_that_doubles_stays_within_the_memory(tmp_path):
     assert code == 4 and peak < 275
 
 
+def test_a_symmetry_lists_a_set_of_filters(tmp_path):
+    text = rf"""{_SETS}CONSTANT Node
+Init == x = {{}}
+Next == \E n \in Node : x' = x \cup {{n}}
+Inv == x = Node \/ \E sets \in {{{{t \in SUBSET Node : \A n \in t : ToString(n) = "a"}}}} : x \in sets
+Symmetry == Permutations(Node)
+-- CONSTANT Node = {{a, b}} SYMMETRY Symmetry INVARIANT Inv"""
+    assert result_of(direct_verdict_of(written(tmp_path, text))) == "violated"
+
+
 @pytest.mark.parametrize("first", [r"CHOOSE y \in S : TRUE", r"FoldSet(LAMBDA y, z : y, 0, S)"])
 def test_a_symmetry_lists_a_set_whose_elements_depend_on_an_order(first, tmp_path):
     text = rf"""{_SETS}CONSTANT Node

@@ -273,3 +273,13 @@ def test_a_long_search_is_saved_at_its_depth(from_memory, monkeypatch):
     from_memory(LOGS, Options(threads=1, depth=4))
     verdict = from_memory(LOGS, resume=True)
     assert result_of(verdict) == str(15**3) and verdict.notes[0].startswith("resumed")
+
+
+def test_a_checkpoint_does_not_finish_the_step_that_a_limit_has_cut(tmp_path):
+    text = r"""VARIABLE n
+Init == n = 0
+Next == n' = n + 1 /\ (n < 3 \/ \A a, b, c \in 1..9000 : a + b + c + n > 0)"""
+    check = DirectCheck(Request(written(tmp_path, text)))
+    check.verdict(Options(threads=1, depth=1))  # it compiles the evaluator
+    verdict = check.verdict(Options(threads=1, budget=Budget(seconds=2)), storage=Storage(tmp_path / "states"))
+    assert verdict.cut == "time"

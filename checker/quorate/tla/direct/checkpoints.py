@@ -6,9 +6,10 @@ Only complete levels are copied, and each only once. A copy does not know its pa
 from __future__ import annotations
 
 import ctypes
+import threading
 import time
 from collections.abc import Callable, Iterator, Sequence
-from contextlib import closing, suppress
+from contextlib import closing, contextmanager, suppress
 from dataclasses import replace
 from functools import partial
 from random import Random
@@ -28,6 +29,7 @@ MOST_LEVELS = 2_000
 """A checkpoint adds at most so many, since each needs a file. If it falls behind, the search continues on disk."""
 
 _WALKS, _LONGEST_WALK, _MOST_STEPS, _MEMORY_OF_WALKS = 30, 100, 10_000, 1 << 20
+_SECONDS_OF_WALKS = 1.0
 _LEAST_BATCH, _MOST_BATCH = 1 << 18, 1 << 25  # bytes of states that a thread copies at once
 _BATCHES = 128  # times the batches of all threads make the memory. Each batch also needs a table
 _SHORT_LEVELS = 0.01  # seconds. To note the counts after each would slow a deep search down
@@ -170,10 +172,26 @@ class Checkpoints:
         """More than the states on some random walks need. With too little room, a search on disk would start again."""
         most, buffer = LEAST_ROOM // 2, ctypes.create_string_buffer(2 * MOST_ROOM)
         settings = Settings(1, self._stops, memory=_MEMORY_OF_WALKS)
-        with suppress(NoValue, Stopped, OutOfMemory), closing(self._runtime.library.search(settings)) as walker:
+        with (
+            self._stopping_after(_SECONDS_OF_WALKS),
+            suppress(NoValue, Stopped, OutOfMemory),
+            closing(self._runtime.library.search(settings)) as walker,
+        ):
             for each in self._walks(walker):  # the search meets an error itself, if it gets there
                 most = max(most, self._runtime.write_flat(each, buffer) or MOST_ROOM)
         return min(MOST_ROOM, 1 << (most * 5 // 4).bit_length())
+
+    @contextmanager
+    def _stopping_after(self, seconds: float) -> Iterator[None]:
+        """A block whose evaluations fail after some time. A walk may repeat the very step that a limit has cut."""
+        timer = threading.Timer(seconds, self._runtime.set_stopped, [True])
+        timer.start()
+        try:
+            yield
+        finally:
+            timer.cancel()
+            timer.join()
+            self._runtime.set_stopped(False)
 
     def _walks(self, walker: Search) -> Iterator[bytes]:
         chance, starts = Random(0), [each.packed for each in self._search.samples()] or [self._search.state(0)]
