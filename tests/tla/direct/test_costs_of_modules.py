@@ -175,11 +175,13 @@ def test_a_value_that_doubles_stays_within_the_memory(tmp_path):
     assert code == 4 and peak < 275
 
 
-def test_a_symmetry_lists_a_set_of_filters(tmp_path):
+@pytest.mark.parametrize("form", ["{FILTER}", r"{SUBSET s : s \in FILTER}"])
+def test_a_symmetry_lists_a_set_that_has_a_filter(form, tmp_path):
+    family = form.replace("FILTER", r'{t \in SUBSET Node : \A n \in t : ToString(n) = "a"}')
     text = rf"""{_SETS}CONSTANT Node
 Init == x = {{}}
 Next == \E n \in Node : x' = x \cup {{n}}
-Inv == x = Node \/ \E sets \in {{{{t \in SUBSET Node : \A n \in t : ToString(n) = "a"}}}} : x \in sets
+Inv == x = Node \/ \E sets \in {family} : x \in sets
 Symmetry == Permutations(Node)
 -- CONSTANT Node = {{a, b}} SYMMETRY Symmetry INVARIANT Inv"""
     assert result_of(direct_verdict_of(written(tmp_path, text))) == "violated"

@@ -214,12 +214,13 @@ def test_an_empty_intersection_hides_no_error(sets, tmp_path):
     assert not note_of(compared(counters(tmp_path, _EACH_VALUE + fold)))
 
 
+@pytest.mark.parametrize("odd", [('"y"', "1"), ("[y |-> 1]", "<<1>>"), ("{1}", '{"y"}')])
 @pytest.mark.parametrize("order", [*permutations(range(3))])
-def test_kinds_that_are_no_neighbours_in_a_set_end_the_reduction(order, tmp_path):
-    def row(odd, last):
-        return rf"[s \in S |-> IF f[s] = {order[0]} THEN 0 ELSE IF f[s] = {order[1]} THEN {odd} ELSE {last}]"
+def test_kinds_that_are_no_neighbours_in_a_set_end_the_reduction(order, odd, tmp_path):
+    def row(second, last):
+        return rf"[s \in S |-> IF f[s] = {order[0]} THEN 0 ELSE IF f[s] = {order[1]} THEN {second} ELSE {last}]"
 
-    rows = ", ".join([row('"y"', 1), row("Rows", 2), row(1, 3)])
+    rows = ", ".join([row(odd[0], 1), row("Rows", 2), row(odd[1], 3)])
     path = counters(tmp_path, _EACH_VALUE + f"Cardinality({{{rows}}}) = 3", constants="S = {a, b, c} Rows = nil")
     assert not note_of(compared(path))
 

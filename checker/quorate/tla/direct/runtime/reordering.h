@@ -45,6 +45,8 @@ typedef struct {
 
 enum { ELEMENT_STEP = 1, ENTRY_STEP, DOMAIN_STEP };
 
+HOT Value domain_of(Machine *m, Value f);
+
 /* Notes the kinds within a value. Returns false if a place has two, or if there are too many places. */
 static bool note_kinds(Machine *m, Places *known, Value v, uint64_t place)
 {
@@ -58,13 +60,12 @@ static bool note_kinds(Machine *m, Places *known, Value v, uint64_t place)
     if (kind < SET_KIND) return true;
     check_depth(m);
     spend(m, length_of(v));
-    Value domain = form_of(v) == FUNCTION ? items_of(v)[length_of(v)] : NO_VALUE;
-    bool is_moved = domain && has_moved_atom(m, domain);
+    Value domain = kind == FUNCTION_KIND ? domain_of(m, v) : NO_VALUE;
     for (uint32_t i = 0; i < length_of(v); i++) {
-        uint64_t step = form_of(v) == SET ? ELEMENT_STEP : is_moved ? ENTRY_STEP : ((uint64_t)domain + 1) << 32 | i;
+        uint64_t step = !domain ? ELEMENT_STEP : has_moved_atom(m, domain) ? ENTRY_STEP : (uint64_t)domain << 32 | i;
         if (!note_kinds(m, known, items_of(v)[i], mix(place, step))) return false;
     }
-    return !is_moved || note_kinds(m, known, domain, mix(place, DOMAIN_STEP));
+    return !domain || note_kinds(m, known, domain, mix(mix(place, DOMAIN_STEP), length_of(v))); /* of one size, they are compared */
 }
 
 /* Doubts the symmetry unless two values have one kind at each place. `b` may be NO_VALUE, or stand for an element of `a`. */
