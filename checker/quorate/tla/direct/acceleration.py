@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import ctypes
 import threading
-from collections import defaultdict
 from collections.abc import Callable, Iterator
 from contextlib import closing, contextmanager, suppress
 from enum import Enum, auto
@@ -59,7 +58,7 @@ class Accelerator:
 
     def __init__(self, evaluator: Evaluator) -> None:
         self._evaluator = evaluator
-        self._seconds = defaultdict[str, float](float)  # that each program has run in earlier blocks
+        self._earlier_seconds = 0.0  # of all blocks: the graph of fair runs takes longer than the search before it
 
     @contextmanager
     def running(self, share_left: Callable[[], float] = lambda: 1.0) -> Iterator[None]:
@@ -77,7 +76,7 @@ class Accelerator:
         if TIMING is not Timing.IF_IT_PAYS or image is None or evaluator.has_generated_code:
             yield
             return
-        job = _Job(image, evaluator.atoms, share_left, self._seconds)
+        job = _Job(image, evaluator.atoms, share_left, self._earlier_seconds)
         thread = threading.Thread(target=job.run, args=[partial(evaluator.install, image)], daemon=True)
         try:
             with suppress(RuntimeError):  # the system allows no further thread
@@ -85,6 +84,7 @@ class Accelerator:
             yield
         finally:
             job.end()
+            self._earlier_seconds = job.seconds
             if thread.is_alive():
                 thread.join()
 
@@ -98,10 +98,10 @@ class Accelerator:
 
 
 class _Job:
-    """Gets the library for a program, in a thread of its own. `seconds` has the time that each program has run."""
+    """Gets the library for a program, in a thread of its own. `earlier` has the seconds of the searches before."""
 
-    def __init__(self, image: Image, atoms: Atoms, share_left: Callable[[], float], seconds: dict[str, float]) -> None:
-        self._image, self._atoms, self._share_left, self._earlier = image, atoms, share_left, seconds
+    def __init__(self, image: Image, atoms: Atoms, share_left: Callable[[], float], earlier: float) -> None:
+        self._image, self._atoms, self._share_left, self._earlier = image, atoms, share_left, earlier
         self._clock, self._is_running = Stopwatch(), threading.Lock()  # an interrupt can leave an `Event` locked
         self._is_running.acquire()
         self._has_ended, self._installing = False, threading.Lock()
@@ -116,25 +116,22 @@ class _Job:
         with suppress(_Abandoned, BuildError, OSError, MemoryError, RecursionError):
             self._wait()
             key = _key_of(self._image, self._atoms)
-            try:
-                _libraries[key] = library = _libraries.get(key) or _cached(key) or self._compile(key)
-            finally:
-                self._earlier[key] += self._seconds
+            _libraries[key] = library = _libraries.get(key) or _cached(key) or self._compile(key)
             with self._installing:
                 if not self._has_ended:
                     install(library)
 
     @property
-    def _seconds(self) -> float:
+    def seconds(self) -> float:
         """Neither more threads nor a busy machine make a search look longer."""
-        return min(self._clock.seconds, self._clock.processor_seconds)
+        return self._earlier + min(self._clock.seconds, self._clock.processor_seconds)
 
     def _compile(self, key: str) -> ctypes.CDLL:
-        self._wait_until_due(key, _SECONDS_PER_NODE * sum(bool(reads) for _, reads in self._image.nodes))
+        self._wait_until_due(_SECONDS_PER_NODE * sum(bool(reads) for _, reads in self._image.nodes))
         from quorate.tla.direct.compiler.entries import write_source
 
         source = write_source(self._image, self._atoms, self._check_lines)
-        self._wait_until_due(key, _SECONDS_PER_LINE * source.count("\n"))
+        self._wait_until_due(_SECONDS_PER_LINE * source.count("\n"))
         with closing(Compilation(_work_for(source))) as compilation:
             while not compilation.done:
                 self._wait()
@@ -142,8 +139,8 @@ class _Job:
         cache_store().put(f"{key}.c", source.encode())
         return library
 
-    def _wait_until_due(self, key: str, compiler_seconds: float) -> None:
-        while not repays(_SECONDS_TO_START + compiler_seconds, self._earlier[key] + self._seconds, self._share_left()):
+    def _wait_until_due(self, compiler_seconds: float) -> None:
+        while not repays(_SECONDS_TO_START + compiler_seconds, self.seconds, self._share_left()):
             self._wait()
 
     def _wait(self) -> None:
