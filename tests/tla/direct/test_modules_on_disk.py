@@ -269,7 +269,7 @@ Inv == n # 8
 
 
 def test_a_long_search_is_saved_at_its_depth(from_memory, monkeypatch):
-    monkeypatch.setattr(disk, "BRIEF_STATES", 10)
+    monkeypatch.setattr(disk, "SECONDS_WORTH_SAVING", 0)
     from_memory(LOGS, Options(threads=1, depth=4))
     verdict = from_memory(LOGS, resume=True)
     assert result_of(verdict) == str(15**3) and verdict.notes[0].startswith("resumed")

@@ -23,7 +23,7 @@ from quorate.native.disk.storage import Storage
 from quorate.native.disk.watching import DiskWatch
 from quorate.native.engine import limits_of
 from quorate.native.kernels import including
-from quorate.native.library import Search, Stop, in_thread
+from quorate.native.library import Stop, in_thread
 from quorate.search.answer import End
 from quorate.search.problem import Options
 from quorate.search.progress import OnProgress
@@ -40,7 +40,8 @@ from quorate.tla.direct.system import System
 from quorate.tla.errors import BegunWithTextOrder
 from quorate.tla.pluscal.origins import span_in_code
 
-BRIEF_STATES = 100_000  # that are not worth a checkpoint or a cluster
+BRIEF_STATES = 100_000  # in memory, before a cluster takes over
+SECONDS_WORTH_SAVING = 30  # the first checkpoint takes several seconds
 _REMARK_BITS = 8
 _CHANGED = "a module, the configuration or an option that changes the search is not the same"
 _TLC_ORDER = "order of TLC"
@@ -94,7 +95,7 @@ class DiskSearch:
         checkpoints = Checkpoints(files, runtime, self._stops, storage.interval, options.budget.memory_left)
         limited = options if storage.cluster is None else replace(options, states=BRIEF_STATES)
         with searched(runtime, self._stops, limited, progress, on_start=checkpoints.observe) as (search, end):
-            end = self._saved(checkpoints, search, end, is_brief=limited is not options)
+            end = self._saved(checkpoints, end, is_brief=limited is not options)
             if end is not End.MEMORY:
                 saved = [f"a checkpoint is in `{storage.directory}`; only `--resume` needs it"]
                 return conclude(Searched.in_memory(runtime, search, end)), saved * bool(checkpoints.saved)
@@ -105,14 +106,14 @@ class DiskSearch:
         shards.load(self._model(state.room), state.parts)  # it can now use the memory
         return self._on_disk(shards, state, options, progress, conclude)
 
-    def _saved(self, checkpoints: Checkpoints, search: Search, end: End, *, is_brief: bool) -> End:
+    def _saved(self, checkpoints: Checkpoints, end: End, *, is_brief: bool) -> End:
         """Writes the checkpoint that a search in memory needs at its end. With `End.MEMORY`, it continues on disk."""
         end, stops, wait = End.MEMORY if is_brief and end is End.STATES else end, list[Cause](), on_wait.get()
         try:
             checkpoints.check()
             is_cut = end in (End.MEMORY, End.TIME, End.INTERRUPTED)
             may_go_on = end is End.DEPTH or (end is End.COMPLETE and self._system.liveness)
-            if is_cut or (may_go_on and search.counts().states > BRIEF_STATES):
+            if is_cut or (may_go_on and self._clock.seconds >= SECONDS_WORTH_SAVING):
                 in_thread(checkpoints.save, partial(wait, "writing a checkpoint"), EVERY, stops.append)
             if not is_cut:
                 checkpoints.finish()
