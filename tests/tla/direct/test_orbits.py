@@ -259,3 +259,13 @@ Next == n < 2 /\ n' = n + 1 /\ \E pair \in Pairs : x \subseteq pair /\ \E v \in 
 def test_a_fixed_value_between_two_moved_ones_hides_no_warning(invariant, constants, tmp_path):
     text = f"CONSTANTS A, B, C, S\nVARIABLE x\nInit == x = B\nNext == x' \\in S\nInv == {invariant}\n"
     assert not note_of(compared(written(tmp_path, f"{text}-- INVARIANT Inv CONSTANTS {constants}")))
+
+
+def test_nodes_are_swapped_together_with_their_processes(tmp_path):
+    text = r"""CONSTANTS Node, Reader, Writer, Hosts
+VARIABLE busy
+Init == busy = {}
+Next == \E p \in Reader : \E q \in Writer : \E n \in Node : {n, p, q} \in Hosts /\ busy' = busy \cup {n, p, q}
+-- CONSTANTS Node = {n1, n2, n3} Reader = {r1, r2, r3} Writer = {w1, w2, w3}
+-- Hosts = {{n1, r1, w1}, {n2, r2, w2}, {n3, r3, w3}}"""
+    assert "{n1, n2, n3} and {r1, r2, r3} and {w1, w2, w3}, so only 4 " in note_of(compared(written(tmp_path, text)))

@@ -169,7 +169,7 @@ class Orbits:
         group = [(*atoms,)]
         if len(atoms) < 2 or self._tells_apart(atoms):
             return atoms, group
-        swaps, generators = [*_list_swaps(atoms)], list[Permutation]()
+        swaps, generators = [*_list_swaps(atoms), *_list_parallel_swaps(atoms, constants)], list[Permutation]()
         for each in self._runtime.select_symmetries(atoms, swaps, [*constants.values()]) if swaps else ():
             if each not in group:
                 generators.append(each)
@@ -237,6 +237,17 @@ def _list_swaps(atoms: Sequence[Atom]) -> Iterator[Permutation]:
         images = {old: new for a, b in swapped for old, new in ((a, b), (b, a))}
         if len(images) == 2 * len(swapped):
             yield tuple(images.get(each, each) for each in atoms)
+
+
+def _list_parallel_swaps(atoms: Sequence[Atom], constants: Iterable[Node]) -> Iterator[Permutation]:
+    """Yield the permutations that swap the same two positions in all sets of one size, as for nodes with processes."""
+    elements = ({part.detail for part in n.parts} for n in constants if n.code is Code.SET)
+    rows = sorted({tuple(x for x in atoms if x in each) for each in elements}, key=lambda row: [*map(atoms.index, row)])
+    for size in sorted({*map(len, rows)}):
+        for i, j in combinations(range(size), 2):
+            images = {row[a]: row[b] for row in rows if len(row) == size for a, b in ((i, j), (j, i))}
+            if all(images[new] == old and type(new) is type(old) for old, new in images.items()):
+                yield tuple(images.get(each, each) for each in atoms)
 
 
 def _show(atom: Atom) -> str:
