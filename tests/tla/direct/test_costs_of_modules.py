@@ -151,14 +151,17 @@ def test_a_long_assumption_ends_at_the_time_limit(tmp_path):
 
 
 def _peak_of_check(path, *options, before=""):
-    """The exit code of a command, and its most memory in MiB."""
+    """The exit code of a command, and its most memory in MiB. On Linux, `ru_maxrss` includes that of the parent."""
     script = f"""import resource, sys
 {before}
 from quorate.cli import main
 try:
     main()
 finally:
-    print(resource.getrusage(resource.RUSAGE_SELF).ru_maxrss >> (20 if sys.platform == "darwin" else 10))"""
+    if sys.platform == "linux":
+        print(int(open("/proc/self/status").read().partition("VmHWM:")[2].split()[0]) >> 10)
+    else:
+        print(resource.getrusage(resource.RUSAGE_SELF).ru_maxrss >> 20)"""
     done = subprocess.run([sys.executable, "-c", script, "check", path, *options], capture_output=True, text=True)
     return done.returncode, int(done.stdout.split()[-1])
 

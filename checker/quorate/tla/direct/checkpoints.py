@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import ctypes
 import threading
-import time
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import closing, contextmanager, suppress
 from dataclasses import replace
@@ -21,7 +20,7 @@ from quorate.native.disk.merging import fewer_runs, fewer_spills, merged
 from quorate.native.disk.shards import Member, Shards
 from quorate.native.library import OutOfMemory, Search, Settings, Stop
 from quorate.search.answer import End
-from quorate.support.budget import Stopped
+from quorate.support.budget import Stopped, Stopwatch
 from quorate.tla.direct.runtime import NoValue, Runtime
 
 LEAST_ROOM, MOST_ROOM = 64, 1 << 15
@@ -66,7 +65,7 @@ class Checkpoints:
         self._starts = [0]  # the number of the first state of each level
         self._levels: _Levels | None = None
         self._failure: Exception | None = None
-        self._noted, self._committed = -_SHORT_LEVELS, time.monotonic()
+        self._clock, self._noted, self._committed = Stopwatch(), -_SHORT_LEVELS, 0.0
         self.saved: Manifest | None = None
 
     def observe(self, search: Search) -> None:
@@ -98,10 +97,10 @@ class Checkpoints:
                 self.saved = None
                 state = self._files.begin(2 * state.room)
         self._files.shards.commit(state)
-        self.saved, self._committed = state, time.monotonic()
+        self.saved, self._committed = state, self._clock.seconds
 
     def _before_level(self) -> None:
-        counts, now = self._search.counts(), time.monotonic()
+        counts, now = self._search.counts(), self._clock.seconds
         levels_left = MOST_LEVELS - counts.depth + (self.saved.depth if self.saved else 0)
         is_due = now - self._committed >= self._interval
         if levels_left >= 0:
