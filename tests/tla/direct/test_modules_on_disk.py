@@ -8,7 +8,6 @@ import time
 from contextlib import nullcontext
 from dataclasses import replace
 from itertools import chain, repeat
-from types import SimpleNamespace
 
 import pytest
 from quorate.native.disk.local import shard
@@ -208,8 +207,8 @@ def test_a_search_with_full_memory_moves_to_disk(from_memory, monkeypatch):
 
 def test_a_search_moves_to_disk_if_its_checkpoints_fall_behind(from_memory, monkeypatch):
     monkeypatch.setattr(checkpoints, "MOST_LEVELS", 2)
-    clock = chain(repeat(0.0, 6), repeat(1e6))
-    monkeypatch.setattr(checkpoints, "time", SimpleNamespace(monotonic=lambda: next(clock)))
+    times = chain(repeat(0.0, 5), repeat(1e6))
+    monkeypatch.setattr(checkpoints, "Stopwatch", type("Clock", (), {"seconds": property(lambda _: next(times))}))
     verdict = from_memory(LOGS)
     assert result_of(verdict) == str(15**3) and "MiB" in verdict.notes[-1]
 
