@@ -117,6 +117,22 @@ EXPECTED = {
             /\ pc' = [pc EXCEPT ![self] = "q1"]
             /\ UNCHANGED <<x, p, i_, i>>""",
     ),
+    "a label is added before a `with` that repeats an assignment from before its body": (
+        main("x := 1; if (y = 0) { while (y < 0) { skip }; y := 1; with (w \\in {2}) { x := w } }"),
+        'Lbl_3 == pc = "Lbl_3" /\\ (\\E w \\in {2} : x\' = w) /\\ pc\' = "Done" /\\ y\' = y',
+    ),
+    "a return counts as assigning the variables of all procedures": (
+        main("call Q()", "procedure P(u = 0) { return } procedure Q() { u := 1; return }"),
+        'Lbl_2 == pc = "Lbl_2" /\\ u\' = 1 /\\ pc\' = "Lbl_3" /\\ UNCHANGED <<x, y, stack>>',
+    ),
+    "a call counts as assigning the stack": (
+        main("stack := <<>>; call P()", "procedure P() { return }"),
+        'Lbl_2 == pc = "Lbl_2" /\\ stack\' = <<>> /\\ pc\' = "Lbl_3" /\\ UNCHANGED <<x, y>>',
+    ),
+    "a goto in an unused macro keeps the last step": (
+        main("a: while (TRUE) { x := 1 }", "macro m() { goto Done }"),
+        'Terminating == pc = "Done" /\\ UNCHANGED vars\nNext == a \\/ Terminating',
+    ),
     "fairness includes the called procedures": (
         f"--algorithm A {{ variables x = 0; {CALLS} }}",
         r"""Spec == Init /\ [][Next]_vars /\ \A self \in 1..2 :

@@ -1,4 +1,8 @@
-"""The rules for where a label is required. A missing one is added or reported."""
+"""The rules for where a label is required. A missing one is added or reported.
+
+Added labels decide what is atomic, so they must be exactly those of `pcal`. Its count of a step's assignments is rough
+around `with` and procedures. A second assignment that the count misses is refused when the action is written.
+"""
 
 from __future__ import annotations
 
@@ -46,6 +50,9 @@ def _join_calls(body: s.Body) -> s.Body:
 class _Labeller:
     def __init__(self, algorithm: s.Algorithm, routine: s.Routine, new_names: Iterator[str] | None) -> None:
         self._procedures = {procedure.name.text: procedure for procedure in algorithm.procedures}
+        self._procedure_variables = frozenset(
+            binding.name.text for procedure in algorithm.procedures for binding in procedure.declarations
+        )
         self._routine, self._new_names = routine, new_names
 
     def label(
@@ -56,6 +63,7 @@ class _Labeller:
         The step has `assigned` some variables before the body. `reason` says why the first statement needs a label.
         """
         statements = list[s.Statement]()
+        assigned_at_entry = assigned
         for statement in _join_calls(body):
             targets = self._targets(statement)
             if isinstance(statement, s.While):
@@ -68,9 +76,10 @@ class _Labeller:
                 statement = replace(statement, label=self._new_label(statement, reason))
             if statement.label:
                 assigned = frozenset()
-            if isinstance(statement, s.Compound):
-                is_inside = is_in_with or isinstance(statement, s.With)
-                branches = [self.label(inner, assigned, None, is_in_with=is_inside) for inner in statement.bodies]
+            if isinstance(statement, s.With):
+                statement, assigned = self._label_with(statement, assigned_at_entry, is_in_with=is_in_with)
+            elif isinstance(statement, s.Compound):
+                branches = [self.label(inner, assigned, None, is_in_with=is_in_with) for inner in statement.bodies]
                 statement = replace(statement, bodies=tuple(inner for inner, _ in branches))
                 if not isinstance(statement, s.While):
                     assigned = assigned.union(*(variables for _, variables in branches))
@@ -79,6 +88,21 @@ class _Labeller:
             reason = _reason_after(statement)
             statements.append(statement)
         return tuple(statements), assigned
+
+    def _label_with(
+        self, statement: s.With, assigned_at_entry: frozenset[str], *, is_in_with: bool
+    ) -> tuple[s.With, frozenset[str]]:
+        """Return the labelled `with`, and the variables that count as assigned after it.
+
+        It is compared only with what was assigned before the body that contains it, even if a label lies between them.
+        """
+        before = assigned_at_entry if is_in_with else frozenset()
+        body, assigned = self.label(statement.bodies[0], before, None, is_in_with=True)
+        statement = replace(statement, bodies=(body,))
+        if is_in_with or not (repeated := assigned_at_entry & assigned):
+            return statement, assigned
+        reason = f"`{min(repeated)}` is also assigned before the statement that contains it"
+        return replace(statement, label=statement.label or self._new_label(statement, reason)), frozenset()
 
     def _new_label(self, statement: s.Statement, reason: str) -> s.Label:
         if self._new_names is None:
@@ -96,18 +120,15 @@ class _Labeller:
             raise BadAlgorithm(message, statement.span, hint)
 
     def _targets(self, statement: s.Statement) -> frozenset[str]:
-        """Return the variables that a statement assigns at a point where no label can be put before them."""
+        """Return the variables that a simple statement counts as assigning."""
         match statement:
             case s.Assign(assignments=assignments):
                 return frozenset(assignment.variable.text for assignment in assignments)
-            case s.With(bodies=bodies):
-                inner = (each for each in s.walk(bodies[0]) if not isinstance(each, s.Compound))
-                return frozenset[str]().union(*map(self._targets, inner))
             case s.Return():
                 if not isinstance(self._routine, s.Procedure):
                     hint = "to end a process or the algorithm, write `goto Done`"
                     raise BadAlgorithm("`return` is outside of a procedure", statement.span, hint)
-                return frozenset(binding.name.text for binding in self._routine.declarations)
+                return self._procedure_variables | {"stack"}
             case s.Call(procedure=name, then=then):
                 if (procedure := self._procedures.get(name.text)) is None:
                     hint = did_you_mean(name.text, self._procedures) or "define it, or call a macro without `call`"
@@ -115,8 +136,7 @@ class _Labeller:
                 check_argument_count(name, len(procedure.parameters), len(statement.arguments))
                 if isinstance(then, s.Return):
                     return self._targets(then)
-                if procedure is self._routine:
-                    return frozenset(binding.name.text for binding in procedure.declarations)
+                return self._procedure_variables | {"stack"} if procedure is self._routine else frozenset({"stack"})
         return frozenset()
 
 

@@ -19,7 +19,7 @@ MAX_TOKENS = 500_000
 def expand_macros(algorithm: s.Algorithm) -> s.Algorithm:
     """Replace each call of a macro by its body. Raises a Refusal."""
     expander = _Expander(algorithm)
-    return replace(algorithm.with_bodies(lambda routine: expander.expand(routine.body, {}, (), 0)), macros=())
+    return algorithm.with_bodies(lambda routine: expander.expand(routine.body, {}, (), 0))
 
 
 def check_argument_count(name: Token, expected: int, given: int) -> None:

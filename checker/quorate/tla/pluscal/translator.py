@@ -37,7 +37,9 @@ def is_endless(algorithm: s.Algorithm) -> bool:
 
 
 def _goto_targets(algorithm: s.Algorithm) -> set[str]:
-    statements = (statement for routine in algorithm.routines for statement in s.walk(routine.body))
+    """Return the labels that a `goto` names. As for `pcal`, one in an unused macro counts."""
+    bodies = [routine.body for routine in algorithm.routines] + [macro.body for macro in algorithm.macros]
+    statements = (statement for body in bodies for statement in s.walk(body))
     return {statement.target.text for statement in statements if isinstance(statement, s.Goto)}
 
 
