@@ -372,7 +372,7 @@ _SHAPES = {
     "initially": "`initially x <= y` or `initially send Token to first`; in `liveness`, `initially P: eventually Q`",
     "refinement": "`refinement Implements of abstract_file`, with lines such as `x = value` below",
     "constraint": "`constraint length(queue) <= 2`",
-    "view": "`view produced - consumed` or `view without count, Server.ghost_updates`",
+    "view": "`view produced - consumed` or `view without count, Server.history`",
     "engine": "`engine plain`",
     "check": "`check Agreement, Validity`",
     "allow": "`allow deadlock` or `allow unchecked errors`",
