@@ -104,7 +104,7 @@ def test_a_step_beyond_a_bound_is_enabled_but_never_taken() -> None:
     """A run that stops only because the instance ends is no violation, but it is not checked either."""
     assert liveness(verdict_of(COUNTER)).status is Status.VIOLATED  # the count goes on forever
     verdict = verdict_of(replaced(COUNTER, ("eventually done", "eventually size({k in Number | k < n}) == 40")))
-    assert liveness(verdict).message == "each fair run goes beyond the bounds of the instance"
+    assert liveness(verdict).message.startswith("each fair run goes beyond the bounds of the instance: the end of")
     assert liveness(verdict).status is Status.UNKNOWN and verdict.outcome is Outcome.UNKNOWN
     assert loop(liveness(verdict_of(replaced(COUNTER, ("    fair\n", ""))))) == (0, 0)
     ending = replaced(

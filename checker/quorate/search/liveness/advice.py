@@ -5,9 +5,11 @@ from __future__ import annotations
 from quorate.interpret.display import to_value
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import Interpreter, State, Taken
+from quorate.interpret.runs import Run
 from quorate.language import ir
 from quorate.language.passes.recurrences import is_added
 from quorate.language.passes.slow_steps import is_slow
+from quorate.search.liveness.ignored_messages import describe_ignored
 from quorate.search.liveness.replay import Loop, Violation
 from quorate.search.liveness.towards_goal import FAULTS, nearest_first
 from quorate.verdict import show
@@ -16,8 +18,8 @@ from quorate.verdict.notes import Note, NoteKind, note_text
 _MOST = 3  # steps that a text names
 
 
-def advice(interpreter: Interpreter, loop: Loop, violation: Violation) -> str:
-    """One sentence without a full stop, or an empty text."""
+def advice(interpreter: Interpreter, loop: Loop, violation: Violation, run: Run | None = None) -> str:
+    """One sentence without a full stop, or an empty text. `run` ends with the loop."""
     edges = zip(loop.enabled, loop.states[1:], strict=False)  # a run names only one of the copies of a step
     taken = {group for found, after in edges for step, group in found.steps if step.state == after}
     stops = len(loop.states) == 1
@@ -50,12 +52,20 @@ def advice(interpreter: Interpreter, loop: Loop, violation: Violation) -> str:
         claim = f"the real system always takes {it} in the end, without an outside request or a fault"
         fact = f"{names} {verb} enabled {where}, but not fair"
         return note_text(Note(NoteKind.FAIRNESS, fact, f"only if {claim}, {fix}"))
-    if stops and wanted:
+    ignored = describe_ignored(interpreter, run) if run and _changes_only_messages(interpreter.spec, loop) else ""
+    return "; ".join(filter(None, (_why_stuck(interpreter, loop, unfair, added), ignored)))
+
+
+def _why_stuck(interpreter: Interpreter, loop: Loop, unfair: list[Taken], added: set[int]) -> str:
+    """Words for a loop that no fairness would end. The `unfair` steps leave it. `added` actions do not count."""
+    stops = len(loop.states) == 1
+    if stops and any(interpreter.spec.actions[step.action].kind not in FAULTS for step in unfair):
         return "no fair step is enabled in the last state"
     idle = stops and any(after == loop.states[0] for _, after in interpreter.expand(loop.states[0]).steps)
-    if idle and unfair and any(network.fair for network in interpreter.spec.networks):
+    has_fair_links = any(network.fair for network in interpreter.spec.networks)
+    if idle and unfair and has_fair_links:
         return "only faults change the last state; messages that are sent or received again have no effect"
-    if not stops and _only_repeats_messages(interpreter.spec, loop):
+    if not stops and has_fair_links and _changes_only_messages(interpreter.spec, loop):
         return "messages that are sent or received again have no effect"
     if stops and not unfair and any(action not in added for action, _ in interpreter.expand(loop.states[0]).steps):
         return "no step changes the last state"
@@ -90,11 +100,10 @@ def _never_first(spec: ir.Spec, loop: Loop) -> str:
     return min((kind for kind, _ in dropped if spec.network_of(kind).fair), default="")
 
 
-def _only_repeats_messages(spec: ir.Spec, loop: Loop) -> bool:
-    """Whether a loop over fair-lossy links changes only the messages in transit."""
+def _changes_only_messages(spec: ir.Spec, loop: Loop) -> bool:
+    """Whether a loop changes only the messages in transit."""
     others = [number for number, variable in enumerate(spec.variables) if not _is_of_links(variable)]
-    is_fair = any(network.fair for network in spec.networks)
-    return is_fair and all(state[number] == loop.states[0][number] for state in loop.states for number in others)
+    return all(state[number] == loop.states[0][number] for state in loop.states for number in others)
 
 
 def _is_of_links(variable: ir.VariableDecl) -> bool:

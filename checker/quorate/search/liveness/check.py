@@ -7,7 +7,7 @@ The interpreter replays each violation and checks that it is fair.
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import closing
 from dataclasses import dataclass, field, replace
 
@@ -18,10 +18,12 @@ from quorate.language.passes import fair_loss
 from quorate.language.passes.recurrences import as_stated
 from quorate.search.answer import TooManyStates
 from quorate.search.liveness.assumptions import assumptions, fair_actions, listed
+from quorate.search.liveness.diagnosis import Diagnosis
 from quorate.search.liveness.disproving.confirmation import Confirmation
 from quorate.search.liveness.disproving.judgement import Confirmed, Open
 from quorate.search.liveness.disproving.larger_instances import LargerInstances
 from quorate.search.liveness.graphs import Graph, smallest_graphs, unsupported
+from quorate.search.liveness.obstacles import Obstacle, Unproved, Vacuous, describe_obstacle, describe_used_up
 from quorate.search.liveness.proving import scope
 from quorate.search.liveness.proving.abstraction.check import Failure
 from quorate.search.liveness.proving.wider import WiderSystem
@@ -31,8 +33,10 @@ from quorate.search.liveness.results import LivenessResults, known, of_error, un
 from quorate.search.liveness.vacuity import contradiction, dead_end_note, vacuity
 from quorate.search.problem import Options
 from quorate.search.progress import OnProgress
+from quorate.search.reporting.forecast import command_line
 from quorate.support.budget import STOPS, Stopwatch, cause_of
 from quorate.verdict import Clause, Cut, PropertyResult, Status, cut_text
+from quorate.verdict.notes import note_text
 
 
 def check_liveness(
@@ -52,9 +56,10 @@ def check_liveness(
     clock = Stopwatch()
     unlimited, graphs, refused = smallest_graphs(spec, decl)
     wider, parts = WiderSystem(spec, decl, runs_of, met, progress), list[LivenessResults]()
+    options, obstacles = options or Options(), dict[str, Obstacle]()
     for each in graphs:
         cut = parts[-1].cut if parts else ""
-        parts.append(_cut_short(each.spec, cut) if cut else _on_graph(each, wider, options or Options()))
+        parts.append(_cut_short(each.spec, cut) if cut else _on_graph(each, wider, options, obstacles))
     results = [*(result for part in parts for result in part.properties), *refused]
     subjects = dict.fromkeys([*((p.name, p.kind) for p in unlimited.liveness), *((r.name, r.kind) for r in results)])
     bounds = scope.bound_names(unlimited, decl, met)
@@ -68,9 +73,23 @@ def check_liveness(
     )
     has_own |= any(property_.slow for property_ in unlimited.liveness)
     size = [_size(states, cut)] if states and has_own else []
-    notes = (*size, *dict.fromkeys(note for part in parts for note in part.notes), *relied)
+    reasons = _describe_obstacles(found, obstacles, command_line("check", spec, decl.name, options.arguments))
+    notes = (*size, *dict.fromkeys(note for part in parts for note in part.notes), *reasons, *relied)
     undecided = frozenset(result.name for result in results if result.status is Status.UNKNOWN)
     return LivenessResults(found, vacuous, cut, clock.seconds, notes, states, undecided=undecided)
+
+
+def _describe_obstacles(
+    results: Sequence[PropertyResult], obstacles: Mapping[str, Obstacle], command: str
+) -> Iterator[str]:
+    """Yield one note for all properties that have the same obstacle, and hold only within the bounds."""
+    alike: dict[Obstacle, list[str]] = {}
+    for result in results:
+        if result.only_within_bounds and (obstacle := obstacles.get(result.name)):
+            if isinstance(obstacle, Vacuous) and not result.vacuous:  # only some clauses are
+                obstacle = Unproved(obstacle.stops, whole=(), failure=None)
+            alike.setdefault(obstacle, []).append(result.name)
+    return (note_text(describe_obstacle(names, obstacle, command)) for obstacle, names in alike.items())
 
 
 def _size(states: int, cut: Cut) -> str:
@@ -103,8 +122,8 @@ def _cut_short(spec: ir.Spec, cut: Cut, found: Sequence[PropertyResult] = ()) ->
     return LivenessResults((*found, *(unknown(p, why) for p in spec.liveness if p.name not in decided)), cut=cut)
 
 
-def _on_graph(graph: Graph, wider: WiderSystem, options: Options) -> LivenessResults:
-    """Decide the properties of one graph of the instance of `wider`."""
+def _on_graph(graph: Graph, wider: WiderSystem, options: Options, obstacles: dict[str, Obstacle]) -> LivenessResults:
+    """Decide the properties of one graph of the instance of `wider`, and add their `obstacles`."""
     decl, runs_of = wider.decl, wider.runs_of
     found: list[PropertyResult] = []
     vacuous: list[Clause] = []
@@ -126,6 +145,8 @@ def _on_graph(graph: Graph, wider: WiderSystem, options: Options) -> LivenessRes
                 found += checker.results()
                 vacuous += checker.vacuous
                 remarks += tuple(checker.notes)
+                if checker.obstacle:
+                    obstacles.setdefault(property_.name, checker.obstacle)
     except Undefined as undefined:
         found += (unknown(property_, "an operation is undefined") for property_ in small.liveness)
         found.append(of_error(steps.interpreter, undefined.run, undefined.error))
@@ -141,7 +162,10 @@ def _on_graph(graph: Graph, wider: WiderSystem, options: Options) -> LivenessRes
 
 @dataclass
 class _Checker:
-    """Decides one property. `vacuous` has its clauses whose premise is never true."""
+    """Decides one property. `vacuous` has its clauses whose premise is never true.
+
+    If it holds only within the bounds, and has no open run, it gets an `obstacle`.
+    """
 
     confirmation: Confirmation
     runs: FairRuns
@@ -150,6 +174,11 @@ class _Checker:
     options: Options
     vacuous: list[Clause] = field(default_factory=list)
     notes: list[str] = field(default_factory=list)
+    obstacle: Obstacle | None = None
+
+    @property
+    def diagnosis(self) -> Diagnosis:
+        return Diagnosis(self.confirmation, self.wider)
 
     def results(self) -> Iterator[PropertyResult]:
         """The result for the property, and for an undefined operation in it."""
@@ -194,9 +223,8 @@ class _Checker:
         result = self.without_violation(all_runs=False)
         if (open_run := endless.open_run(property_)) is not None:
             return replace(result, open_run=shown(open_run))
-        if result.status is Status.HOLDS and endless.bounds.counters:
-            why = f"the abstraction of counters {failure.value} (`quorate explain liveness-limits`)"
-            self.notes.append(f"{property_.name} is not shown beyond the bounds: {why}")
+        if result.status is Status.HOLDS:
+            self.obstacle = self.obstacle or self.diagnosis.find_unproved(property_, failure)
         return result
 
     def covers_all_runs(self) -> bool:
@@ -227,11 +255,21 @@ class _Checker:
         unused = [c for c in property_.clauses if c.premise is not None and not self.runs.begins(c)]
         self.vacuous += (Clause(text(clause.span), (), place(clause.span)) for clause in unused)
         limited = not all_runs and self.runs.limited() and self.runs.find(Question(property_, None)) is None
-        if limited and self.violation(within_bounds=True) and not self.wider.has_room(property_.name, self.runs.states):
-            return unknown(property_, "each fair run goes beyond the bounds of the instance")
+        stopped = self.violation(within_bounds=True) if limited else None
+        if stopped and not self.wider.has_room(property_.name, self.runs.states):
+            used_up = self.diagnosis.find_used_up(self.property_, stopped[1])
+            return unknown(property_, note_text(describe_used_up(used_up, self.confirmation.command)))
         vacuous = vacuity(self.runs, property_)
         if vacuous and (why := contradiction(self.runs, self.confirmation.steps.interpreter.spec, property_)):
             return unknown(property_, why)
         if not vacuous and (hidden := dead_end_note(self.runs, self.confirmation.steps.interpreter, property_)):
             self.notes.append(hidden)
-        return _holds(property_, vacuous, all_runs=self.is_unbounded() if vacuous else all_runs)
+        return self.vacuous_result(vacuous) if vacuous else _holds(property_, "", all_runs=all_runs)
+
+    def vacuous_result(self, reason: str) -> PropertyResult:
+        """The result for a property that says nothing about the runs of the instance."""
+        all_runs = self.is_unbounded()
+        if not all_runs and (obstacle := self.diagnosis.find_vacuous(self.property_, self.runs)):
+            self.obstacle = obstacle
+            reason += f", {'but' if obstacle.is_cause else 'perhaps'} only because of a bound"
+        return _holds(self.property_, reason, all_runs=all_runs)

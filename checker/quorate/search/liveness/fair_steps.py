@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Container, Iterable, Sequence
 from itertools import takewhile
 from typing import NamedTuple, TypeAlias
 
@@ -70,6 +70,10 @@ class FairSteps:
     def enabled(self, state: State) -> Enabled:
         """All steps from a state that change it. Raises EvaluationError if a step or its fairness is undefined."""
         return self._with_groups(state, self.interpreter.steps(state))
+
+    def is_in(self, state: State, step: CutStep, groups: Container[Group]) -> bool:
+        """Whether a step that a bound disables belongs to one of these groups."""
+        return self._group(state, step) in groups
 
     def _with_groups(self, state: State, outcomes: Iterable[Taken | CutStep | FailedStep]) -> Enabled:
         steps, cut, bounded = [], set(), False

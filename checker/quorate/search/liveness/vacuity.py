@@ -18,16 +18,21 @@ _MOST_STEPS = 12  # that a note names
 def vacuity(runs: FairRuns, property_: ir.Liveness) -> str:
     """Why the property says nothing about these runs, or an empty text."""
     if all(clause.premise is not None and not runs.begins(clause) for clause in property_.clauses):
-        if all(
-            clause.binders and isinstance(clause.premise, ir.Const) and clause.premise.value
-            for clause in property_.clauses
-        ):
+        if has_no_element(runs, property_):
             return "vacuous: its `forall` has no element"
         return "vacuous: the left side of `leads to` is never true"
     restricted = property_.assumed or property_.excluded
     if restricted and not _has_fair_run(runs, property_):
         return "vacuous: no fair run satisfies the assumptions"
     return ""
+
+
+def has_no_element(runs: FairRuns, property_: ir.Liveness) -> bool:
+    """Whether each clause has a `forall` over nothing."""
+    return all(
+        clause.binders and isinstance(clause.premise, ir.Const) and clause.premise.value and not runs.begins(clause)
+        for clause in property_.clauses
+    )
 
 
 def _has_fair_run(runs: FairRuns, property_: ir.Liveness) -> bool:

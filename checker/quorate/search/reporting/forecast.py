@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import math
 import shlex
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from itertools import pairwise
 
@@ -60,6 +60,16 @@ def command_line(command: str, spec: ir.Spec, instance: str | None, arguments: S
     """A command for an instance, if the spec declares it, with more arguments."""
     selected = ["-i", instance] if instance and instance in [decl.name for decl in spec.instances] else []
     return shlex.join(["quorate", command, spec.source.name, *selected, *arguments])
+
+
+def with_settings(command: str, settings: Mapping[str, int | str]) -> str:
+    """Return the command with a `--set` for each of these values, in place of any that it has for the same name."""
+    words = shlex.split(command)
+    for name, value in settings.items():
+        given = (n for n, word in enumerate(words) if words[n - 1] == "--set" and word.startswith(f"{name}="))
+        place = next(given, len(words) + 1)
+        words[place - 1 : place + 1] = "--set", f"{name}={value}"
+    return shlex.join(words)
 
 
 def with_forecast(

@@ -66,7 +66,7 @@ class Confirmation:
         if clause.form == "always":
             assert found.trace is not None
             return Confirmed(replace(found, trace=replace(found.trace, loop_from=None), message=""))
-        return Confirmed(replace(found, message=advice(interpreter, loop, violation)))
+        return Confirmed(replace(found, message=advice(interpreter, loop, violation, shown)))
 
     def doubt(self, property_: ir.Liveness, clause: ir.LeadsTo, run: FoundRun) -> Open:
         """Return a fair run of the instance as one that may owe its fairness to the end of an order."""

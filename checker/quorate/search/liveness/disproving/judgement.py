@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-import shlex
 from collections.abc import Mapping
 from dataclasses import replace
 from enum import IntEnum
 from typing import TypeAlias
 
+from quorate.search.reporting.forecast import with_settings
 from quorate.support.frozen import frozen
 from quorate.verdict import PropertyResult, Status
 from quorate.verdict.notes import Note, NoteKind, note_text
@@ -50,12 +50,7 @@ class Open:
 
     def result(self, command: str) -> PropertyResult:
         """Return the undecided result that shows the run. `command` repeats the check of the instance."""
-        words = shlex.split(command)
-        for name, value in self.larger.items():
-            given = (n for n, word in enumerate(words) if words[n - 1] == "--set" and word.startswith(f"{name}="))
-            place = next(given, len(words) + 1)
-            words[place - 1 : place + 1] = "--set", f"{name}={value}"
-        advice = f"to test it with larger bounds, run: {shlex.join(words)}" if self.larger else ""
+        advice = f"to test it with larger bounds, run: {with_settings(command, self.larger)}" if self.larger else ""
         message = note_text(self.reason, Note(NoteKind.BOUNDS, "", advice))
         return replace(self.run, status=Status.UNKNOWN, message=message)
 

@@ -46,7 +46,7 @@ class LargerInstances:
         wider, spans = self.wider, {clause.span for clause in property_.clauses}
         for larger in _larger_bounds(wider, self.endless.bounds):
             decl = wider.with_bounds(property_.name, larger)
-            with wider.optional_search(self.states) as runs_of:
+            with wider.optional_search(self.states, decl) as runs_of:
                 graphs = smallest_graphs(wider.spec, decl)[1]
                 for graph in (each for each in graphs if each.spec.liveness[0].clauses[0].span in spans):
                     confirmation = Confirmation.of(graph.spec, wider.spec, decl, self.options, wider.progress)
@@ -61,7 +61,7 @@ class LargerInstances:
         (property_,), bounds = confirmation.steps.interpreter.spec.liveness, confirmation.bounds
         for clause in property_.clauses:
             run = None
-            with self.wider.optional_search(self.states):
+            with self.wider.optional_search(self.states, confirmation.steps.interpreter.instance.decl):
                 run = runs.find(Question(replace(property_, clauses=(clause,)), clause))
             if run is None:
                 continue

@@ -41,6 +41,7 @@ from quorate.support.budget import Budget, Stopped
 
 _LEAST_STATES, _FACTOR = 300_000, 4  # the most states: so many, and a multiple of those of the instance
 _LEAST_MESSAGES = 8  # the limit for queues and bags that are not widened, so that the search ends early
+_BRIEF_STATES = 20_000  # in place of `_LEAST_STATES`, for a search that only explains a result
 _ROOM = 3  # the factor for larger bounds
 
 _Test = Callable[[FairSteps, FairRuns, Question], bool]
@@ -65,6 +66,7 @@ class WiderSystem:
     progress: OnProgress = None
     notes: dict[str, None] = field(default_factory=dict)
     _known: dict[str, bool] = field(default_factory=dict)
+    _too_large: set[str] = field(default_factory=set)
     _violations: list[tuple[str, _System, WiderRun]] = field(default_factory=list)
 
     def satisfies(self, name: str, states: int) -> bool:
@@ -145,6 +147,14 @@ class WiderSystem:
             limits=tuple((each, larger.get(each, most)) for each, most in self.decl.limits),
         )
 
+    def without_limit(self, name: str, limit: str) -> ir.InstanceDecl:
+        """The instance for one property, without one of its limits."""
+        return replace(self.decl, only=(name,), limits=tuple(each for each in self.decl.limits if each[0] != limit))
+
+    def was_too_large(self, name: str) -> bool:
+        """Whether a search for a property has ended at its limit on states."""
+        return name in self._too_large
+
     def _systems(self, declared: ir.Spec, decl: ir.InstanceDecl) -> Iterator[_System]:
         stopped = without_counters(declared)
         if stopped is not declared or not self._meets_bound(for_fair_runs(declared, decl)):
@@ -167,7 +177,7 @@ class WiderSystem:
         """Whether each clause of the only property passes a test. False if the search is too large, or fails."""
         spec, decl, change = system
         passed: list[bool] = []
-        with self.optional_search(states) as runs_of:
+        with self.optional_search(states, decl) as runs_of:
             _, graphs, refused = smallest_graphs(spec, decl)
             for graph in (Graph(change(each.spec), each.resent and change(each.resent)) for each in graphs):
                 steps = FairSteps.of(graph.spec, decl)
@@ -179,13 +189,17 @@ class WiderSystem:
         return False
 
     @contextmanager
-    def optional_search(self, states: int) -> Iterator[RunsOf]:
-        """A block that searches beyond an instance with so many `states`. It ends if that is too large, or fails."""
+    def optional_search(self, states: int, decl: ir.InstanceDecl, *, is_brief: bool = False) -> Iterator[RunsOf]:
+        """A block that searches `decl`, beyond an instance with so many `states`. It ends if that is too large, or
+        fails."""
+        most = (_BRIEF_STATES if is_brief else _LEAST_STATES) + _FACTOR * states
         try:
-            yield lambda steps, _: self.runs_of(steps, _LEAST_STATES + _FACTOR * states)
+            yield lambda steps, _: self.runs_of(steps, most)
         except Undefined as undefined:
             self.notes[f"a search beyond the bounds was cut short: `{undefined.error.span.text}` may fail there"] = None
-        except (TooManyStates, SpecError):
+        except TooManyStates:
+            self._too_large.update(decl.only or ())
+        except SpecError:
             pass
         except Stopped as stop:
             if stop.limit != "memory":

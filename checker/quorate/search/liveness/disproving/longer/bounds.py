@@ -6,6 +6,7 @@ from collections import Counter
 from collections.abc import Container, Iterable, Iterator, Mapping
 from dataclasses import replace
 from functools import cached_property
+from math import inf
 
 from quorate.bounds import Limit
 from quorate.interpret.interpreter import Interpreter, State, Taken
@@ -102,6 +103,11 @@ class Bounds:
     def has_jumps(self) -> bool:
         """Whether a step can move a number far, as by multiplying it."""
         return bool(self.numbers) and self._measures.moves >= _MOST_SPAN
+
+    @property
+    def has_distant_constant(self) -> bool:
+        """Whether a step compares a number with a constant that is too large for `past_constants`."""
+        return bool(self.numbers) and any(_MOST_FIXED <= each < inf for each in self._measures.compared)
 
     def past_constants(self) -> Iterator[dict[str, int]]:
         """Yield greater bounds for the numbers that end before a constant with which a step compares them.

@@ -1,0 +1,169 @@
+"""Finds the `obstacles` of a liveness result that stays open."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from contextlib import closing
+from random import Random
+
+from quorate.bounds import EQUAL_LIES, Bound, Constraint, EndOf, Limit
+from quorate.interpret.interpreter import CutStep, State, Taken
+from quorate.interpret.replay import text
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.analyses.endless import node_orders
+from quorate.language.analyses.liveness import originals
+from quorate.language.passes.limits import LIMITED
+from quorate.language.passes.recurrences import as_stated, is_added
+from quorate.language.passes.slow_steps import is_slow
+from quorate.language.traverse import reached
+from quorate.search.liveness.disproving.confirmation import Confirmation
+from quorate.search.liveness.fair_steps import FairSteps
+from quorate.search.liveness.graphs import smallest_graphs
+from quorate.search.liveness.labelling import labelled
+from quorate.search.liveness.obstacles import NO_LIMIT, LargeConstant, Stop, Unproved, UsedUp, Vacuous, name_of
+from quorate.search.liveness.proving import scope
+from quorate.search.liveness.proving.abstraction.check import Failure
+from quorate.search.liveness.proving.wider import WiderSystem
+from quorate.search.liveness.questions import FairRuns, FoundRun
+from quorate.search.liveness.replay import loop_from_state, unserved
+from quorate.search.liveness.vacuity import has_no_element, vacuity
+from quorate.support.budget import Stopped
+from quorate.support.frozen import frozen
+
+_SAMPLES, _MAX_STEPS = 8, 300  # the searches for disabled steps, and the steps that each may evaluate
+_LARGE = 200  # the least constant that may be the reason why a search beyond the bounds is too large
+
+
+@frozen
+class Diagnosis:
+    """Finds them for one graph of the instance of `wider`."""
+
+    confirmation: Confirmation
+    wider: WiderSystem
+
+    def find_used_up(self, property_: ir.Liveness, found: FoundRun) -> UsedUp:
+        """Return the fair steps that are due at the end of a run, which is fair only because bounds disable them."""
+        steps = self.confirmation.steps
+        actions = steps.interpreter.spec.actions
+        excluded = {number for number, action in enumerate(actions) if action.qualified in property_.excluded}
+        loop = loop_from_state(steps, labelled(steps, found.states, found.loop_from, excluded), found.loop_from)
+        due = unserved(steps, loop)
+        cuts = [cut for state in loop.states for cut in self._cuts(state) if steps.is_in(state, cut, due)]
+        return UsedUp(self._stops(cuts), any(is_slow(actions[cut.action]) for cut in cuts))
+
+    def find_vacuous(self, property_: ir.Liveness, runs: FairRuns) -> Vacuous | None:
+        """Return the bounds that may be the reason why a property says nothing about these runs."""
+        stops = () if has_no_element(runs, property_) else self._sample_stops()
+        try:
+            for stop in stops:
+                is_cause = self._is_cause(stop, property_, runs.states)
+                if is_cause is not None:
+                    return Vacuous((stop,), is_cause=True) if is_cause else None
+        except Stopped as stopped:
+            if stopped.limit != "time":  # the result itself is known already
+                raise
+        return Vacuous(stops, is_cause=False) if stops else None
+
+    def find_unproved(self, property_: ir.Liveness, failure: Failure) -> LargeConstant | Unproved | None:
+        """Return the obstacle of a property that holds in the instance, and that no abstraction has shown."""
+        bounds = self.confirmation.bounds
+        constant = max(self._constants(property_), key=lambda each: (each.value, each.is_open), default=None)
+        was_cut = bounds.has_distant_constant or self.wider.was_too_large(property_.name)
+        if was_cut and constant is not None and constant.value >= _LARGE:
+            return constant
+        stops = self._sample_stops()
+        whole = scope.seen_whole(bounds.spec, self.wider.decl).difference(stop.name for stop in stops)
+        if not (stops or whole or bounds.counters):
+            return None
+        return Unproved(stops, tuple(sorted(whole)), failure if bounds.counters else None)
+
+    def _is_cause(self, stop: Stop, property_: ir.Liveness, states: int) -> bool | None:
+        """Search with the larger value of one bound, beyond an instance with so many `states`.
+
+        Returns True if the clauses of this graph are not vacuous there, and False if no bound matters there.
+        """
+        wider, spans = self.wider, {clause.span for clause in property_.clauses}
+        if stop.larger is None:
+            return None
+        if isinstance(stop.larger, int):
+            decl = wider.with_bounds(property_.name, {stop.name: stop.larger})
+        else:
+            decl = wider.without_limit(property_.name, stop.name)
+        with wider.optional_search(states, decl, is_brief=True) as runs_of:
+            graphs = smallest_graphs(wider.spec, decl)[1]
+            for graph in (each for each in graphs if each.spec.liveness[0].clauses[0].span in spans):
+                steps = FairSteps.of(graph.spec, decl)
+                spec = steps.interpreter.spec
+                with closing(graph.fair_runs(steps, runs_of)) as runs:
+                    if not vacuity(runs, as_stated(spec.liveness[0])):
+                        return True
+                    if runs.meets_bound(None) or not scope.bounds_only_stop_steps(spec, decl):
+                        return None
+                return False
+        return None
+
+    def _sample_stops(self) -> tuple[Stop, ...]:
+        """Return the bounds that the instance meets, with the steps that a few short searches see disabled."""
+        return self._stops([cut for seed in range(_SAMPLES) for cut in self._sample_cuts(Random(seed))], self.wider.met)
+
+    def _sample_cuts(self, chance: Random) -> Iterator[CutStep]:
+        """Yield the cut steps of a depth-first search, which tries the steps in random order."""
+        interpreter = self.confirmation.steps.interpreter
+        todo, seen, work = interpreter.some_initial(1, chance), set[State](), 0
+        while todo and work < _MAX_STEPS:
+            if (state := todo.pop()) not in seen:
+                seen.add(state)
+                outcomes = [*interpreter.steps(state)]
+                yield from self._own_cuts(outcomes)
+                work += len(outcomes) + 1
+                chance.shuffle(outcomes)
+                todo += (step.state for step in outcomes if isinstance(step, Taken))
+
+    def _cuts(self, state: State) -> list[CutStep]:
+        return self._own_cuts(self.confirmation.steps.interpreter.steps(state))
+
+    def _own_cuts(self, outcomes: Iterable[object]) -> list[CutStep]:
+        """Return the cut steps of a state, without the slow ones that only wait for another cut step."""
+        actions = self.confirmation.steps.interpreter.spec.actions
+        cuts = [step for step in outcomes if isinstance(step, CutStep)]
+        of_fast = {cut.bound for cut in cuts if actions[cut.action].fairness and not is_slow(actions[cut.action])}
+        return [cut for cut in cuts if cut.bound not in of_fast or not is_slow(actions[cut.action])]
+
+    def _stops(self, cuts: Iterable[CutStep], met: Iterable[Bound] = ()) -> tuple[Stop, ...]:
+        spec = self.confirmation.steps.interpreter.spec
+        first, real_ends = originals(spec), {EndOf(name) for name in node_orders(spec)}
+        steps: dict[Bound, dict[str, None]] = {bound: {} for bound in met}
+        for cut in sorted(cuts, key=lambda cut: cut.action):
+            names, action = steps.setdefault(cut.bound, {}), spec.actions[cut.action]
+            if not is_added(spec.actions[first[action.qualified]]):  # a tick is not a step of the spec
+                names[action.family] = None
+        bounds = sorted(steps.keys() - real_ends, key=str)
+        return tuple(Stop(bound, (*steps[bound],), self._larger(bound)) for bound in bounds)
+
+    def _larger(self, bound: Bound) -> int | str | None:
+        """Return a value for `--set`. More nodes that stop for good would be another assumption about faults."""
+        spec, name = self.wider.spec, name_of(bound)
+        if isinstance(bound, Constraint) or bound == EQUAL_LIES:
+            return None
+        if isinstance(bound, Limit):
+            if name == "crashes" and any(action.kind == "stop" for action in spec.actions):
+                return None
+            return NO_LIMIT if name in LIMITED else 2 * bound.most + 1
+        if any(ty.Order(name) in ty.types_in(constant.type, spec) for constant in spec.constants):
+            return None  # it may need an entry for each element
+        return 2 * self.confirmation.steps.interpreter.instance.worlds[0].domains.sizes[name]
+
+    def _constants(self, property_: ir.Liveness) -> Iterator[LargeConstant]:
+        """Yield the numbers in the steps, the types of variables, and the property."""
+        spec, worlds = self.confirmation.bounds.spec, self.confirmation.steps.interpreter.instance.worlds
+        for part in reached(spec, (spec.actions, spec.variables, property_)):
+            match part:
+                case ir.Read(origin=ir.Origin.BOUND):
+                    pass
+                case ir.Read(name, type=ty.Int() | ty.Range()) if name in worlds[0].constants:
+                    yield LargeConstant(name, max(world.constants[name] for world in worlds), is_open=True)
+                case ir.Const(value, type=ty.Int() | ty.Range()):
+                    yield LargeConstant(text(part.span), value, is_open=False)
+                case _:
+                    pass

@@ -1,0 +1,90 @@
+"""The messages that have no effect in a run that is stuck. One of them is often the reply that it waits for."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Container, Iterator
+from contextlib import suppress
+from itertools import islice
+from typing import NamedTuple
+
+from quorate.interpret.connecting import repeated
+from quorate.interpret.domains import Value
+from quorate.interpret.evaluation_errors import EvaluationError
+from quorate.interpret.interpreter import CutStep, Interpreter, State, Taken
+from quorate.interpret.replay import TraceWriter, consumed
+from quorate.interpret.runs import Run
+from quorate.interpret.witness import bindings
+from quorate.language import ir
+from quorate.language.analyses.liveness import originals
+from quorate.search.liveness.assumptions import listed
+
+_MAX_KINDS = 3  # that a text names
+
+
+class _Arrival(NamedTuple):
+    """A message of some kind at a node."""
+
+    role: str
+    node: Value
+    kind: str
+    message: Value
+
+
+def describe_ignored(interpreter: Interpreter, run: Run) -> str:
+    """Return a sentence about the messages that never have an effect on their receiver, or an empty text.
+
+    They arrive in the run, or wait in its last state.
+    """
+    actions, last = interpreter.spec.actions, run.states[-1]
+    steps = [*zip(run.states, run.steps, strict=False), *((last, step) for step in interpreter.taken(last))]
+    is_ignored: dict[_Arrival, bool] = {}
+    for before, step in reversed(steps):
+        action = actions[step.action]
+        if action.kind == "on" and action.role and (message := consumed(action, step)):
+            arrival = _Arrival(action.role, step.choices[0][1], *message)
+            is_ignored[arrival] = is_ignored.get(arrival, True) and _has_no_effect(interpreter, run.start, before, step)
+    ignored = dict.fromkeys((arrival.role, arrival.kind) for arrival in is_ignored if is_ignored[arrival])
+    facts = [*_describe_kinds([*ignored][:_MAX_KINDS])]
+    received = {(arrival.kind, arrival.message) for arrival in is_ignored}
+    for handler in islice(_refusing_handlers(interpreter, last, received), _MAX_KINDS):
+        facts.append(f"`{handler.message}` was sent, but `{handler.qualified}` is not enabled for it")
+    return "; ".join(facts)
+
+
+def _describe_kinds(kinds: list[tuple[str, str]]) -> Iterator[str]:
+    for role in dict.fromkeys(role for role, _ in kinds):
+        names = [f"`{kind}`" for receiver, kind in kinds if receiver == role]
+        yield f"`{role}` receives {listed(names)} and ignores {'it' if len(names) == 1 else 'them'}"
+
+
+def _refusing_handlers(
+    interpreter: Interpreter, state: State, received: Container[tuple[str | None, Value]]
+) -> Iterator[ir.ActionDecl]:
+    """Yield the handlers with a waiting message that is not among the `received` ones.
+
+    This leaves out kinds that several roles handle, and those on fair-lossy links, which may have lost the message.
+    """
+    spec = interpreter.spec
+    cut = {spec.actions[step.action].qualified for step in interpreter.steps(state) if isinstance(step, CutStep)}
+    handlers = [action for number in originals(spec).values() if (action := spec.actions[number]).kind == "on"]
+    kinds = Counter(handler.message for handler in handlers)
+    for handler in handlers:
+        is_plain = kinds[handler.message] == 1 and not spec.network_of(handler.message).fair
+        if is_plain and handler.qualified not in cut and (binder := handler.parameters[-1]).domain is not None:
+            with suppress(EvaluationError):
+                choices = bindings(interpreter, handler.parameters, state, {})
+                if any((handler.message, names[binder.uid]) not in received for names in choices):
+                    yield handler
+
+
+def _has_no_effect(interpreter: Interpreter, start: State, before: State, step: Taken) -> bool:
+    """Whether a handler changes no variable of the spec, and sends nothing, not even a message that was sent before."""
+    variables, kind = interpreter.spec.variables, interpreter.spec.actions[step.action].message
+    own = (n for n, each in enumerate(variables) if not each.of_network and each.kind not in ("limit", "observer"))
+    if any(before[number] != step.state[number] for number in own):
+        return False
+    others = {number for number, each in enumerate(variables) if each.message not in (None, kind)}
+    unsent = tuple(start[number] if number in others else value for number, value in enumerate(before))
+    again = repeated(interpreter, unsent, step)
+    return again is not None and not any(TraceWriter(interpreter, unsent).sent_by(unsent, again))
