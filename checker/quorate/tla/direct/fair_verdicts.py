@@ -59,7 +59,8 @@ class LivenessCheck(NamedTuple):
                 if not verdict.cut:
                     held = [each for each in claims if each not in runs.violations]
                     self.sampler(runtime).check_fair_runs(runs.behaviour, held)
-                    results |= {each: _of_all_runs(each, runs, verdict.census) for each in held}
+                    met = self._met(verdict.census)
+                    results |= {each: _of_all_runs(each, runs, met) for each in held}
         except STOPS as stop:
             verdict = replace(verdict, cut=cause_of(stop))
         found = [
@@ -70,6 +71,12 @@ class LivenessCheck(NamedTuple):
             reason = "; ".join(f"{each.name} is not decided: {each.message}" for each in open_)
             verdict = replace(verdict, assurance=Assurance.INCONCLUSIVE, reason=reason, error_free=None)
         return with_results(verdict, found)
+
+    def _met(self, census: Census) -> str:
+        """The constraints that have cut a step, as the configuration names them."""
+        sections = {each.name: "ACTION_CONSTRAINT" for each in self.system.constraints if each.is_of_steps}
+        names = (text.removeprefix("constraint ") for text, _ in census.bounds)
+        return " or ".join(f"`{sections.get(name, 'CONSTRAINT')} {name}`" for name in names)
 
     def _ignored(self, verdict: Verdict) -> str:
         """The sections of the configuration that have reduced the search for safety."""
@@ -84,12 +91,14 @@ class LivenessCheck(NamedTuple):
         return f"{note}; if the view hides a counter, bound it with a `CONSTRAINT`" if may_be_endless else note
 
 
-def _of_all_runs(claim: Claim, runs: FairRuns, census: Census) -> PropertyResult:
-    """The result for a property that no fair run within the constraints violates."""
-    is_cut = bool(census.bounds)
+def _of_all_runs(claim: Claim, runs: FairRuns, met: str) -> PropertyResult:
+    """The result for a property that no fair run within the constraints violates. `met` names those that cut steps."""
+    is_cut = bool(met)
     if is_cut and runs.behaviour is None:
-        return replace(open_result(claim), message="every fair run leaves the constraints")
-    vacuous = "vacuous: its premise is never true" if claim in runs.unbegun else ""
+        fix = "allow more states, or let the fair actions end by guards of their own"
+        return replace(open_result(claim), message=f"every fair run leaves the constraints ({met}); {fix}")
+    cause = f", perhaps only because of {met}" if is_cut else ""
+    vacuous = f"vacuous: its premise is never true{cause}" if claim in runs.unbegun else ""
     vacuous = "vacuous: the specification has no behaviour" if runs.behaviour is None else vacuous
     message = "; ".join(filter(None, (vacuous, "only within the constraints" * is_cut)))
     return replace(
