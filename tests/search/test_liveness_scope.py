@@ -125,7 +125,7 @@ def test_a_premise_that_is_never_true_within_the_bounds_gets_both_remarks() -> N
     verdict = verdict_of(
         replaced(job("done and clock == zero leads to false"), ("    require opened in {zero, clock}\n", ""))
     )
-    assert result(verdict, "L").message.endswith("is never true; only within the bounds of Time")
+    assert result(verdict, "L").message.endswith("because of a bound; only within the bounds of Time")
     rules = {finding.rule for finding in findings(Report((of_verdict(verdict, "a.spec"),)))}
     assert {"vacuous-liveness", "only-within-bounds"} <= rules
 
