@@ -6,16 +6,17 @@ from collections.abc import Sequence
 
 from quorate.interpret.replay import place
 from quorate.support.plurals import count
+from quorate.tla.clauses import shown_reason
 from quorate.tla.direct.liveness import Lasso
 from quorate.tla.direct.runtime import Row, Runtime, Successor
 from quorate.tla.direct.system import System
-from quorate.tla.reference.reasons import Read, Reason
+from quorate.tla.reference.reasons import Reason
 from quorate.tla.shown import shown
 from quorate.tla.values import Value
 from quorate.verdict import Clause, ShownValue, Step, Trace, show
-from quorate.verdict.trace import ReadPart, Variable
+from quorate.verdict.trace import Variable
 
-_MOST_READS, _MOST_NAMED = 6, 3
+_MOST_NAMED = 3
 
 
 class Traces:
@@ -66,29 +67,7 @@ class Traces:
         return f"{subject} in the {'last state' if len(loop) == 1 else 'loop'}, but not fair"
 
     def clause(self, reason: Reason, *, is_of_step: bool) -> Clause:
-        code = self._system.model.modules.code
-        changes = [
-            Clause(code(span), (("before", self._shown(before)), ("after", self._shown(after))))
-            for span, before, after in reason.changes
-        ]
-        values = tuple((self._path(each), self._shown(each.value)) for each in reason.reads[:_MOST_READS])
-        is_whole = reason.core == reason.clause
-        core = [Clause(f"`{code(reason.core)}` is false", () if changes else values, place(reason.core))] * (
-            not is_whole
-        )
-        witnesses = (*((name, self._shown(value)) for name, value in reason.witnesses), *values * is_whole)
-        reads = (
-            ReadPart(each.variable, tuple(map(self._shown, each.keys)), is_of_step and not each.is_primed)
-            for each in reason.reads
-        )
-        return Clause(code(reason.clause), witnesses, place(reason.clause), (*changes, *core), tuple(reads))
-
-    def _path(self, read: Read) -> str:
-        keys = (
-            f".{key}" if isinstance(key, str) and key.isidentifier() else f"[{self._order.text(key)}]"
-            for key in read.keys
-        )
-        return read.variable + "'" * read.is_primed + "".join(keys)
+        return shown_reason(reason, self._system.model, is_of_step=is_of_step)
 
 
 def _call_text(step: Step) -> str:

@@ -1,0 +1,41 @@
+"""The reason for a false formula as reports show it, in the words of the module."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from quorate.interpret.replay import place
+from quorate.tla.reference.reasons import Reason
+from quorate.tla.resolve.model import Model
+from quorate.tla.shown import shown
+from quorate.tla.values import Order, Value
+from quorate.verdict import Clause
+from quorate.verdict.trace import ReadPart
+
+_MOST_READS = 6
+
+
+def shown_reason(reason: Reason, model: Model, *, is_of_step: bool) -> Clause:
+    code, order = model.modules.code, model.order
+    changes = [
+        Clause(code(span), (("before", shown(before, order)), ("after", shown(after, order))))
+        for span, before, after in reason.changes
+    ]
+    values = tuple(
+        (path_text(each.variable + "'" * each.is_primed, each.keys, order), shown(each.value, order))
+        for each in reason.reads[:_MOST_READS]
+    )
+    is_whole = reason.core == reason.clause
+    core = [Clause(f"`{code(reason.core)}` is false", () if changes else values, place(reason.core))] * (not is_whole)
+    witnesses = (*((name, shown(value, order)) for name, value in reason.witnesses), *values * is_whole)
+    reads = (
+        ReadPart(each.variable, tuple(shown(key, order) for key in each.keys), is_of_step and not each.is_primed)
+        for each in reason.reads
+    )
+    return Clause(code(reason.clause), witnesses, place(reason.clause), (*changes, *core), tuple(reads))
+
+
+def path_text(variable: str, keys: Iterable[Value], order: Order) -> str:
+    """Write the entry of a variable, such as `log[3].term`."""
+    parts = (f".{key}" if isinstance(key, str) and key.isidentifier() else f"[{order.text(key)}]" for key in keys)
+    return variable + "".join(parts)
