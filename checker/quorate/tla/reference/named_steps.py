@@ -1,0 +1,238 @@
+"""Finds the steps of the next-state relation that pass a given action with given arguments.
+
+It follows the structure of the relation as `steps` does, but only into the branches that can contain the action. An
+error ends only the branch in which it occurs.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from contextlib import suppress
+from functools import cache, partial
+from typing import NamedTuple
+
+from quorate.source import Span
+from quorate.tla.errors import FalseAssertion, IncompleteAction, Refusal
+from quorate.tla.reference.calls import entry, too_deep
+from quorate.tla.reference.expressions import branch
+from quorate.tla.reference.machine import Machine, placed
+from quorate.tla.reference.outline import OPEN, Mark, Outline, Pick, branches, is_call, names_of
+from quorate.tla.reference.reasons import Reason, reason_for
+from quorate.tla.reference.sets import bindings
+from quorate.tla.reference.steps import step
+from quorate.tla.reference.temporal import Witnesses, bound_values
+from quorate.tla.reference.terms import Frame, Term
+from quorate.tla.values import State, Value
+
+_Marks = frozenset[Mark]
+_NONE: _Marks = frozenset()
+
+
+class Wanted(NamedTuple):
+    """An action, or None for any, with a test for some of its parameters and picks."""
+
+    action: str | None = None
+    arguments: Mapping[str, Callable[[Value], bool]] = {}
+
+
+class Way(NamedTuple):
+    """A part of a step: the new values so far, and what it must still pass.
+
+    It is named after a `call` and the later `picks`. While it `is_open`, a definition within that gives the name.
+    """
+
+    after: State
+    missing: _Marks
+    call: tuple[Term, Frame] | None = None
+    picks: Witnesses = ()
+    is_open: bool = True
+
+
+class Stop(NamedTuple):
+    """A way that ends at a term. That is false, or has an `error`, or is a call or a pick with other arguments.
+
+    `is_certain` is false if the error can hide a step.
+    """
+
+    way: Way
+    term: Term
+    frame: Frame
+    error: Refusal | None = None
+    others: Witnesses = ()
+    is_certain: bool = True
+
+
+class NamedSteps:
+    def __init__(self, m: Machine, relation: Term, frame: Frame, variables: Sequence[str]) -> None:
+        self._machine, self._relation, self._frame, self._variables = m, relation, frame, variables
+        self._outline = Outline(m, relation)
+        self.actions = self._outline.actions
+        self._names, self._entry, self._bindings = (
+            cache(names_of),
+            cache(partial(entry, m)),
+            cache(partial(bindings, m)),
+        )
+        self._arm = cache(lambda t: branch(m, _as_conditional(t), lambda arm: arm))
+        self._stutter = cache(lambda t: Term("\\unchanged", t.node, t.scope, t.parts[1:]))
+        self._wanted, self._report = Wanted(), list[Stop]().append
+
+    def ways(self, state: State, wanted: Wanted, report: Callable[[Stop], None]) -> Iterator[Way]:
+        """Yield the complete ways from a state, and `report` the others. A new state can occur several times."""
+        start = Way({}, _NONE if wanted.action is None else frozenset({wanted.action}))
+        found = self._walk(self._relation, self._frame, start, _NONE)
+        while True:
+            self._enter(state, {})
+            self._wanted, self._report = wanted, report
+            if (way := next(found, None)) is None:
+                return
+            if name := next((each for each in self._variables if each not in way.after), None):
+                message, hint = f"`{self.name(way)}` gives `{name}` no value", f"add `UNCHANGED {name}`"
+                error = IncompleteAction(message, self.span(way), hint)
+                report(Stop(way, self._relation, self._frame, error, is_certain=False))
+            else:
+                yield way
+
+    # --- words for reports --------------------------------------------------------------------------
+
+    def name(self, way: Way) -> str:
+        return self._names(way.call[0])[0] if way.call else "Next"
+
+    def span(self, way: Way) -> Span:
+        """Return the place of the action after which a way is named."""
+        if way.call is None:
+            return self._relation.span
+        definition = way.call[0].detail
+        span: Span = definition.scope.module.span(definition.node.parent)
+        return span
+
+    def arguments(self, state: State, way: Way) -> Witnesses:
+        """Return the arguments of a way from a state, as far as they are values, and its picks."""
+        found: Witnesses = ()
+        if way.call is not None:
+            call, frame = way.call
+            for name, part in zip(call.detail.parameters or (), call.parts, strict=False):
+                self._enter(state, way.after)
+                with suppress(Refusal):
+                    found += ((name, self._machine.code(part)(frame)),)
+        return found + way.picks
+
+    def reason(self, state: State, stop: Stop) -> Reason:
+        """Return why the term at which a way from a state ends is false."""
+        self._enter(state, stop.way.after)
+        with suppress(Refusal, StopIteration):
+            return reason_for(self._machine, stop.term, stop.frame, ())
+        return Reason(stop.term.span, (), stop.term.span)
+
+    def _enter(self, state: State, after: State) -> None:
+        m = self._machine
+        m.now, m.after, m.is_initial, m.run = state, after, False, ()
+
+    # --- the walk -----------------------------------------------------------------------------------
+
+    def _walk(self, t: Term, frame: Frame, way: Way, later: _Marks) -> Iterator[Way]:
+        """Yield each way through a term that has then passed all that the `later` conjuncts cannot."""
+        marks = self._outline.marks(t)
+        if not _covers(marks, way.missing, later):
+            return
+        is_sought = bool(marks & OPEN or marks & way.missing)
+        can_choose = len(way.after) < len(self._variables) and self._outline.is_action(t)
+        is_leaf = not ((is_sought or can_choose) and (branches(t) or is_call(t) or t.kind == "parameter"))
+        try:
+            self._machine.after = way.after
+            for each in self._leaf(t, frame, way) if is_leaf else self._parts(t, frame, way, later):
+                if _covers(_NONE, each.missing, later):
+                    yield each
+        except Refusal as error:
+            is_certain = is_leaf and isinstance(error, FalseAssertion) and (not can_choose or t.kind == "\\eq")
+            self._report(Stop(way, t, frame, placed(error, t), is_certain=is_certain))
+        except RecursionError:
+            self._report(Stop(way, t, frame, placed(too_deep(), t), is_certain=False))
+
+    def _leaf(self, t: Term, frame: Frame, way: Way) -> Iterator[Way]:
+        is_false = True
+        for after in step(self._machine, t)(frame, way.after):
+            is_false = False
+            yield Way(after, *way[1:])
+        if is_false:
+            self._report(Stop(way, t, frame))
+
+    def _parts(self, t: Term, frame: Frame, way: Way, later: _Marks) -> Iterator[Way]:
+        match t.kind:
+            case "definition":
+                yield from self._call(t, frame, way, later)
+            case "parameter" | "let_in":
+                yield from self._walk(*self._entry(t)(frame), way, later)
+            case "\\lor":
+                for each in t.parts:
+                    yield from self._walk(each, frame, way, later)
+            case "exists":
+                yield from self._pick(t, frame, way, later)
+            case "\\land":
+                yield from self._all([(each, frame) for each in t.parts], way, later)
+            case "forall":
+                yield from self._all([(t.parts[-1], each) for each in self._bindings(t)(frame)], way, later)
+            case "step_expr_or_stutter":
+                yield from self._walk(t.parts[0], frame, way, later)
+                yield from self._walk(self._stutter(t), frame, way, later)
+            case "step_expr_no_stutter":
+                for found in self._walk(t.parts[0], frame, way, later):
+                    yield from self._leaf(t, frame, found)
+            case _:
+                if not _covers(self._outline.marks(arm := self._arm(t)(frame)), way.missing, later):
+                    self._report(Stop(way, t, frame))
+                yield from self._walk(arm, frame, way, later)
+
+    def _call(self, t: Term, frame: Frame, way: Way, later: _Marks) -> Iterator[Way]:
+        self._machine.spend(1)
+        (action, tests), (body, inner) = self._wanted, self._entry(t)(frame)
+        if action in way.missing and action in self._names(t):
+            given = dict(zip(t.detail.parameters or (), t.parts, strict=False))
+            values = [(name, self._machine.code(part)(frame)) for name, part in given.items() if name in tests]
+            if all(tests[name](value) for name, value in values):
+                picks = frozenset(Pick(name) for name in tests if name not in given)
+                yield from self._walk(body, inner, Way(way.after, picks, (t, frame), (), False), _NONE)
+            else:
+                self._report(Stop(way, t, frame, others=(*values,)))
+        elif way.is_open and t.detail.scope.depth == 1 and self._outline.is_action(t):
+            way = Way(way.after, way.missing, (t, frame))
+        yield from self._walk(body, inner, way, later)  # a later call can be the wanted one, too
+
+    def _pick(self, t: Term, frame: Frame, way: Way, later: _Marks) -> Iterator[Way]:
+        body, is_empty = t.parts[-1], True
+        for inner in self._bindings(t)(frame):
+            is_empty, bound = False, bound_values(body, inner)
+            sought = [(name, value) for name, value in bound if Pick(name) in way.missing]
+            found = {Pick(name) for name, value in sought if self._wanted.arguments[name](value)}
+            if len(found) < len(sought):
+                self._report(Stop(way, t, frame, others=(*sought,)))
+            yield from self._walk(
+                body, inner, way._replace(missing=way.missing - found, picks=way.picks + bound), later
+            )
+            self._machine.after = way.after
+        if is_empty:
+            self._report(Stop(way, t, frame))
+
+    def _all(self, conjuncts: Sequence[tuple[Term, Frame]], way: Way, later: _Marks) -> Iterator[Way]:
+        laters = [later]
+        for t, _ in conjuncts[:0:-1]:
+            laters.append(laters[-1] | self._outline.marks(t) if way.missing else later)
+        is_whole = way.call is None or way.call[0] is self._relation  # a conjunct of `Next` can choose among actions
+        stack: list[Iterator[Way]] = [iter([way if is_whole or len(conjuncts) == 1 else way._replace(is_open=False)])]
+        while stack:
+            if (found := next(stack[-1], None)) is None:
+                stack.pop()
+            elif len(stack) > len(conjuncts):
+                yield found
+            else:
+                stack.append(self._walk(*conjuncts[len(stack) - 1], found, laters[-len(stack)]))
+
+
+def _covers(marks: _Marks, missing: Iterable[Mark], later: _Marks) -> bool:
+    """Whether all that is missing can be among the marks of a term, or of the later ones."""
+    return all(each in marks or each in later for each in missing) or bool(marks & OPEN or later & OPEN)
+
+
+def _as_conditional(t: Term) -> Term:
+    if t.kind != "\\implies":
+        return t
+    return Term("if_then_else", t.node, t.scope, [*t.parts, Term("literal", t.node, t.scope, detail=True)])

@@ -1,0 +1,124 @@
+"""The outline of a next-state relation: the definitions that its steps can pass, and the names that they can pick."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
+from enum import Enum, auto
+from functools import cache
+from typing import NamedTuple, TypeAlias
+
+from quorate.tla.reference.machine import Machine
+from quorate.tla.reference.scopes import Mapped, is_from_library, name_of
+from quorate.tla.reference.terms import Term
+
+_CHANGING = frozenset({"\\prime", "\\unchanged", "step_expr_or_stutter", "step_expr_no_stutter"})
+
+
+class Pick(NamedTuple):
+    """A name that `\\E` binds."""
+
+    name: str
+
+
+class Open(Enum):
+    """A part of an action that can stand for any other."""
+
+    PARAMETER = auto()
+    RECURSION = auto()
+
+
+Mark: TypeAlias = str | Pick | Open
+"""A string is the name of a definition."""
+
+OPEN: frozenset[Mark] = frozenset(Open)
+
+
+class Outline:
+    def __init__(self, m: Machine, relation: Term) -> None:
+        self._machine = m
+        self._marks: dict[Term, frozenset[Mark]] = {}
+        self._calls: dict[str, list[Term]] = defaultdict(list)
+        self.is_action = cache(lambda t: self._has_prime(t, set()))
+        self.marks(relation)
+
+    @property
+    def actions(self) -> dict[str, list[str]]:
+        """The name of each action, with those of its parameters and picks."""
+        return {
+            name: [*dict.fromkeys(argument for each in calls for argument in self._arguments(each))]
+            for name, calls in self._calls.items()
+            if any(map(self.is_action, calls))
+        }
+
+    def _arguments(self, call: Term) -> list[str]:
+        picks = sorted(each.name for each in self.marks(call) if isinstance(each, Pick))
+        return [*(call.detail.parameters or ()), *picks]
+
+    def marks(self, t: Term) -> frozenset[Mark]:
+        """Return all that a step of a term can pass."""
+        if t not in self._marks:
+            self._marks[t] = frozenset({Open.RECURSION})
+            self._marks[t] = frozenset(self._find_marks(t))
+        return self._marks[t]
+
+    def _find_marks(self, t: Term) -> Iterator[Mark]:
+        if is_call(t):
+            for name in names_of(t):
+                self._calls[name].append(t)
+                yield name
+            inner = self.marks(self._machine.body(t.detail, len(t.parts)))
+            is_local = t.detail.scope.depth > 1  # so it can use the parameters around it
+            yield from inner if is_local else inner - {Open.PARAMETER}
+            parts = [*map(self._applied, t.parts)] if inner & OPEN else []
+        elif t.kind == "parameter":
+            yield Open.PARAMETER
+            parts = [*map(self._applied, t.parts)]
+        else:
+            yield from map(Pick, t.parts[-1].scope.entries) if t.kind == "exists" else ()
+            parts = [*branches(t)]
+        for each in parts:
+            yield from self.marks(each)
+
+    def _applied(self, argument: Term) -> Term:
+        """Return the body of an argument that is an operator, and any other argument as it is."""
+        if argument.node.type == "lambda":
+            return self._machine.body(argument, len(argument.node.named_children) - 1)
+        if argument.kind == "definition" and argument.detail.parameters and not argument.parts:
+            return self._machine.body(argument, len(argument.detail.parameters))
+        return argument
+
+    def _has_prime(self, t: Term, seen: set[Term]) -> bool:
+        if t in seen or t.kind == "\\enabled":
+            return False
+        seen.add(t)
+        bodies = [self._machine.body(t.detail, len(t.parts))] if is_call(t) else []
+        parts = (*map(self._applied, t.parts), *bodies)
+        return t.kind in _CHANGING or any(self._has_prime(each, seen) for each in parts)
+
+
+def is_call(t: Term) -> bool:
+    """Whether a term uses a definition of the user."""
+    return t.kind == "definition" and not isinstance(t.detail, Mapped) and not is_from_library(t.detail)
+
+
+def names_of(call: Term) -> tuple[str, ...]:
+    """Return the names of a call: as it is written, without its instances, and that of its replacement."""
+    path = [name for name, _ in call.path or ()]
+    unit = call.detail.node.parent
+    own = [name_of(unit.child_by_field_name("name"))] if unit.type == "operator_definition" else []
+    return (*dict.fromkeys(["!".join(path), *(name for name in path[-1:] if name.isidentifier()), *own]),)
+
+
+def branches(t: Term) -> Sequence[Term]:
+    """Return the parts of a built-in construct that are actions if the whole is one."""
+    match t.kind:
+        case "\\land" | "\\lor" | "let_in":
+            return t.parts
+        case "exists" | "forall" | "\\implies":
+            return t.parts[-1:]
+        case "if_then_else" | "case":
+            return [*t.parts[1::2], *(t.parts[-1:] if len(t.parts) % 2 else ())]
+        case "step_expr_or_stutter" | "step_expr_no_stutter":
+            return t.parts[:1]
+    return ()
