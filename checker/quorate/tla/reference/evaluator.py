@@ -23,6 +23,7 @@ from quorate.tla.errors import (
 from quorate.tla.modules import Module, Modules
 from quorate.tla.reference import calls, expressions, operators, sets, steps, temporal
 from quorate.tla.reference.machine import Machine, placed
+from quorate.tla.reference.named_steps import NamedSteps
 from quorate.tla.reference.obstacles import Blocked, Choice, blocked_choices
 from quorate.tla.reference.reasons import Reason, reason_for
 from quorate.tla.reference.scopes import Constant, Definition, Names, Scope, Variable
@@ -170,6 +171,10 @@ class Evaluator:
     def successors(self, state: State) -> Iterator[State]:
         """Constraints are ignored, and a state can occur several times."""
         return self._states(self._specification.next, dict(state))
+
+    def named_steps(self) -> NamedSteps:
+        """Return the steps by the names and arguments of their actions. Constraints are ignored."""
+        return NamedSteps(self._machine, *self._specification.next[0], self.variables)
 
     def blocked(self, state: State) -> list[Blocked]:
         """The choices of the actions that give no step from a state."""
