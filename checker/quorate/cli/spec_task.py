@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import functools
 from collections.abc import Callable, Collection
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 import click
 
+from quorate.cli.errors import usage
 from quorate.cli.exit_codes import Exit
 from quorate.cli.load_specs import read
 from quorate.cli.options import max_states_option, set_option, time_limit_option
@@ -16,6 +17,12 @@ from quorate.language.ir import Spec
 from quorate.source import SpecError
 from quorate.support.frozen import frozen
 from quorate.support.resource_limits import ResourceGuard
+
+if TYPE_CHECKING:
+    from quorate.tla.loading import LoadedModule
+    from quorate.tla.request import ModuleChoice
+
+_WORK_PER_ASSUMPTION = 1_000_000
 
 
 @frozen
@@ -33,6 +40,21 @@ class SpecTask:
         if found.errors:
             raise SpecError(found.errors)
         return found.loaded[0][1].spec
+
+    def load_module(self, choice: ModuleChoice, console: Console) -> LoadedModule:
+        """Loads the module with its only configuration, and prints the warnings. Raises SpecError."""
+        from quorate.ci.models import chosen_requests
+        from quorate.tla.loading import LoadedModule, deep_calls
+
+        (request, *others), warnings = chosen_requests(self.path, choice)
+        if others:
+            names = ", ".join(str(each.config_path) for each in (request, *others))
+            raise usage("Q0713", f"`{self.path}` has several configurations", f"name one with `--config`: {names}")
+        with ResourceGuard(self.timeout), deep_calls(self.path):
+            module = LoadedModule(request, work=_WORK_PER_ASSUMPTION)
+            module.model.check_constants()
+            console.diagnose((*warnings, *module.warnings()))
+        return module
 
 
 def spec_task(

@@ -16,7 +16,8 @@ from quorate.conform.pieces.piece_check import Findings, PieceJob, TooLarge, che
 from quorate.conform.pieces.splitting import Pieces
 from quorate.conform.read.events import Event, Header, TraceFiles, open_trace
 from quorate.conform.read.formats import adapter_for
-from quorate.conform.read.text_logs import TextTrace, open_text
+from quorate.conform.read.text_logs import open_text
+from quorate.conform.reading import with_reading
 from quorate.conform.resolve.events import crashes_at_restart
 from quorate.conform.resolve.first_state import unclear_starts
 from quorate.conform.resolve.map_file import Renaming
@@ -31,7 +32,7 @@ from quorate.language.passes.pipelines import for_traces
 from quorate.source import Diagnostic, SpecError
 from quorate.support.budget import STOPS, Budget
 from quorate.support.frozen import frozen
-from quorate.verdict import Conformance, Conforms, Deviation, TextLogCounts, UnreadLines
+from quorate.verdict import Conformance, Conforms, Deviation
 
 _ONE_START = "give the whole first state in the first line of the first file"
 _DOUBTS = {
@@ -250,23 +251,11 @@ def _divided(job: PieceJob, before: Findings, piece: Sequence[Event], last: bool
 
 
 def _answer(job: PieceJob, found: Findings, finished: bool) -> Conformance:
-    logs = job.trace.counts() if isinstance(job.trace, TextTrace) else ()
-    silent = [f"no pattern matches a line of {log.file}" for log in logs if finished and not log.events]
-    text, is_read = job.renaming.text, finished or job.trace.follow
-    not_done = tuple(text.not_done(logs)) if text and is_read else ()
-    has_checks = text is not None and text.checks is not None
-    unclear = list(filter(None, (found.ambiguity, *silent, *_unread(logs, decisive=True))))
     shown, reason = found.shown, _reason(found, finished)
-    if not reason and not found.deviates:
-        undone = f"not checked: {'; '.join(each.text for each in not_done)}" if not_done and has_checks else ""
-        reason = unclear[0] if unclear else undone
-    unused = (*_unmatched(() if has_checks else logs), *job.renaming.unused()) if is_read else ()
-    doubtful = (*(each for each in unclear if each not in reason), *_unread(logs, decisive=False))
-    answer = Conforms.NO if found.deviates else Conforms.UNKNOWN if reason else Conforms.YES
-    return Conformance(
+    answer = Conformance(
         spec=job.spec.name,
         files=job.trace.files,
-        answer=answer,
+        answer=Conforms.NO if found.deviates else Conforms.UNKNOWN if reason else Conforms.YES,
         events=found.events,
         accepted=shown.accepted if shown else found.checked,
         steps=found.steps.total(),
@@ -282,27 +271,10 @@ def _answer(job: PieceJob, found: Findings, finished: bool) -> Conformance:
         started=found.started,
         assumed=found.assumed,
         finished=finished,
-        logs=logs,
-        warnings=(*doubtful, *found.spellings.values(), *unused),
-        not_done=(*not_done, *found.not_done),
+        warnings=(*found.spellings.values(),),
+        not_done=(*found.not_done,),
     )
-
-
-def _unread(logs: Sequence[TextLogCounts], decisive: bool) -> Iterator[str]:
-    for log in logs:
-        first: dict[tuple[int, int], UnreadLines] = {}  # several patterns can resemble the same lines
-        for each in log.unread:
-            if each.decisive == decisive:
-                first.setdefault((each.line, each.count), each)
-        for each in first.values():
-            more = f" (and {each.count - 1:,} more)" * (each.count > 1)
-            yield f"line {each.line} of {log.file}{more} was not understood; it resembles the pattern `{each.pattern}`"
-
-
-def _unmatched(logs: Sequence[TextLogCounts]) -> Iterator[str]:
-    for row in zip(*(log.matches for log in logs), strict=True):
-        if not any(lines for _, lines in row):
-            yield f"no line matches the pattern `{row[0][0]}`"
+    return with_reading(answer, job.trace, job.renaming, found.ambiguity)
 
 
 def _reason(found: Findings, finished: bool) -> str:

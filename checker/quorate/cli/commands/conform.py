@@ -6,17 +6,24 @@ from dataclasses import replace
 
 import click
 
+from quorate.cli.errors import usage
 from quorate.cli.exit_codes import Exit
+from quorate.cli.load_specs import refuse_for_modules, require_module
 from quorate.cli.next_command import recommend_manual
-from quorate.cli.options import console_options
+from quorate.cli.options import console_options, module_options
 from quorate.cli.output.console import Console
 from quorate.cli.output.report_files import Formats, JsonCommand, format_options, report_of
 from quorate.cli.spec_task import SpecTask, spec_task
+from quorate.language.ir import Spec
+from quorate.source import is_module
 from quorate.support.resource_limits import ResourceGuard
+from quorate.tla.request import ModuleChoice
 from quorate.verdict import Conformance, Conforms, Deviation
 
 _ABOUT_CHECKS = ("Q0802", "Q0803", "Q0804")
 """Warnings about missing properties and instances, which this command does not use."""
+
+_WINDOW = 20_000
 
 
 @click.command("conform", cls=JsonCommand)
@@ -55,12 +62,13 @@ _ABOUT_CHECKS = ("Q0802", "Q0803", "Q0804")
 @click.option(
     "--window",
     type=click.IntRange(10, 10**9),
-    default=20_000,
+    default=_WINDOW,
     show_default=True,
     metavar="N",
     help="Check a trace of more than N lines in pieces, and remember the last N events and log entries.",
 )
 @click.option("--full", is_flag=True, help="Show complete states before the rejected event.")
+@module_options
 @format_options
 @console_options
 def command(
@@ -74,14 +82,18 @@ def command(
     first: bool,
     window: int,
     full: bool,
+    configs: tuple[str, ...],
+    libraries: tuple[str, ...],
+    without: tuple[str, ...],
+    retranslate: bool,
     formats: Formats,
     console: Console,
 ) -> Exit:
-    """Check whether a recorded run is a behaviour of SPEC.
+    """Check whether a recorded run is a behaviour of SPEC, or of a TLA+ module.
 
     If it is not, prints the first event that the spec does not allow and, for each action that could match it, the
     guard that was false, with its values. It then continues with the state that the trace reports, and lists all
-    deviations by kind. `quorate explain trace-format` describes the format of traces.
+    deviations by kind; for a module, it stops. `quorate explain trace-format` describes the format of traces.
     """
     from quorate.cli.output.progress import CountProgress
     from quorate.conform.conformance import ConformanceOptions, conform
@@ -92,7 +104,13 @@ def command(
 
     if not (traces := (*traces, *more_traces)):
         raise click.UsageError("Missing trace: give its file after SPEC, or with '--trace'.")
-    spec = task.load(console, _ABOUT_CHECKS)
+    choice = ModuleChoice(configs, libraries, without, overrides=task.overrides, retranslate=retranslate)
+    require_module(choice, [task.path])
+    if without:
+        raise usage("Q0713", "`--without` has no effect, because `conform` checks no properties", "delete the option")
+    for_specs = {"--format": trace_format != "quorate", "--window": window != _WINDOW}
+    refuse_for_modules([task.path], for_specs, "delete the option")
+    spec = task.load_module(choice, console) if is_module(task.path) else task.load(console, _ABOUT_CHECKS)
     with ResourceGuard(task.timeout, strict=True):
         renaming = read_map(map_file) if map_file is not None else None
     has_patterns = renaming is not None and renaming.text is not None  # only a signal ends a slow match
@@ -111,7 +129,12 @@ def command(
         console.note(headline(deviation), "warn" if deviation.doubt else "bad")
 
     with CountProgress(console, "events") as progress, ResourceGuard(task.timeout, strict=has_patterns):
-        answer = conform(spec, traces, renaming, options, progress, announce)
+        if isinstance(spec, Spec):
+            answer = conform(spec, traces, renaming, options, progress, announce)
+        else:
+            from quorate.conform.modules.conformance import conform_module
+
+            answer = conform_module(spec, traces, renaming, options, progress)
     if not formats.fill_stdout:
         console.out(quiet_report(answer, console.style) if console.quiet else report(answer, console.style, View(full)))
     code = _code(answer)

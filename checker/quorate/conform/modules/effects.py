@@ -1,0 +1,111 @@
+"""Compares what an event says about the variables with a step of the module."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator, Mapping
+from typing import NamedTuple
+
+from quorate.conform.modules.values import describes, is_equal, keys_for, paired
+from quorate.conform.read.events import Json
+from quorate.tla.clauses import path_text
+from quorate.tla.values import Function, Order, State, Value, entries
+
+_LONGEST = 200  # characters of a value in a difference
+
+
+class Entries(dict[str, Json]):
+    """What a trace says about some entries of a function, by the text of their keys. These can be `Entries` too."""
+
+
+class Difference(NamedTuple):
+    """The `value` that a step gives to the entry of a variable, and the `logged` one or else the `old` one.
+
+    A value is None if there is no such entry. `absent` is a logged key that the value lacks.
+    """
+
+    variable: str
+    keys: tuple[Value, ...]
+    value: Value | None
+    logged: Json = None
+    old: Value | None = None
+    absent: str | None = None
+
+    def text(self, order: Order) -> str:
+        path, value, logged = path_text(f"{self.variable}'", self.keys, order), self.value, self.logged
+        if self.absent is not None:
+            return f"after the step, {path} has no entry for `{self.absent}`"
+        if inner := self._first_inner():
+            return inner.text(order)
+        if isinstance(value, frozenset) and isinstance(logged, list):
+            for item in (item for item in logged if not any(describes(item, each) for each in value)):
+                return f"the trace has {_json_text(item)} in {path}, but the step does not"
+            for each in (each for each in order.sorted(value) if not any(describes(item, each) for item in logged)):
+                return f"the step has {_short(order.text(each))} in {path}, but the trace does not"
+        new = f"has no {path}" if value is None else f"has {path} = {_short(order.text(value))}"
+        if logged is not None:
+            return f"the step {new}, but the trace has {_json_text(logged)}"
+        old = "absent" if self.old is None else _short(order.text(self.old))
+        return f"the step {new}, but the trace leaves it {old}"
+
+    def _first_inner(self) -> Difference | None:
+        """Return the first entry that differs, if the trace gives a function with the right keys."""
+        value, logged = self.value, self.logged
+        if isinstance(value, tuple) and isinstance(logged, list):
+            logged = {str(position): item for position, item in enumerate(logged, 1)}
+        if not isinstance(value, tuple | Function) or not isinstance(logged, dict):
+            return None
+        items = paired(logged, table := entries(value)) or {}
+        inner = (Difference(self.variable, (*self.keys, key), table[key], item) for key, item in items.items())
+        return next((each for each in inner if not describes(each.logged, table[each.keys[-1]])), None)
+
+
+class Effects(NamedTuple):
+    """The members `set` and `is` by variable. In `set`, a variable with empty `Entries` is unchanged."""
+
+    changed: Mapping[str, Json]
+    present: Mapping[str, Json]
+
+    def differences(self, before: State, after: State) -> Iterator[Difference]:
+        for name, logged in self.changed.items():
+            yield from _differences(Difference(name, (), after[name], logged, before[name]), is_complete=True)
+        for name, logged in self.present.items():
+            yield from _differences(Difference(name, (), after[name], logged), is_complete=False)
+
+
+def _differences(part: Difference, *, is_complete: bool) -> Iterator[Difference]:
+    """Yield the differences within a part. If the log `is_complete`, the entries that it omits must not change."""
+    variable, path, value, logged, old, _ = part
+    if not isinstance(logged, Entries):
+        yield from [part] * (value is None or not describes(logged, value))
+        return
+    if not logged and value is not None and old is not None and is_equal(value, old):
+        return
+    if not isinstance(value, tuple | Function):
+        yield part._replace(logged=None, absent=next(iter(logged), None))
+        return
+    table, earlier = entries(value), entries(old) if isinstance(old, tuple | Function) else {}
+    named = set[Value]()
+    for text, inner in logged.items():
+        keys = keys_for(text, table)
+        named.update(keys)
+        parts = [Difference(variable, (*path, key), table[key], inner, earlier.get(key)) for key in keys]
+        found = [[*_differences(each, is_complete=is_complete)] for each in parts]
+        yield from min(found, key=len, default=[part._replace(absent=text)])
+    if not is_complete:
+        return
+    if not logged and not (earlier and table):
+        yield part._replace(logged=None)
+        return
+    for key in {**earlier, **table}:
+        new, was = table.get(key), earlier.get(key)
+        if key not in named and (new is None or was is None or not is_equal(new, was)):
+            yield Difference(variable, (*path, key), new, None, was)
+
+
+def _json_text(logged: Json) -> str:
+    return _short(json.dumps(logged, ensure_ascii=False))
+
+
+def _short(text: str) -> str:
+    return text if len(text) <= _LONGEST else text[: _LONGEST - 3] + "..."

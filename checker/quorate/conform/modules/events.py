@@ -1,0 +1,140 @@
+"""The events of a trace with the names of a module. Whatever has no meaning for a module is refused here."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Mapping
+from dataclasses import fields
+from functools import partial
+from typing import NamedTuple
+
+from quorate.conform.modules.effects import Effects, Entries
+from quorate.conform.modules.values import describes, foreign_part
+from quorate.conform.read.events import Event, Header, Json, TraceFiles, TraceLine
+from quorate.conform.read.text_logs import TextFormat
+from quorate.conform.resolve.map_file import Renaming
+from quorate.conform.stepping.trace_values import InvalidValue, parts
+from quorate.source import Diagnostic, SpecError, did_you_mean
+from quorate.tla.reference.named_steps import Wanted
+
+_MOST_LISTED = 12
+_AS_VARIABLE = "log the variable that has the messages, in `set`"
+_AS_ARGUMENT = 'name the process in `args`, as in `"args": {"self": "p1"}`'
+_OF_EVENTS = "where", "action", "args", "set", "present", "seq", "code"
+_OF_HEADERS = "where", "spec", "complete", "ordered"
+_OF_MAPS = "actions", "fields", "values", "ignore", "unlogged", "hidden", "most_hidden", "text", "used"
+_HINTS = {
+    **dict.fromkeys(("received", "heard", "sent", "messages"), _AS_VARIABLE),
+    **dict.fromkeys(("node", "node_of"), _AS_ARGUMENT),
+    **dict.fromkeys(("nodes", "constants"), "give the constants in the configuration, or with `--set`"),
+    "start": "define that state in the module, and name it after `INIT` in the configuration",
+}
+
+
+class ModuleEvent(NamedTuple):
+    event: Event
+    wanted: Wanted
+    effects: Effects
+
+
+class ModuleEvents:
+    """`actions` has the names of the arguments of each action. The constructor and `read` raise SpecError."""
+
+    def __init__(
+        self, trace: TraceFiles, renaming: Renaming, actions: Mapping[str, Collection[str]], variables: Collection[str]
+    ) -> None:
+        self._trace, self._renaming, self._actions, self._variables = trace, renaming, actions, variables
+        header = trace.header
+        _refuse_other_members(header, Header(), _OF_HEADERS, header.where)
+        for name in sorted(header.complete):
+            _require(name, variables, "the module has no variable", header.where)
+        for name in renaming.hidden:
+            _require(name, actions, "`hidden` in the map file: the module has no action", None)
+
+    def read(self) -> Iterator[ModuleEvent | None]:
+        """Yield the events from the first one. None means that a followed log has no new line yet."""
+        (file,), number = self._trace.files, 0
+        for event in self._trace.stream(file, hold=not self._trace.follow):
+            if event is None:
+                yield None
+                continue
+            if event.seq is not None and event.seq != (number := number + 1):
+                message = f"`seq` is {event.seq} and not {number}, but the log of a module cannot lose lines"
+                raise event.where.error("Q1033", message, "number the lines from 1, or remove `seq`")
+            known = _OF_EVENTS if self._renaming.text is None else (*_OF_EVENTS, "node")  # the name of the file
+            _refuse_other_members(event, Event(event.where), known, event.where)
+            if (renamed := self._renaming.event(event)) is not None:
+                yield self._resolve(renamed)
+        for where in self._trace.starts:
+            raise _meaningless("start", where)
+
+    def _resolve(self, event: Event) -> ModuleEvent:
+        where, action = event.where, event.action
+        if action is not None:
+            _require(action, self._actions, "the module has no action", where)
+        elif event.args:
+            raise where.error("Q1033", "for a module, `args` needs an `action`", "add the name of the action")
+        for name in event.args:
+            _require(name, self._actions[action or ""], f"`{action}` has no parameter or picked value", where)
+        for name, logged in (*event.args.items(), *event.set.items(), *event.present.items()):
+            if part := foreign_part(logged):
+                hint = 'write the name of a model value, such as `"Nil"`' if part == "null" else "write an integer"
+                raise where.error("Q1003", f"`{name}` has `{part}`, which is not a value of TLA+", hint)
+        unchanged = {name: Entries() for name in sorted(self._trace.header.complete)}
+        effects = Effects(unchanged | self._by_variable(event.set, where), self._by_variable(event.present, where))
+        tests = {name: partial(describes, logged) for name, logged in event.args.items()}
+        return ModuleEvent(event, Wanted(action, tests), effects)
+
+    def _by_variable(self, places: Mapping[str, Json], where: TraceLine) -> Entries:
+        found = Entries()
+        for place, logged in places.items():
+            try:
+                variable, *steps = parts(place)
+            except InvalidValue as error:
+                raise where.error("Q1002", str(error), error.hint) from None
+            _require(variable, self._variables, "the module has no variable", where)
+            *outer, last = variable, *(each[1:-1].strip() if each[0] == "[" else each[1:] for each in steps)
+            table = found
+            for key in outer:
+                table = table.setdefault(key, Entries()) if isinstance(table, Entries) else table
+            if not isinstance(table, Entries) or last in table:
+                message = f"`{place}` overlaps an earlier key, which is not supported for a module"
+                raise where.error("Q1033", message, "log only the values at the end of the step")
+            table[last] = logged
+        return found
+
+
+def check_map(renaming: Renaming) -> None:
+    """Raise SpecError (Q1033) if a map file has a part that has no meaning for a module."""
+    _refuse_other_members(renaming, Renaming(), _OF_MAPS, None)
+    if renaming.text is not None and (name := _key_for_nodes(renaming.text)):
+        message = f"`{name}` in the map file has no meaning for a module of TLA+"
+        raise _error("Q1033", message, None, "capture the process as an argument, as in `(?P<self>\\w+)`")
+
+
+def _key_for_nodes(text: TextFormat) -> str | None:
+    if any("node" in each.regex.groupindex or each.event["node"] != "{node}" for each in text.patterns):
+        return "node"
+    return next((name for name in ("file", "prefix", "identity") if getattr(text.nodes, name)), None)
+
+
+def _refuse_other_members(
+    given: Event | Header | Renaming, empty: object, known: Collection[str], where: TraceLine | None
+) -> None:
+    for name in (each.name for each in fields(given)):
+        if name not in known and getattr(given, name) != getattr(empty, name):
+            raise _meaningless(name, where)
+
+
+def _meaningless(member: str, where: TraceLine | None) -> SpecError:
+    message = f"`{member}`{' in the map file' * (where is None)} has no meaning for a module of TLA+"
+    return _error("Q1033", message, where, _HINTS.get(member, "remove it"))
+
+
+def _require(name: str, known: Collection[str], complaint: str, where: TraceLine | None) -> None:
+    if name not in known:
+        listed = ", ".join([*known][:_MOST_LISTED]) + ", …" * (len(known) > _MOST_LISTED)
+        raise _error("Q1002", f"{complaint} `{name}`", where, did_you_mean(name, known) or f"it has {listed or 'none'}")
+
+
+def _error(code: str, message: str, where: TraceLine | None, hint: str) -> SpecError:
+    return SpecError([Diagnostic(code, message, where.span() if where else None, hint)])

@@ -1,0 +1,138 @@
+"""Follows the events of a trace with the runs of a module that fit them, one run for each last state."""
+
+from __future__ import annotations
+
+import time
+from collections import Counter
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from itertools import islice
+from typing import NamedTuple
+
+from quorate.conform.modules.events import ModuleEvent
+from quorate.conform.modules.values import is_equal
+from quorate.conform.read.events import PAUSE
+from quorate.support.budget import Budget
+from quorate.tla.reference.named_steps import NamedSteps, Stop, Wanted, Way
+from quorate.tla.values import State, Value
+
+_SHOWN_STEPS = 5
+
+
+class Run(NamedTuple):
+    """The end of a run: its `state`, the last steps with the states before them, and its numbers of steps."""
+
+    state: State
+    last_steps: tuple[tuple[State, Way], ...] = ()
+    steps: int = 0
+    hidden: int = 0
+
+    def extended(self, way: Way, *, is_hidden: bool = False) -> Run:
+        last_steps = (*self.last_steps[1 - _SHOWN_STEPS :], (self.state, way))
+        return Run(way.after, last_steps, self.steps + 1, self.hidden + is_hidden)
+
+
+class Search(NamedTuple):
+    """What all passes share. Any number of `hidden` steps, or else `most_hidden`, can come before each event."""
+
+    steps: NamedSteps
+    variables: Sequence[str]
+    initial_states: Callable[[], Iterable[State]]
+    hidden: Sequence[str]
+    most_hidden: int | None
+    most_states: int
+    budget: Budget
+
+
+class Pass:
+    """One pass over the events, which keeps at most `width` runs, and adds as many by hidden steps.
+
+    `runs` fit the `accepted` events. If it `is_narrowed`, it has left out some that fit. If it has an `error`, that can
+    hide some. It ends at a `rejected` event, or if it is narrowed and `needs_all` runs.
+    """
+
+    def __init__(self, search: Search, width: int, *, needs_all: bool = False) -> None:
+        self.search, self.width, self._needs_all = search, width, needs_all
+        self.runs: list[Run] = []
+        self.accepted, self.actions = 0, Counter[str]()
+        self.rejected: ModuleEvent | None = None
+        self.error: Stop | None = None
+        self.is_narrowed = self.is_finished = False
+
+    def follow(self, events: Iterable[ModuleEvent | None], progress: Callable[[int], None]) -> None:
+        """Raises SpecError, and Stopped."""
+        for event in events:
+            self.search.budget.check_time()
+            progress(self.accepted)
+            if event is None:
+                time.sleep(PAUSE)
+                continue
+            if self.is_narrowed and self._needs_all:
+                return
+            following = (after for run in self.starts() for after in self._after(run, event))
+            if not (runs := [*self._at_most(self.width, _distinct(following, self._known()))]):
+                self.rejected = event
+                return
+            self.runs, self.accepted = runs, self.accepted + 1
+            self.actions.update(filter(None, [event.wanted.action]))
+        self.is_finished = True
+
+    def starts(self) -> Iterator[Run]:
+        """Yield the runs from which the next event can be a step. Those with fewer hidden steps come first."""
+        search, known, level = self.search, self._known(), list[Run]()
+        runs = self.runs or self._at_most(search.most_states, map(Run, search.initial_states()))
+        for run in _distinct(runs, known):
+            level.append(run)
+            yield run
+        yield from self._at_most(self.width, self._after_hidden(level, known))
+
+    def _after_hidden(self, level: list[Run], known: _Known) -> Iterator[Run]:
+        depth = 0
+        while level and self.search.hidden and depth != self.search.most_hidden:
+            ways = ((run, way) for run in level for name in self.search.hidden for way in self._ways(run, Wanted(name)))
+            level, depth = [], depth + 1
+            for each in _distinct((run.extended(way, is_hidden=True) for run, way in ways), known):
+                level.append(each)
+                yield each
+
+    def _after(self, run: Run, event: ModuleEvent) -> Iterator[Run]:
+        """Yield the continuations of a run that fit an event. One without an action needs no step."""
+        if event.wanted.action is None and not any(event.effects.differences(run.state, run.state)):
+            yield run
+        for way in self._ways(run, event.wanted):
+            if not any(event.effects.differences(run.state, way.after)):
+                yield run.extended(way)
+
+    def _ways(self, run: Run, wanted: Wanted) -> Iterator[Way]:
+        self.search.budget.check_time()
+        return self.search.steps.ways(run.state, wanted, self._note)
+
+    def _note(self, stop: Stop) -> None:
+        if not stop.is_certain:
+            self.error = self.error or stop
+
+    def _at_most(self, count: int, runs: Iterator[Run]) -> Iterator[Run]:
+        yield from islice(runs, count)
+        if next(runs, None) is not None:
+            self.is_narrowed = True
+
+    def _known(self) -> _Known:
+        return _Known(self.search.variables)
+
+
+class _Known:
+    """A set of states, which tells 1 from TRUE."""
+
+    def __init__(self, variables: Sequence[str]) -> None:
+        self._variables, self._rows = variables, dict[tuple[Value, ...], list[tuple[Value, ...]]]()
+
+    def add(self, state: State) -> bool:
+        """Return whether it is new."""
+        row = tuple(state[name] for name in self._variables)
+        similar = self._rows.setdefault(row, [])
+        if is_new := not any(is_equal(row, each) for each in similar):
+            similar.append(row)
+        return is_new
+
+
+def _distinct(runs: Iterable[Run], known: _Known) -> Iterator[Run]:
+    return (each for each in runs if known.add(each.state))
