@@ -311,6 +311,9 @@ A, B = ModelValue("a"), ModelValue("b")
         ((A, B), [["a", "b"], {"2": "b", "1": "a"}], [["b", "a"], {"1": "a"}]),
         (Function({0: A}), [{"0": "a"}, [{"key": 0, "value": "a"}]], [["a"], {"0": "a", "1": "a"}]),
         (Function({(A, 1): 2}), [{"a,1": 2}, {"<<a, 1>>": 2}, [{"key": ["a", 1], "value": 2}]], [{"a": 2}]),
+        (Function({frozenset({A, B}): 2}), [{"{b, a}": 2}], [{"{a}": 2}, {"{a, b": 2}]),
+        (Function({Function({"at": Function({A: -1})}): 2}), [{"[at |-> (a :> -1)]": 2}], [{"[at |-> (a :> 1)]": 2}]),
+        (Function({"1": 1, "x y": 2, "": 3}), [{"1": 1, '"x y"': 2, "": 3}], [{"01": 1, "x y": 2, "": 3}]),
         (frozenset({Function({frozenset({A}): 2})}), [[[{"key": ["a"], "value": 2}]]], [[[]]]),
     ],
 )

@@ -6,7 +6,7 @@ import json
 from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 
-from quorate.conform.modules.values import describes, is_equal, keys_for, paired
+from quorate.conform.modules.values import describes, is_equal, keys_for
 from quorate.conform.read.events import Json
 from quorate.tla.clauses import path_text
 from quorate.tla.values import Function, Order, State, Value, entries
@@ -49,15 +49,16 @@ class Difference(NamedTuple):
         return f"the step {new}, but the trace leaves it {old}"
 
     def _first_inner(self) -> Difference | None:
-        """Return the first entry that differs, if the trace gives a function with the right keys."""
+        """Return the first entry that differs among those that the trace and the step both have."""
         value, logged = self.value, self.logged
         if isinstance(value, tuple) and isinstance(logged, list):
             logged = {str(position): item for position, item in enumerate(logged, 1)}
         if not isinstance(value, tuple | Function) or not isinstance(logged, dict):
             return None
-        items = paired(logged, table := entries(value)) or {}
-        inner = (Difference(self.variable, (*self.keys, key), table[key], item) for key, item in items.items())
-        return next((each for each in inner if not describes(each.logged, table[each.keys[-1]])), None)
+        table = entries(value)
+        items = ((key, item) for text, item in logged.items() for key in keys_for(text, table))
+        wrong = ((key, item) for key, item in items if not describes(item, table[key]))
+        return next((Difference(self.variable, (*self.keys, key), table[key], item) for key, item in wrong), None)
 
 
 class Effects(NamedTuple):

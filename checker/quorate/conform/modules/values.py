@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import json
 from collections import defaultdict
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from functools import lru_cache
 
+from quorate.conform.modules.keys import key_as_json
 from quorate.conform.read.events import Json
 from quorate.tla.values import Function, ModelValue, Value, entries, is_same
 
@@ -25,8 +26,7 @@ def describes(logged: Json, value: Value) -> bool:
         case frozenset():
             return isinstance(logged, list) and _describes_elements(logged, value)
     if isinstance(logged, dict):
-        items = paired(logged, table := entries(value))
-        return items is not None and all(describes(item, table[key]) for key, item in items.items())
+        return _describes_entries(logged, entries(value))
     if not isinstance(logged, list) or len(logged) != len(value):
         return False
     if isinstance(value, tuple) and all(map(describes, logged, value)):
@@ -35,21 +35,26 @@ def describes(logged: Json, value: Value) -> bool:
     return _describes_elements(logged, pairs)
 
 
-def paired(logged: Mapping[str, Json], table: Mapping[Value, Value]) -> dict[Value, Json] | None:
-    """Return the members of an object by the keys of a function, or None if they have other keys."""
-    keys = {text: key for key in table for text in key_texts(key) if text in logged}
-    items = {key: logged[text] for text, key in keys.items()}
-    return items if len(logged) == len(items) == len(table) else None
+def _describes_entries(logged: Mapping[str, Json], table: Mapping[Value, Value]) -> bool:
+    """Whether each member describes an entry, and each entry has a member."""
+    if len(logged) != len(table):
+        return False
+    if logged.keys() == table.keys():
+        return all(describes(item, table[name]) for name, item in logged.items())
+    similar, missing = _by_atoms(table), {*table}
+    for text, item in logged.items():
+        keys = keys_for(text, similar[_atoms_of_json(key_as_json(text))]) or keys_for(text, table)
+        if not (found := [key for key in keys if describes(item, table[key])]):
+            return False
+        missing.difference_update(found)
+    return not missing
 
 
 def _describes_elements(logged: Sequence[Json], elements: Collection[Value]) -> bool:
     """Whether each item describes an element, and each element has an item."""
     if len(logged) < len(elements):
         return False
-    similar: dict[frozenset[object], list[Value]] = defaultdict(list)
-    for each in elements:
-        similar[_atoms_of_value(each)].append(each)
-    missing = {*elements}
+    similar, missing = _by_atoms(elements), {*elements}
     for item in logged:
         found = [each for each in similar[_atoms_of_json(item)] if describes(item, each)]
         if not (found := found or [each for each in elements if describes(item, each)]):
@@ -58,9 +63,17 @@ def _describes_elements(logged: Sequence[Json], elements: Collection[Value]) -> 
     return all(any(describes(item, each) for item in logged) for each in missing)
 
 
+def _by_atoms(values: Iterable[Value]) -> dict[frozenset[object], list[Value]]:
+    """Return an index that finds the likely ones among many values for some JSON."""
+    similar = defaultdict(list)
+    for each in values:
+        similar[_atoms_of_value(each)].append(each)
+    return similar
+
+
 @lru_cache(1 << 16)
 def _atoms_of_value(value: Value) -> frozenset[object]:
-    """Return the atoms of a value without its keys. They find the likely element of a large set for an item."""
+    """Return the atoms of a value without its keys."""
     if not isinstance(value, frozenset | tuple | Function):
         return frozenset({value.name if isinstance(value, ModelValue) else value})
     return frozenset().union(*map(_atoms_of_value, value.values() if isinstance(value, Function) else value))
@@ -72,24 +85,10 @@ def _atoms_of_json(logged: Json) -> frozenset[object]:
     return frozenset().union(*map(_atoms_of_json, logged.values() if isinstance(logged, dict) else logged))
 
 
-def key_texts(key: Value) -> tuple[str, ...]:
-    """Return the ways to write a key as the name of a member, or between brackets."""
-    match key:
-        case bool():
-            return str(key).lower(), str(key).upper()
-        case int() | ModelValue():
-            return (str(key),)
-        case str():
-            return key, f'"{key}"'
-        case tuple() if all(items := [key_texts(each) for each in key]):
-            plain, quoted = ([each[side] for each in items] for side in (0, -1))
-            lists = [comma.join(each) for each in (plain, quoted) for comma in (",", ", ")]
-            return (*lists, *(f"<<{each}>>" for each in lists))
-    return ()
-
-
-def keys_for(text: str, table: Mapping[Value, Value]) -> list[Value]:
-    return [key for key in table if text in key_texts(key)]
+def keys_for(text: str, keys: Iterable[Value]) -> list[Value]:
+    """Return the keys that the name of a member, or the text between brackets, can stand for."""
+    logged = key_as_json(text)
+    return [key for key in keys if key == text or describes(logged, key)]
 
 
 def is_equal(first: Value, second: Value) -> bool:
