@@ -267,6 +267,7 @@ def test_an_action_is_found_wherever_a_step_passes_it(of_x, body, allowed, forbi
         ),
         ("Up == x' = x - 1\nNext == Up", {"map_file": "hidden = ['Up']", "options": "--max-states 20"}, "most_hidden"),
         ("Next == x' = 2\nSpec == Init /\\ [][Next]_x /\\ [](x < 2)", {"config": "SPECIFICATION Spec"}, "may forbid"),
+        ("Next == x' = 1\nSpec == Init /\\ [][Next]_<<>>", {"config": "SPECIFICATION Spec"}, "which is then free"),
     ],
 )
 def test_a_doubt_gives_no_verdict(of_x, body, more, reason):

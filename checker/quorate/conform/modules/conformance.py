@@ -184,6 +184,8 @@ def _doubt(last: Pass, module: LoadedModule) -> str:
         return f"more than {last.width:,} states fit the events; log more, {bound}or raise `--max-states`"
     if last.error is not None and (error := last.error.error):
         return f"a step cannot be evaluated at {(error.span or last.error.term.span).place}: {error.message}"
+    for name in module.model.outside_subscript():
+        return f"an event is rejected, but the subscript of `[][Next]_vars` seems to lack `{name}`, which is then free"
     for span in module.reference.ties:
         return f"an event is rejected, but it may fit another result of the choice at {span.place}"
     return ""

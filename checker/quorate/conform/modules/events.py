@@ -48,7 +48,7 @@ class ModuleEvents:
         for name in sorted(header.complete):
             _require(name, variables, "the module has no variable", header.where)
         for name in renaming.hidden:
-            _require(name, actions, "`hidden` in the map file: the module has no action", None)
+            _require(name, actions, "`hidden` in the map file: the next-state relation has no action", None)
 
     def read(self) -> Iterator[ModuleEvent | None]:
         """Yield the events from the first one. None means that a followed log has no new line yet."""
@@ -70,7 +70,7 @@ class ModuleEvents:
     def _resolve(self, event: Event) -> ModuleEvent:
         where, action = event.where, event.action
         if action is not None:
-            _require(action, self._actions, "the module has no action", where)
+            _require(action, self._actions, "the next-state relation has no action", where)
         elif event.args:
             raise where.error("Q1033", "for a module, `args` needs an `action`", "add the name of the action")
         for name in event.args:
