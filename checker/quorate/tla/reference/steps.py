@@ -92,7 +92,7 @@ def _guard(m: Machine, t: Term) -> Step:
 
 
 def _call(m: Machine, t: Term) -> Step:
-    if t.kind == "definition" and (t.detail.scope.module.in_library or _is_precomputed(m, t)):
+    if t.kind == "definition" and (t.detail.scope.module.is_in_java or _is_precomputed(m, t)):
         return _guard(m, t)
     enter = entry(m, t)
 

@@ -113,6 +113,7 @@ class Definition:
     is_entry: bool = False
     is_list: bool = False
     is_variable: bool = False
+    is_in_java: bool = False
     known_facts: Facts | None = field(default=None, repr=False)
 
     @cached_property

@@ -375,8 +375,8 @@ class Model(Reader):
             binders = {each: Binder(each) for each in names}
             inner = scope.inner(binders)
             is_list = body.type in ("conj_list", "disj_list")
-            parameters = (*binders.values(),)
-            return Definition(name, parameters, lambda: self.expr(body, inner), span, local, is_list=is_list)
+            parameters, read = (*binders.values(),), lambda: self.expr(body, inner)
+            return Definition(name, parameters, read, span, local, is_list=is_list, is_in_java=scope.module.is_in_java)
         return self._function(name, node, scope)
 
     def _function(self, name: str, node: Node, scope: Scope) -> Definition:

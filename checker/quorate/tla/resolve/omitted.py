@@ -1,6 +1,7 @@
 """The operators that TLC's library has, and `library/` lacks. They cannot be used, but can clash with other names."""
 
 _NAMES = {
+    "Apalache": "Gen Guess",
     "BagsExt": "MapThenFoldBag",
     "Bitwise": "And Or Xor Not NotR",
     "CSV": "CSVWrite CSVWriteRecord CSVRead CSVRecords",

@@ -73,9 +73,10 @@ _HOMES = {
 }
 _WITHOUT_BASES = frozenset({
     "Naturals", "Sequences", "TLAPS", "Randomization", "Json", "CSV", "SVG", "GraphViz", "Toolbox", "HTML", "IOUtils",
+    "Apalache",
 })  # fmt: skip
 """TLC's copies of these modules extend nothing, unlike those of the library."""
-_PARTLY_KNOWN = ("Theorems", "Induction", "Apalache")
+_PARTLY_KNOWN = ("Theorems", "Induction")
 """The library lacks the names of the modules that end like this, and their bases depend on their version."""
 _ANYTHING = dict.fromkeys(_HOMES, _ANY_ARITY)
 
