@@ -58,6 +58,23 @@ _TABLES = {
         TLCCache(1 + 1, {1}) ==> 2
         TLCNoOp(3) ==> 3
     """,
+    "Apalache": rf"""
+        <<1 := 1, 1 := 2, Skolem(\E n \in 1..2 : n > 1), ConstCardinality(1 > 2)>> ==> <<TRUE, FALSE, TRUE, FALSE>>
+        Expand(SUBSET {{1}}) ==> {{{{}}, {{1}}}}
+        SetAsFun({{<<7, 1>>, <<5, 2>>}}) ==> {_BAG}
+        SetAsFun({{<<7, 3>>, <<7, 1>>, <<5, 2>>}}) ==> {_BAG}
+        MkSeq(3, LAMBDA i : i * i) ==> <<1, 4, 9>>
+        FunAsSeq([i \in 1..3 |-> 2 * i], 2, 3) ==> <<2, 4>>
+        ApaFoldSet({_DIGITS}, 9, {{2, 1}}) ==> 912
+        ApaFoldSeqLeft({_DIGITS}, 9, <<2, 1>>) ==> 921
+        <<Repeat({_DIGITS}, 3, 9), Repeat({_DIGITS}, 0, 9)>> ==> <<9123, 9>>
+    """,
+    "Variants": r"""
+        VariantTag(Variant("Nil", UNIT)) ==> "Nil"
+        VariantGetUnsafe("Ask", Variant("Ask", 3)) ==> 3
+        <<VariantGetOrElse("Ask", Variant("Ask", 3), 0), VariantGetOrElse("Ask", Variant("Say", 3), 0)>> ==> <<3, 0>>
+        VariantFilter("Ask", {Variant("Ask", 3), Variant("Say", 4)}) ==> {3}
+    """,
     "Bags": rf"""
         BagCardinality(EmptyBag) ==> 0
         BagCardinality({_BAG}) ==> 3

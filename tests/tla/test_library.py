@@ -9,6 +9,7 @@ from pathlib import Path
 
 import pytest
 from quorate.export.tla import Exported
+from quorate.tla.modules import OF_APALACHE
 
 from tests.export.tlc import needs_tlc, tlc
 from tests.tla.evaluating import evaluator, write_module
@@ -54,7 +55,7 @@ def test_each_operator_has_an_example() -> None:
 @pytest.mark.skipif(not COMMUNITY_MODULES, reason="COMMUNITY_MODULES does not name a jar of the community modules")
 def test_tlc_gives_each_example_its_value(tmp_path: Path) -> None:
     lines = ["---- MODULE All ----", "EXTENDS TLC"]
-    for module in MODULES:
+    for module in sorted({*MODULES} - OF_APALACHE):
         body, numbers = definitions(module)
         write_module(tmp_path, f"Of{module}", body)
         lines.append(f"In{module} == INSTANCE Of{module}")

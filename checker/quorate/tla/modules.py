@@ -29,6 +29,8 @@ from quorate.tla.precedence import conflict, misread_prefix
 _STANDARD = frozenset({"Naturals", "Integers", "Sequences", "FiniteSets", "TLC", "TLAPS"})
 """TLC does not use the definitions in a user's copy of these modules."""
 _PARTLY_BUILT_IN = frozenset({"Reals", "Bags", "TLCExt"})
+OF_APALACHE = frozenset({"Apalache", "Variants"})
+"""TLC has neither a copy of these modules of the library nor Java code for them, so a user's copy is used as it is."""
 _ONLY_IN_JAVA = frozenset({
     "AnySet", "CSV", "Combinatorics", "GraphViz", "Json", "Randomization", "SVG", "Statistics", "TLCEval", "TLCGetSet",
     "TransitiveClosure", "VectorClocks", "_JsonTrace", "_Possible", "_TLCTrace",
@@ -40,7 +42,7 @@ _WITHOUT_OPERATORS = {
     **dict.fromkeys(("Naturals", "Reals", "Sequences", "TLAPS"), "Integers"),
     **dict.fromkeys(("NaturalsInduction", "WellFoundedInduction"), "Integers"),
     **dict.fromkeys(("Randomization", "Json", "CSV", "SVG", "GraphViz", "Toolbox"), "Integers"),
-    **dict.fromkeys(("Statistics", "ShiViz", "HTML", "Apalache"), "Integers"),
+    **dict.fromkeys(("Statistics", "ShiViz", "HTML"), "Integers"),
     **dict.fromkeys(("FiniteSetTheorems", "FunctionTheorems"), "Functions, FiniteSets"),
     **{f"{base}Theorems": base for base in ("FiniteSetsExt", "SequencesExt", "Bags")},
     "FoldsTheorems": "Folds, FiniteSets",
@@ -71,6 +73,11 @@ class Module:
     @property
     def is_nested(self) -> bool:
         return self.node.parent is not None and self.node.parent.type == "module"
+
+    @property
+    def is_in_java(self) -> bool:
+        """Whether it is one of TLC's library, whose operators only compute values. No action looks into them."""
+        return self.in_library and self.name not in OF_APALACHE
 
     def contains(self, span: Span) -> bool:
         span = span_in_code(span)
@@ -152,8 +159,8 @@ class Modules:
         return None
 
     def _has_java(self, name: str) -> bool:
-        places = [_in_library(name), *(each / f"{name}.class" for each in self._directories)]
-        return name in _ONLY_IN_JAVA or any(each.is_file() for each in places)
+        has_class = any((each / f"{name}.class").is_file() for each in self._directories)
+        return has_class or name in _ONLY_IN_JAVA or _is_in_library_of_tlc(name)
 
     def bases(self, module: Module) -> frozenset[Module]:
         """A module of the user, and those that it extends."""
@@ -208,7 +215,7 @@ class Modules:
     def has_unknown_operators(self) -> bool:
         """Whether a module of the library has operators whose names Quorate does not know."""
         names = (name for name, module in self.by_name.items() if module.in_library)
-        return any(name == "Apalache" or name.endswith(("Theorems", "Induction")) for name in names)
+        return any(name.endswith(("Theorems", "Induction")) for name in names)
 
     def _find(self, name: str, span: Span) -> tuple[Source, bool]:
         for directory in () if name in _STANDARD else self._directories:
@@ -217,15 +224,14 @@ class Modules:
                     message = f"TLC uses only some definitions of `{directory / name}.tla`"
                     raise Unsupported(message, span, "rename your module, or remove it to get the standard one")
                 return read(str(directory / f"{name}.tla")), False
-        own = _in_library(name)
         if starts := module_starts(self.root.text.source, name):
-            if starts[1:] or own.is_file() or name in _WITHOUT_OPERATORS:
+            if starts[1:] or _is_in_library_of_tlc(name) or name in _WITHOUT_OPERATORS:
                 message = f"the module `{name}` in `{self.root.text.source.name}` is not the only one of that name"
                 raise Unsupported(message, span, "rename it, because TLC can take the other")
             return self.root.text.source, False
         if name in _WITHOUT_OPERATORS:
             return Source(name, f"---- MODULE {name} ----\nEXTENDS {_WITHOUT_OPERATORS[name]}\n===="), True
-        if own.is_file():
+        if (own := _in_library(name)).is_file():
             return Source(f"{name}.tla", own.read_text(encoding="utf-8")), True
         raise MissingModule(name, span)
 
@@ -255,6 +261,10 @@ def parse_reading(reading: Reading) -> Module:
 
 def _in_library(name: str) -> Traversable:
     return files(__package__) / "library" / f"{name}.tla"
+
+
+def _is_in_library_of_tlc(name: str) -> bool:
+    return name not in OF_APALACHE and _in_library(name).is_file()
 
 
 def _extended(module: Module) -> list[Node]:
