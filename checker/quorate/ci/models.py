@@ -12,7 +12,7 @@ from typing import Any
 
 from quorate.ci.settings import ModuleTable, ProjectSettings, find_settings
 from quorate.ci.spec_files import shown_path
-from quorate.source import INSTANCE_OF_MODULES, Diagnostic, Severity, SpecError, did_you_mean
+from quorate.source import INSTANCE_OF_MODULES, Diagnostic, Severity, SpecError, did_you_mean, is_module
 from quorate.support.frozen import frozen
 from quorate.tla.proofs.saved import extended_modules, is_proof_of, is_saved_proof, with_saved_options
 from quorate.tla.request import ModuleChoice, Request
@@ -70,7 +70,8 @@ def _named(models: Sequence[ProjectModel]) -> Iterator[ProjectModel]:
     for model, name in zip(models, names, strict=True):
         request = model.request
         if Counter(names)[name] > 1:
-            name = os.path.splitext(os.path.relpath(request.config_path, Path(request.path).parent))[0]
+            file = os.path.relpath(request.config_path, Path(request.path).parent)
+            name = file if is_module(file) else os.path.splitext(file)[0]
         yield replace(model, request=replace(request, instance=name))
 
 

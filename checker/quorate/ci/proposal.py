@@ -19,8 +19,10 @@ from quorate.ci.scripts import scripted_modules
 from quorate.ci.spec_files import configurations_in, files_in, modules_with_configuration
 from quorate.source import SpecError, is_module
 from quorate.tla.configuration import Configuration
+from quorate.tla.embedded import is_recorded_run
 from quorate.tla.errors import MissingModule
 from quorate.tla.loading import deep_calls, read_configuration, read_model
+from quorate.tla.modules import OF_APALACHE
 from quorate.tla.request import Request
 from quorate.tla.resolve.model import Model
 from quorate.tla.values import Order
@@ -50,7 +52,8 @@ class Proposal:
         self.tables: list[str] = []
         self.strays: list[str] = []
         scripted = scripted_modules(self.scripts, self._modules, directory)
-        for config in map(Path, configurations_in([directory]) if self._modules else ()):
+        configs = (*configurations_in([directory]), *modules_with_configuration([directory])) if self._modules else ()
+        for config in map(Path, configs):
             named = scripted.get(os.path.abspath(config), ())
             requests = {f" with {self._relative(module)}": self._fitting(module, config) for module in named}
             for partner, request in (requests or {"": self._request_for(config)}).items():
@@ -58,10 +61,11 @@ class Proposal:
                     self.tables.append("\n".join(self._lines(request)) + "\n")
                 else:
                     self.strays.append(self._relative(config) + partner)
-        self.strays += map(self._relative, modules_with_configuration([directory]))
 
     def _request_for(self, config: Path) -> Request | None:
         """The module of the same name, or without one the near module whose name begins most like it. It must fit."""
+        if is_module(config) and is_recorded_run(config):
+            return None
         if (own := config.with_suffix(".tla")).is_file():
             return self._fitting(own, config)
         home = Path(os.path.abspath(config)).parent
@@ -82,16 +86,26 @@ class Proposal:
                 for word in filter(None, (found.specification, found.init, *found.invariants, *found.properties)):
                     model.named(word)
         except MissingModule as error:
-            homes = [str(each.parent) for each in self._modules if each.stem == error.name]
-            nearest = max(homes, key=lambda each: _common_start(each, str(module)), default=None)
+            nearest = self._nearest_home(error.name, module)
             return None if nearest in (None, *libraries) else self._fitting(module, config, (*libraries, str(nearest)))
         except SpecError:
             return None
+        for name in sorted(OF_APALACHE & modules.by_name.keys()):  # the project's copy can be of another version
+            if modules.by_name[name].in_library and (home := self._nearest_home(name, module)) not in (
+                None,
+                *libraries,
+            ):
+                return self._fitting(module, config, (*libraries, str(home)))
         return request
+
+    def _nearest_home(self, name: str, user: Path) -> str | None:
+        """Return the directory with a module of this name that is nearest to the module that uses it."""
+        homes = [str(each.parent) for each in self._modules if each.stem == name]
+        return max(homes, key=lambda each: _common_start(each, str(user)), default=None)
 
     def _lines(self, request: Request) -> Iterator[str]:
         yield from (f"[[{self._heading}]]", f"path = {_toml(self._relative(request.path))}")
-        if request.config_path != Path(request.path).with_suffix(".cfg"):
+        if request.config_path != Request(request.path).config_path:
             yield f"configs = {_toml([self._relative(request.config_path)])}"
         if request.libraries:
             yield f"libraries = {_toml([*map(self._relative, request.libraries)])}"

@@ -17,7 +17,6 @@ _DECLARATION = re.compile(
     r"^(?:(?i:spec)|role|action|invariant|instance)[^\S\n]+\w+(?:[^\S\n]+extends .*|[^\S\n]*)$", re.M
 )
 _RPM = re.compile(r"^%(?:description|package)\b", re.M)
-_CONFIGURATION_HEADER = re.compile(r"^-{4,}[^\S\n]*CONFIG\b", re.M)
 _SKIPPED = ("node_modules", "__pycache__", "venv")
 
 
@@ -47,11 +46,13 @@ def configurations_in(directories: Iterable[Path]) -> list[str]:
 
 def modules_with_configuration(directories: Iterable[Path]) -> list[str]:
     """Return the modules whose file also has a configuration, which TLC reads with `-config M.tla`."""
+    from quorate.tla.embedded import has_configuration
+
     files = {shown_path(file) for directory in directories for file in files_in(directory) if is_module(file)}
     found = []
     for file in sorted(files):
         with suppress(SpecError):
-            if os.path.isfile(file) and _CONFIGURATION_HEADER.search(start_of(file)):
+            if os.path.isfile(file) and has_configuration(Source(file, start_of(file))):
                 found.append(file)
     return found
 

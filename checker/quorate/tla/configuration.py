@@ -1,4 +1,4 @@
-"""The configuration file of TLC."""
+"""The configuration of TLC, in a file of its own or in that of a module."""
 
 from __future__ import annotations
 
@@ -9,10 +9,12 @@ from dataclasses import dataclass, field
 from difflib import get_close_matches
 from itertools import accumulate
 
-from quorate.source import Source, Span, did_you_mean
+from quorate.source import Source, Span, did_you_mean, is_module
 from quorate.support.frozen import frozen
+from quorate.tla.embedded import extract_configuration
 from quorate.tla.errors import BadConfiguration, BadModule, Unsupported
 from quorate.tla.lexical import Places, separated
+from quorate.tla.parsing import name_of_infix
 from quorate.tla.values import ModelValue, Order, Value, mixes_kinds
 
 
@@ -22,6 +24,11 @@ class Word:
 
     text: str
     span: Span
+
+    @property
+    def written(self) -> str:
+        """Its text, but for an infix operator its symbol."""
+        return self.span.text if self.text.startswith("\\") else self.text
 
 
 @frozen
@@ -74,6 +81,9 @@ _LISTS = {
 }  # fmt: skip
 _SECTIONS = frozenset({*_SINGLE, *_LISTS, "CONSTANT", "CONSTANTS", "CHECK_DEADLOCK", "_POSSIBLE"})
 _TOKEN = re.compile(r'"(?:[^"\\\n]|\\.)*"|<-|ACTION-CONSTRAINTS?|-?\w+(?:!\w+)*|\S')
+_INFIX = r"\\[a-z]+|(?:(?!<-)[-+*/\\<>=|&%#$?!^@:~.])+"
+_SYNONYMS = ("<=", "=<", ">=", "\\circ")
+"""In a configuration, TLC knows these only as `\\leq`, `\\geq` and `\\o`, and `(+)` only as `\\oplus`."""
 _NAME = r"\w*[A-Za-z][\w!]*"
 _DEEPEST = 20
 _DISTINCTIVE = ("SPECIFICATION", "CONSTANTS", "INVARIANTS", "CHECK_DEADLOCK", "ACTION_CONSTRAINTS", "POSTCONDITIONS")
@@ -142,8 +152,9 @@ def _override(found: Configuration, name: str, reader: _Reader) -> None:
 
 class _Reader:
     def __init__(self, source: Source) -> None:
-        text = separated(source)
+        text = extract_configuration(source) if is_module(source.name) else separated(source)
         places, self.source, self.code = Places(text.source), text.source, text.code
+        self._places = places
         self.words = [Word(each[0], places.span(*each.span())) for each in _TOKEN.finditer(self.code)][::-1]
         self._end = places.span(len(self.code.rstrip()), len(self.code.rstrip()))
 
@@ -172,7 +183,7 @@ class _Reader:
             raise BadConfiguration(f"`{head.text}` is not a keyword of a configuration", head.span, hint)
 
     def setting(self) -> Setting:
-        name, module = self._name(), None
+        name, module = self._operator(r"\s*<-"), None
         if self.words and self.words[-1].text == "(":
             hint = f"define the operator in the module with `CASE`, and write `{name.text} <- Name`"
             raise Unsupported(f"a table of values for `{name.text}` is not supported", self.words[-1].span, hint)
@@ -183,7 +194,7 @@ class _Reader:
         if sign.text == "=" or (self.words and self.words[-1].text in ("TRUE", "FALSE")):
             words: list[str] = []
             return Setting(name, module, self._value(_DEEPEST, words), None, (*words,))
-        return Setting(name, module, None, self._name())
+        return Setting(name, module, None, self._operator(r"\s|\Z"))
 
     def _value(self, depth: int, words: list[str]) -> Value:
         """Reads a value, and adds its `words` to the list."""
@@ -212,6 +223,18 @@ class _Reader:
 
     def _skip(self, text: str) -> bool:
         return bool(self.words and self.words[-1].text == text and self.words.pop())
+
+    def _operator(self, following: str) -> Word:
+        """Take a name, or the symbol of an infix operator if this pattern follows it."""
+        first = self.words[-1].span if self.words else self._end
+        start = self._places.offset(first.line, first.column)
+        written = re.compile(rf"(?:{_INFIX})(?={following})").match(self.code, start)
+        if not written or written[0] in _SYNONYMS or not (name := name_of_infix(written[0])):
+            return self._name()
+        span = self._places.span(*written.span())
+        while self.words and self.words[-1].span.line == span.line and self.words[-1].span.column < span.end_column:
+            self.words.pop()
+        return Word(name, span)
 
     def _name(self) -> Word:
         return self._take(_NAME, "a name")

@@ -22,6 +22,14 @@ def parse_code(code: str) -> Node:
     return tree.root_node
 
 
+def name_of_infix(text: str) -> str | None:
+    """Return the name under which scopes have an infix operator. None if the text is not the symbol of one."""
+    tree = parse_code(f"---- MODULE M ----\na {text} b == 0\n====")
+    units = [] if tree.has_error else tree.named_children[0].named_children
+    name = units[3].child_by_field_name("name") if len(units) == 5 else None
+    return f"\\{name.named_children[0].type}" if name and name.type == "infix_op_symbol" else None
+
+
 @cache
 def _parser() -> Parser:
     with warnings.catch_warnings():

@@ -1,0 +1,58 @@
+"""Finds the configuration in the file of a module. TLC reads it with `-config M.tla`."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+
+from quorate.source import Source, Span, SpecError
+from quorate.tla.errors import BadConfiguration
+from quorate.tla.lexical import Places, Text, read, separated
+
+_HEADER = re.compile(r"^[^\S\n]*-{4,}[^\S\n]*CONFIG[^\S\n]+\w+[^\S\n]*-{4,}.*", re.M)
+"""A line that is meant to begin a configuration, even if TLC does not see it."""
+_FOOTER = re.compile(r"^====|\Z", re.M)
+_RECORDED_RUN = re.compile(r".+_TTrace_\d+")
+"""The name of the module that TLC writes for a counterexample. It is not a model."""
+
+
+def has_configuration(source: Source) -> bool:
+    return bool(_HEADER.search(source.text))
+
+
+def is_own_configuration(module: Path) -> bool:
+    """Whether the file of a module is its default configuration: it has one, and there is no `.cfg` of its name."""
+    if module.with_suffix(".cfg").exists() or not module.is_file() or is_recorded_run(module):
+        return False
+    try:
+        return has_configuration(read(str(module)))
+    except SpecError:  # loading the module reports it
+        return False
+
+
+def is_recorded_run(module: Path) -> bool:
+    return bool(_RECORDED_RUN.fullmatch(module.stem))
+
+
+def extract_configuration(source: Source) -> Text:
+    """Return the whole file, with only its configuration as code. Raises a Refusal."""
+    text, start = source.text, _find_start(source)
+    footer = _FOOTER.search(text, start)
+    assert footer
+    lines_before = text.count("\n", 0, start)
+    section = separated(Source(source.name, "\n" * lines_before + text[start : footer.start()]))
+    whole = Source(source.name, text[:start] + section.source.text[lines_before:] + text[footer.start() :])
+    return Text(whole, re.sub(r"[^\n]", " ", text[:start]) + section.code[lines_before:], ())
+
+
+def _find_start(source: Source) -> int:
+    """Return the offset after the header. Without the exact header, TLC silently takes an empty configuration."""
+    name = Path(source.name).stem
+    if header := re.search(rf"^-{{4,}}[ \t]*CONFIG[ \t]+{re.escape(name)}[ \t]*-{{4,}}(?:\n|\Z)", source.text, re.M):
+        return header.end()
+    wanted = f"the line `---- CONFIG {name} ----`"
+    if other := _HEADER.search(source.text):
+        hint = f"write {wanted}, with no blanks before or after it"
+        raise BadConfiguration("TLC does not read this configuration", Places(source).span(*other.span()), hint)
+    hint = f"name a `.cfg` file, or add {wanted} and the configuration after the module"
+    raise BadConfiguration(f"`{source.name}` has no configuration", Span(source, 1, 1, 1, 1), hint)
