@@ -119,9 +119,24 @@ def test_ci_names_the_configurations_beside_a_listed_module(paths: str, project:
 
 @pytest.mark.slow
 @pytest.mark.compiler
-def test_a_configuration_within_a_module_is_named(project: None, capfd) -> None:
-    Path("tla/Mug.tla").write_text(f"{CUP.replace('Cup', 'Mug')}\n---- CONFIG Mug ----\n{ONE_LINE}\n====\n")
+@pytest.mark.parametrize("has_settings", [False, True])
+def test_a_configuration_within_a_module_is_checked(has_settings: bool, project: None, capfd) -> None:
+    for name in ("Mug", "Mug_TTrace_17"):
+        Path(f"tla/{name}.tla").write_text(f"{CUP.replace('Cup', name)}---- CONFIG {name} ----\n{ONE_LINE}\n====\n")
+    assert not has_settings or run(["init"]) == 0
+    assert run(["ci", "--jobs", "1"]) == 1
+    output = capfd.readouterr()
+    assert "NoSpill is violated after 3 steps (Mug, instance model" in output.out and "TTrace" not in output.out
+    assert "tla/Cup_wrong.cfg, tla/Mug_TTrace_17.tla;" in output.err
+
+
+@pytest.mark.slow
+@pytest.mark.compiler
+def test_a_module_can_have_a_configuration_within_and_one_beside_it(project: None, capfd) -> None:
+    Path("tla/Cup_big.cfg").unlink()
+    Path("tla/Cup.tla").write_text(f"{CUP}---- CONFIG Cup ----\n{ONE_LINE}\n")
+    assert run(["ci", "--jobs", "1"]) == 0
+    assert "tla/Cup_wrong.cfg, tla/Cup.tla;" in capfd.readouterr().err
     assert run(["init"]) == 0
-    assert "tla/Mug.tla" in capfd.readouterr().err
-    run(["ci"])
-    assert "lists them: tla/Cup_wrong.cfg, tla/Mug.tla;" in capfd.readouterr().err
+    assert run(["ci", "--jobs", "1"]) == 1
+    assert "(Cup, instance Cup.tla: Pours 3)" in capfd.readouterr().out

@@ -30,7 +30,9 @@ def project_models(settings: ProjectSettings, paths: Sequence[str]) -> list[Proj
     """Those of the settings. A project without settings and specs has each module with a configuration of its name."""
     if settings.file is not None:
         return listed_models(settings)
-    modules = (Path(each).with_suffix(".tla") for each in configurations_in([*map(Path, paths)] or [settings.root]))
+    places = [*map(Path, paths)] or [settings.root]
+    modules = [Path(each).with_suffix(".tla") for each in configurations_in(places)]
+    modules += (Path(each) for each in modules_with_configuration(places) if is_module(Request(each).config_path))
     found = [ProjectModel(Request(str(each))) for each in modules if each.is_file()]
     return [] if not found or find_specs(settings, ()) or find_specs(settings, paths) else found
 
@@ -59,8 +61,8 @@ def unchecked_configurations(
     homes = sorted({Path(file).parent for each in models for file in (each.request.path, each.request.config_path)})
     places = [*map(Path, paths)] or [*(settings.root / each for each in settings.paths), *homes]
     defaults = [shown_path(x) for each in paths if is_module(each) and (x := Request(each).config_path).is_file()]
-    others = (each for each in (*configurations_in(places), *defaults) if Path(each).resolve() not in used)
-    pairs = ((each, str(Path(each).with_suffix(".tla"))) for each in (*others, *modules_with_configuration(places)))
+    configs = *configurations_in(places), *defaults, *modules_with_configuration(places)
+    pairs = ((each, str(Path(each).with_suffix(".tla"))) for each in configs if Path(each).resolve() not in used)
     return [
         module if os.path.isfile(module) else config
         for config, module in pairs

@@ -44,4 +44,7 @@ def _named_pairs(script: str) -> Iterator[tuple[str, str]]:
             position = words.index("-config")
             config, others = words[position + 1], words[:position] + words[position + 2 :]
             for word in [each for each in others if each.endswith(".tla")] or words[position + 2 :]:
-                yield config.removesuffix(".cfg") + ".cfg", word.removesuffix(".tla") + ".tla"
+                yield (
+                    config if config.endswith(".tla") else config.removesuffix(".cfg") + ".cfg",
+                    word.removesuffix(".tla") + ".tla",
+                )

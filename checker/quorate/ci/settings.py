@@ -176,7 +176,7 @@ def _module_table(path: Path, table: Mapping[str, Any], problems: list[Diagnosti
     given = _read(path, table, {"path": _text, **lists, "deadlock": _flag, "retranslate": _flag, **_LIMITS}, problems)
     if not is_module(module := given.pop("path", "")):
         problems.append(_problem(path, 'each `module` needs the `path` of a module, such as `path = "tla/Raft.tla"`'))
-    for each in (each for each in given.get("configs", ()) if not is_configuration(each)):
+    for each in (each for each in given.get("configs", ()) if not (is_configuration(each) or is_module(each))):
         problems.append(_problem(path, f"the configuration `{each}` does not end in `.cfg`", "rename it, as for TLC"))
     limits = {name: given.pop(name) for name in map(_field, _LIMITS) if name in given}
     return ModuleTable(module, limits=limits, **given)

@@ -12,7 +12,7 @@ from quorate.support.frozen import frozen
 
 @frozen
 class Request:
-    """A module, its configuration (by default beside it), and the directories with further modules.
+    """A module, its configuration (by default beside it or in its file), and the directories with further modules.
 
     `invariants` are written in TLA+, and `spec_invariants` in the notation of the translation. `instance` names the
     configuration in reports, and `expected` has the properties that it must violate.
@@ -49,7 +49,11 @@ class Request:
 
     @property
     def config_path(self) -> Path:
-        return Path(self.config) if self.config else Path(self.path).with_suffix(".cfg")
+        from quorate.tla.embedded import is_own_configuration
+
+        if self.config:
+            return Path(self.config)
+        return module if is_own_configuration(module := Path(self.path)) else module.with_suffix(".cfg")
 
     @property
     def proof_name(self) -> str:
