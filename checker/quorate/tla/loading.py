@@ -24,7 +24,9 @@ from quorate.tla.resolve.algorithms import (
     translate_for_model,
     unexplained_scope_mistakes,
 )
+from quorate.tla.resolve.cycles import refuse_circular_settings
 from quorate.tla.resolve.expressions import Definition
+from quorate.tla.resolve.level_check import find_level_mistakes
 from quorate.tla.resolve.limits import drop_limiting_settings, drop_search_sections
 from quorate.tla.resolve.model import Model, check_hidden_names
 from quorate.tla.resolve.scope_check import find_scope_mistakes
@@ -75,7 +77,8 @@ class LoadedModule:
         is_unlimited = request.for_proof and not request.keeps_limits
         self.dropped = drop_limiting_settings(modules, config, order) if is_unlimited else []
         self.model = Model(modules, config, order)
-        self._scope_mistakes = unexplained_scope_mistakes(modules)
+        refuse_circular_settings(self.model)
+        self._scope_mistakes = unexplained_scope_mistakes(modules) + find_level_mistakes(modules)
         self.reference = Evaluator(modules, config, order, is_exact, last_number if request.for_proof else None)
         self.model.check_names_in_assumptions()
         self.unchecked = self.reference.check_assumptions(work)
@@ -159,7 +162,7 @@ def check_syntax(request: Request) -> list[Diagnostic]:
     """Returns the warnings that need no configuration, and raises a Refusal for such an error."""
     with deep_calls(request.path):
         check_hidden_names(modules := translate_for_definitions(_read_modules(request)))
-        return find_scope_mistakes(modules)
+        return find_scope_mistakes(modules) + find_level_mistakes(modules)
 
 
 def sources_of(modules: Modules, config: Configuration) -> tuple[Source, ...]:

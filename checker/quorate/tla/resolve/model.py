@@ -16,6 +16,7 @@ from quorate.tla.modules import Module, Modules, text_of
 from quorate.tla.resolve.closures import Closure
 from quorate.tla.resolve.expressions import Binder, Definition, Expr, Instantiation, Level, Op, reachable_from
 from quorate.tla.resolve.hidden_names import HiddenNames
+from quorate.tla.resolve.nested import find_enclosing_scope, unsupported_use
 from quorate.tla.resolve.omitted import omitted
 from quorate.tla.resolve.reader import BUILT_IN, Reader, key_of, literal, refused
 from quorate.tla.resolve.scopes import Alias, Instance, Meaning, Scope, child, children, is_of_library, name_of, origin
@@ -95,9 +96,9 @@ class Model(Reader):
     def sizes(self) -> tuple[tuple[str, str], ...]:
         """The settings for reports. A set of model values is shown by its size. `a = a` is left out."""
         config, found = self.config, list[tuple[str, str]]()
-        for name, _, value, replacement in ((x.name.text, x.module, x.value, x.replacement) for x in config.settings):
+        for name, value, replacement in ((x.name.written, x.value, x.replacement) for x in config.settings):
             if replacement is not None:
-                found.append((name, f"<- {replacement.text}"))
+                found.append((name, f"<- {replacement.written}"))
             elif isinstance(value, frozenset) and value and all(isinstance(each, ModelValue) for each in value):
                 found.append((name, str(len(value))))
             elif value is not None and (text := self.order.text(value)) != name:
@@ -186,9 +187,7 @@ class Model(Reader):
         if replaced in self._everywhere:
             return replaced
         holder = scope.holder(name)
-        if is_copy or (
-            name in holder.private and scope.module is not self.root.module and not scope.module.added_lines
-        ):
+        if is_copy or (name in holder.private and holder.module is not self.root.module):
             if isinstance(found, Definition) and found.at:  # a recursion in the copy would get the setting
                 hint = f"name the module in the setting: `{name} <- [Module] Other`"
                 raise Unsupported(f"the function `{name}` has a setting, and is also copied", found.span, hint)
@@ -291,14 +290,20 @@ class Model(Reader):
         error = BadConfiguration(f"the constant `{name}` is replaced by itself", span, "give it a value")
         return _without_value(node, span, error)
 
-    def _load(self, module: Module, declare: _Declare, loaded: dict[str, Scope], mapped: Instantiation | None) -> Scope:
-        if module.is_nested:
-            message, span = "a module within a module is not supported", module.span(child(module.node, "name"))
-            raise Unsupported(message, span, f"move it to `{module.name}.tla`, and declare there what it uses")
+    def _load(
+        self,
+        module: Module,
+        declare: _Declare,
+        loaded: dict[str, Scope],
+        mapped: Instantiation | None,
+        enclosing: Scope | None = None,
+    ) -> Scope:
+        if module.is_nested and enclosing is None:
+            raise unsupported_use(module)
         if module.name in loaded:
             return loaded[module.name]
         names = (*_BUILT_IN_NAMES.get(module.name, ()), *(omitted(module.name) if module.in_library else ()))
-        loaded[module.name] = scope = Scope(module, mapped, names={name: name for name in names})
+        loaded[module.name] = scope = Scope(module, mapped, enclosing, names={name: name for name in names})
         recursive = set[str]()
         for unit in children(module.node):
             match unit.type:
@@ -433,7 +438,7 @@ class Model(Reader):
                 return _without_value(item, scope.span(new), error)
             return Definition(word, (), lambda: self.expr(new, scope), scope.span(new))
 
-        inner = self._load(module, declare, {}, mapped)
+        inner = self._load(module, declare, {}, mapped, find_enclosing_scope(module, node, scope))
         for target, *_, value in map(children, substitutions):
             if name_of(target) not in inner.parameters:
                 message = f"`{text_of(target)}` is not a constant or a variable of `{text_of(name)}`"

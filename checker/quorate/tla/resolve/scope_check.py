@@ -118,6 +118,11 @@ class _ScopeCheck:
                 self._exports[name] = _ModuleCheck(module, self).read_units()
         return self._exports[name]
 
+    def read_nested(self, node: Node, around: _Visible) -> None:
+        module = self._modules.by_name[text_of(child(node, "name"))]
+        if module.node == node:
+            self._exports[module.name] = _ModuleCheck(module, self).read_units(around)
+
     def _read_library(self, module: Module) -> _Exports:
         names = {**_BUILT_IN.get(module.name, {}), **dict.fromkeys(omitted(module.name), _ANY_ARITY)}
         for unit in children(module.node):
@@ -135,8 +140,8 @@ class _ModuleCheck:
     def __init__(self, module: Module, check: _ScopeCheck) -> None:
         self._module, self._check = module, check
 
-    def read_units(self) -> _Exports:
-        exports, private = _Exports(), {**_LANGUAGE}
+    def read_units(self, around: Mapping[str, _Declaration] = _LANGUAGE) -> _Exports:
+        exports, private = _Exports(), {**around}
         visible = ChainMap(exports.definitions, exports.parameters, private)
         units = children(self._module.node)
         for unit in units:
@@ -147,6 +152,8 @@ class _ModuleCheck:
                         exports.parameters |= base.parameters
                 case "constant_declaration" | "variable_declaration":
                     exports.parameters |= _declared(children(unit))
+                case "module":
+                    self._check.read_nested(unit, visible)
                 case "local_definition":
                     private |= self._read_unit(children(unit)[0], visible)
                 case _:
@@ -245,6 +252,12 @@ class _ModuleCheck:
                 self._check_expression(value, visible.new_child({"@": _VALUE}))
             case "record_value":
                 self._check_expression(children(node)[0], visible)
+            case "record_literal" | "set_of_records":
+                fields = children(node)[::2]
+                for position, name in enumerate(fields):
+                    if text_of(name) in map(text_of, fields[:position]):
+                        self._warn(name, f"the field `{text_of(name)}` is given twice", "delete one of them")
+                self._check_parts(node, visible)
             case "label":
                 self._check_expression(children(node)[-1], visible)
             case kind if kind not in ("except_update_record_field", "operator_declaration", "string", *PROOFS):
