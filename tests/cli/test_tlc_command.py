@@ -297,6 +297,50 @@ def test_a_library_of_java_is_read_or_refused(tlc: Tlc, monkeypatch: pytest.Monk
 
 
 @pytest.mark.compiler
+@pytest.mark.parametrize(
+    ("entries", "named"),
+    [
+        ("absent.jar own%20one.jar", "`Naturals.tla` from `lib/own one.jar`"),
+        ("absent.jar mid\r\n dle.jar", "`Naturals.tla` from `lib/own one.jar`"),
+        ("classes/", "`Stairs.class` from `lib/classes`"),
+        ("overrides.jar", "`tlc2/overrides/TLCOverrides.class` from `lib/overrides.jar`"),
+        ("other:own.jar", "cannot be followed"),
+        ("tools.jar absent.jar ../", SUCCESS),
+    ],
+)
+def test_the_class_path_of_a_manifest_is_followed(entries: str, named: str, tlc: Tlc) -> None:
+    Path("lib/classes").mkdir(parents=True)
+    Path("lib/classes/Stairs.class").touch()
+    jars = {
+        "tools": {"tlc2/TLC.class": "", "META-INF/MANIFEST.MF": f"Main-Class: tlc2.TLC\r\nClass-Path: {entries}\r\n"},
+        "middle": {"META-INF/MANIFEST.MF": "Class-Path: ../lib/own%20one.jar\n"},
+        "own one": {"Naturals.tla": ""},
+        "overrides": {"tlc2/overrides/TLCOverrides.class": ""},
+    }
+    for name, members in jars.items():
+        with ZipFile(f"lib/{name}.jar", "w") as jar:
+            for member, text in members.items():
+                jar.writestr(member, text)
+    code, output = tlc("-jar lib/tools.jar Stairs")
+    assert code == (0 if named == SUCCESS else 150) and named in output
+
+
+@pytest.mark.compiler
+def test_the_configuration_in_a_module_is_read_only_where_tlc_reads_it(tlc: Tlc) -> None:
+    section = "---- CONFIG Flight ----\nCONSTANT Top = 3 SPECIFICATION Spec INVARIANT Low\n====\n"
+    Path("Flight.tla").write_text(f"---- MODULE Flight ----\nEXTENDS Stairs\n====\n{section}")
+    assert tlc("-config Flight.tla Flight.tla")[0] == tlc("-config Flight.tla Stairs")[0] == 12
+    for words, hint in (("Flight", "add `-config Flight.tla`"), ("-config ./Flight.tla Flight", "an empty config")):
+        code, output = tlc(words)
+        assert code == 151 and hint in output
+
+
+def test_a_mistake_of_levels_in_an_unused_definition_fails(tlc: Tlc) -> None:
+    Path("Stairs.tla").write_text(STAIRS.replace("====", "Unused == []Climb\n===="))
+    assert tlc("Stairs")[0] == 150
+
+
+@pytest.mark.compiler
 def test_a_dump_follows_the_verdict_and_keeps_the_code_of_a_violation(tlc: Tlc) -> None:
     Path("graph.dot").mkdir()
     code, output = tlc("-dump dot graph Stairs", "SPECIFICATION Spec INVARIANT Low")

@@ -1,0 +1,85 @@
+"""Follows Java's class path, from which TLC can read modules, and code that replaces their operators."""
+
+from __future__ import annotations
+
+import os
+import re
+import zlib
+from collections.abc import Collection, Iterable, Iterator, Sequence
+from pathlib import Path
+from urllib.parse import unquote, urlsplit
+from zipfile import BadZipFile, ZipFile
+
+from quorate.tla.errors import BadModule
+
+_CLASSES_OF_KNOWN_JARS = frozenset({"tlc2/TLC.class", "tlc2/overrides/SequencesExt.class"})
+"""One of the tools, and one of the CommunityModules."""
+_LIST_OF_OVERRIDES = "tlc2/overrides/TLCOverrides.class"
+_MANIFEST = "META-INF/MANIFEST.MF"
+_MOST_MANIFEST_BYTES = 16_000_000
+
+
+def refuse_unread_files(class_path: Sequence[str], modules: Iterable[str], read_files: Collection[str]) -> None:
+    """Raise BadModule if the class path has one of these modules, or Java code for it, outside of the `read_files`."""
+    wanted = {_LIST_OF_OVERRIDES}
+    for name in modules:
+        wanted |= {f"{name}.tla", f"tla2sany/StandardModules/{name}.tla", f"{name}.class"}
+    # A module that was read comes before those of the class path, unless it is from there itself.
+    read_paths = {os.path.realpath(file) for file in read_files}
+    todo, seen = [*_expand_wildcards(class_path)], set[str]()
+    for place in todo:  # the list grows
+        if (real_path := os.path.realpath(place)) in seen:
+            continue
+        seen.add(real_path)
+        if os.path.isdir(place):
+            members = {name for name in wanted | _CLASSES_OF_KNOWN_JARS if os.path.isfile(place / name)}
+            members -= {name for name in members if os.path.realpath(place / name) in read_paths}
+        else:
+            members, manifest = _read_jar(place)
+            todo += _list_manifest_entries(manifest, place)
+        if members.isdisjoint(_CLASSES_OF_KNOWN_JARS) and (found := members & wanted):
+            hint = "take it off the class path, and name a directory with its modules in `-DTLA-Library=DIR`"
+            raise BadModule(f"TLC can read `{min(found)}` from `{place}`, which is not supported", None, hint)
+
+
+def _expand_wildcards(class_path: Sequence[str]) -> Iterator[Path]:
+    for entry in map(Path, filter(None, class_path)):
+        yield from sorted(entry.parent.glob("*.[jJ][aA][rR]")) if entry.name == "*" else [entry]
+
+
+def _read_jar(jar: Path) -> tuple[set[str], str]:
+    """Return the names of its files, and its manifest. Like Java, this skips a file that is not a jar."""
+    if not os.path.isfile(jar):
+        return set(), ""
+    try:
+        archive = ZipFile(jar)
+    except (OSError, BadZipFile):
+        return set(), ""
+    with archive:
+        manifests = [member for member in archive.infolist() if member.filename.upper() == _MANIFEST]
+        if sum(member.file_size for member in manifests) > _MOST_MANIFEST_BYTES:
+            raise _unreadable(jar)
+        try:
+            return {*archive.namelist()}, b"\n".join(map(archive.read, manifests)).decode("utf-8", "surrogateescape")
+        except (OSError, EOFError, BadZipFile, RuntimeError, zlib.error):
+            raise _unreadable(jar) from None
+
+
+def _list_manifest_entries(manifest: str, jar: Path) -> Iterator[Path]:
+    """Yield the places in `Class-Path`. They are URLs, and a line that begins with a blank continues the last."""
+    unfolded = re.sub(r"\r\n?", "\n", manifest).replace("\n ", "")
+    for url in " ".join(re.findall(r"(?im)^Class-Path:(.*)", unfolded)).split():
+        try:
+            parts = urlsplit(url)
+        except ValueError:
+            raise _unreadable(jar) from None
+        if parts.scheme not in ("", "file") or parts.netloc not in ("", "localhost") or "\0" in unquote(url):
+            raise _unreadable(jar)
+        path = os.fsdecode(unquote(parts.path, errors="surrogateescape").encode("utf-8", "surrogateescape"))
+        for home in (jar.parent, Path(os.path.realpath(jar)).parent):  # the jar can be a link
+            yield Path(os.path.normpath(home / path))
+
+
+def _unreadable(jar: Path) -> BadModule:
+    hint = "take the jar off the class path"
+    return BadModule(f"the `Class-Path` in the manifest of `{jar}` cannot be followed", None, hint)
