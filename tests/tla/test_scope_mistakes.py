@@ -13,6 +13,7 @@ from quorate.tla.modules import Modules
 from quorate.tla.resolve import scope_check
 from quorate.tla.resolve.reader import BUILT_IN
 from quorate.tla.resolve.scope_check import find_scope_mistakes
+from quorate.tla.values import ONLY_IN_LIBRARY
 
 from tests import loopback
 from tests.catalogue import seeds
@@ -125,7 +126,7 @@ def test_sany_refuses_the_modules_with_a_warning(text: str, tmp_path: Path) -> N
 
 
 def test_each_built_in_operator_is_in_the_language_or_in_a_standard_module() -> None:
-    assert BUILT_IN.keys() - {"Fold", "SortedFold", "STRING"} <= {*scope_check._LANGUAGE, *scope_check._HOMES}
+    assert BUILT_IN.keys() - {*ONLY_IN_LIBRARY, "STRING"} <= {*scope_check._LANGUAGE, *scope_check._HOMES}
 
 
 def test_a_module_for_proofs_may_have_any_name(tmp_path: Path) -> None:

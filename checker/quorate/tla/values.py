@@ -55,7 +55,9 @@ PRINTING = ("Print", "PrintT")
 
 
 FOLDS = ("Fold", "SortedFold")
-"""The built-in operators that only the library can use. TLC always sorts the set of the second one."""
+"""TLC always sorts the set of the second one."""
+ONLY_IN_LIBRARY = (*FOLDS, "IsFunction")
+"""The built-in operators that only the library can use."""
 
 
 def function(table: Mapping[Any, Value]) -> Value:

@@ -13,6 +13,7 @@ Total(S, Weight(_)) == IF S = {} THEN 0 ELSE LET e == CHOOSE c \in S : TRUE IN W
 RECURSIVE Down(_, _)
 Down(k, v) == IF k <= 0 THEN v ELSE Down(k - 1, (v + f[k % 2]) % 3)
 After(e) == e'
+INSTANCE Bags
 RECURSIVE SetN(_, _)
 SetN(k, v) == IF k = 0 THEN n' = v % 3 ELSE \E d \in 0..1 : SetN(k - 1, v + d)
 RECURSIVE Can(_, _)
@@ -34,6 +35,7 @@ _FORMS = {
         "Some(<S>, LAMBDA $ : <B$>)", "<F> \\in [0..1 -> <U>]", "<S> \\in SUBSET (<U>)", "<Q> \\in Seq(<U>)",
         "<<<I>, <S>>> \\in (<U>) \\X (SUBSET (<U>))", "[a |-> <I>] \\in [a : <U>] \\cup [b : <U>]", "<Q> # <Q>",
         "(\\E <<$, u$>> \\in (<S>) \\X {0, 1} : u$ = 1 /\\ <B$>)", "(ENABLED (n' = <I> /\\ n' # n /\\ <B>))",
+        "IsABag(IF <B> THEN <Q> ELSE <S>)",
     ],
     "S": [
         "s", "s", "{0, 1}", "{<I>, <I>}", "(0..((<I>) % 3))", "(<S> \\cup <S>)", "(<S> \\cap <U>)", "(<S> \\ <U>)",

@@ -50,7 +50,7 @@ _BLIND_TO_NAMES = frozenset({
     Code.PRINT, Code.LET, Code.FORALL, Code.FORALL_VALUES, Code.EXISTS, Code.EXISTS_OF_ALL, Code.FILTER, Code.SELECT,
     Code.IMAGE, Code.FUNCTION, Code.CHOOSE, Code.EXCEPT, Code.FOLD, Code.CALL, Code.ALLOWS, Code.ALL, Code.ANY,
     Code.BRANCH, Code.GUARD, Code.PICK, Code.BIND, Code.RECUR, Code.ASSIGN, Code.ASSIGN_ANY, Code.KEEP, Code.COMPOSE,
-    Code.LABEL, Code.CHOOSE_SUBSET, Code.SUBSETS_OF_SIZE,
+    Code.LABEL, Code.CHOOSE_SUBSET, Code.SUBSETS_OF_SIZE, Code.IS_FUNCTION,
 })  # fmt: skip
 """The operations that tell values apart only in the ways above. `EACH` can assign in the order of its elements."""
 _SAFE_IN_ANY_ORDER = frozenset({Code.PLUS, Code.UNION})

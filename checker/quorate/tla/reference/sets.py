@@ -372,6 +372,11 @@ def _flattened(m: Machine, t: Term, loose: bool) -> Code:
     return _finished(m, t, loose, run)
 
 
+def _is_function(m: Machine, t: Term, loose: bool) -> Code:
+    code = m.code(t.parts[0], True)
+    return lambda frame: type(code(frame)) in (Function, tuple, UnlistedFunction)
+
+
 def _domain(m: Machine, t: Term, loose: bool) -> Code:
     code = m.code(t.parts[0], True)
 
@@ -419,6 +424,7 @@ RULES: dict[str, Rule] = {
     "\\subseteq": taking(2, _looking_up(_are_elements)),
     "\\union": taking(1, _flattened),
     "\\domain": taking(1, _domain),
+    "IsFunction": taking(1, _is_function),
     "\\dots_2": taking(2, _interval),
     "\\in": _membership(True),
     "\\notin": _membership(False),

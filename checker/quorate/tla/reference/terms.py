@@ -12,7 +12,7 @@ from tree_sitter import Node
 from quorate.source import Span
 from quorate.tla.modules import text_of
 from quorate.tla.reference.scopes import Constant, Definition, Instance, Scope, Slot, Variable, name_of
-from quorate.tla.values import FOLDS
+from quorate.tla.values import ONLY_IN_LIBRARY
 
 Frame: TypeAlias = tuple[Any, ...]
 Code: TypeAlias = Callable[[Frame], Any]
@@ -127,7 +127,7 @@ def use(path: Path, node: Node, scope: Scope) -> Term:
             kind = "bound" if isinstance(found, Slot) else "variable"
         case Constant(value) if value is not None:
             kind, detail = "literal", value
-        case None if not rest and not name[0].islower() and (name not in FOLDS or scope.module.in_library):
+        case None if not rest and not name[0].islower() and (name not in ONLY_IN_LIBRARY or scope.module.in_library):
             kind = name
     return Term(kind, node, scope, arguments, detail, path, instances)
 

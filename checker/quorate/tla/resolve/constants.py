@@ -39,11 +39,11 @@ _STRICT: dict[Op, Callable[..., Any]] = {
     Op.TAIL: lambda items: items[1:] if items else _fail(),
     Op.SUBSEQUENCE: lambda s, i, j: s[:0] if i > j else s[i - 1 : j] if i > 0 and j <= len(s) else _fail(),
     Op.APPLY: lambda whole, key: entries(whole)[key], Op.DOMAIN: lambda whole: frozenset(entries(whole)),
-    Op.SINGLETON: lambda key, value: function({key: value}),
+    Op.SINGLETON: lambda key, value: function({key: value}), Op.IS_FUNCTION: lambda value: type(value) in _TABLE,
     Op.MERGE: lambda first, second: function({**entries(second), **entries(first)}),
 }  # fmt: skip
 _KINDS: dict[Op, tuple[tuple[type, ...], ...]] = {
-    **dict.fromkeys((Op.EQUAL, Op.SET, Op.TUPLE, Op.SINGLETON), (_ANY,)),
+    **dict.fromkeys((Op.EQUAL, Op.SET, Op.TUPLE, Op.SINGLETON, Op.IS_FUNCTION), (_ANY,)),
     **dict.fromkeys((Op.UNION, Op.INTERSECTION, Op.DIFFERENCE, Op.SUBSET_EQ, Op.FLATTEN, Op.CARDINALITY), (_SET,)),
     **dict.fromkeys((Op.PRODUCT, Op.SUBSETS, Op.RECORDS, Op.FUNCTIONS), (_SET,)),
     **dict.fromkeys((Op.NEGATIVE, Op.ARITHMETIC, Op.COMPARE, Op.RANGE), (_INT,)),

@@ -32,6 +32,7 @@ class Op(Enum):
     NAT, INT, STRINGS, SEQUENCES, SUBSETS, PRODUCT, FUNCTIONS = auto(), auto(), auto(), auto(), auto(), auto(), auto()
     RECORD, RECORDS = auto(), auto()  # the names of the fields
     TUPLE, FUNCTION, APPLY, DOMAIN, SINGLETON, MERGE = auto(), auto(), auto(), auto(), auto(), auto()
+    IS_FUNCTION = auto()
     EXCEPT = auto()  # one key of one clause; it binds `@`
     LENGTH, APPEND, HEAD, TAIL, CONCAT, SUBSEQUENCE, SELECT = auto(), auto(), auto(), auto(), auto(), auto(), auto()
     PRIME, UNCHANGED, COMPOSITION = auto(), auto(), auto()

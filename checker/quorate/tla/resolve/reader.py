@@ -15,7 +15,7 @@ from quorate.tla.errors import HINTS, BadModule, Refusal, UnknownName, Unsupport
 from quorate.tla.modules import text_of
 from quorate.tla.resolve.expressions import Binder, Definition, Expr, Op
 from quorate.tla.resolve.scopes import Instance, Meaning, Scope, child, children, name_of, symbol
-from quorate.tla.values import FOLDS, Order, Value
+from quorate.tla.values import ONLY_IN_LIBRARY, Order, Value
 
 _SIGNS = {"plus": "+", "minus": "-", "mul": "*", "div": "/", "mod": "%", "pow": "^"}
 BUILT_IN: dict[str, tuple[Op, int, str | None]] = {
@@ -35,7 +35,7 @@ BUILT_IN: dict[str, tuple[Op, int, str | None]] = {
         "\\map_to": Op.SINGLETON, "\\compose": Op.MERGE, "\\cdot": Op.COMPOSITION, "\\leads_to": Op.LEADS_TO,
         "Append": Op.APPEND, "SelectSeq": Op.SELECT, "Assert": Op.ASSERT,
     }.items()},
-    "SubSeq": (Op.SUBSEQUENCE, 3, None),
+    "SubSeq": (Op.SUBSEQUENCE, 3, None), "IsFunction": (Op.IS_FUNCTION, 1, None),
     "Fold": (Op.FOLD, 3, None), "SortedFold": (Op.FOLD, 3, "sorted"),
 }  # fmt: skip
 """For each built-in name: its operator, its number of operands, and the `data` of its expressions."""
@@ -148,7 +148,7 @@ class Reader(ABC):
                 return Expr(Op.NOT, (self.use(_NEGATED[word], arguments, scope, span),), span)
             case "\\supseteq" if arguments:
                 return Expr(Op.SUBSET_EQ, tuple(arguments[::-1]), span)
-            case str(word) if word in _NEGATED or (word in BUILT_IN and (word not in FOLDS or scope.module.in_library)):
+            case str(word) if word in _NEGATED or _is_built_in(word, scope):
                 op, count, data = BUILT_IN[_NEGATED.get(word, word)]
                 if len(arguments) == count:
                     return Expr(op, tuple(arguments), span, scope.mapped if op is Op.ENABLED else data)
@@ -260,6 +260,10 @@ class Reader(ABC):
         for position, pattern in enumerate(patterns, 1):
             inner.names |= _names(pattern, _item(whole, position) if len(sets) > 1 else whole)
         return whole.derived(Op.PRODUCT, *sets) if len(sets) > 1 else sets[0], inner
+
+
+def _is_built_in(name: str, scope: Scope) -> bool:
+    return name in BUILT_IN and (name not in ONLY_IN_LIBRARY or scope.module.in_library)
 
 
 def key_of(bounds: Sequence[Node]) -> Binder:

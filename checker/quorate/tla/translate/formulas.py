@@ -360,7 +360,7 @@ class Formulas(Context):
 
 
 _STRICT = {
-    Op.DOMAIN: functions.keys, Op.SINGLETON: functions.singleton,
+    Op.DOMAIN: functions.keys, Op.SINGLETON: functions.singleton, Op.IS_FUNCTION: functions.is_function,
     Op.MERGE: functions.merged, Op.LENGTH: functions.sequence_length, Op.APPEND: functions.appended,
     Op.HEAD: functions.head, Op.TAIL: functions.tail,
     Op.CONCAT: functions.concatenated, Op.SUBSEQUENCE: functions.subsequence,

@@ -8,7 +8,7 @@ from typing import Any
 from quorate.tla.translate import logic, sets
 from quorate.tla.translate.definedness import after, with_operands
 from quorate.tla.translate.logic import as_type, conditional, equality, helper, shared
-from quorate.tla.translate.terms import UNDEFINED, Form, Local, Term, number
+from quorate.tla.translate.terms import FALSE, TRUE, UNDEFINED, Form, Local, Term, number
 from quorate.tla.translate.types import (
     EMPTY,
     INT,
@@ -160,6 +160,10 @@ def keys(ty: Types, whole: Term) -> Term:
         return UNDEFINED
 
     return by_member(ty, whole, of)
+
+
+def is_function(ty: Types, whole: Term) -> Term:
+    return logic.holds_for(ty, whole, lambda one: TRUE if isinstance(one.type[0], Record | Indexed) else FALSE)
 
 
 def applied(ty: Types, whole: Term, key: Term) -> Term:
