@@ -60,8 +60,8 @@ class _Exports:
 
     @property
     def is_constant(self) -> bool:
-        levels = (*self.parameters.values(), *(each.result for each in self.definitions.values()))
-        return not any(each.level for each in levels)
+        has_variables = any(parameter.level for parameter in self.parameters.values())
+        return not has_variables and not any(operator.result.level for operator in self.definitions.values())
 
 
 class _Rule(NamedTuple):
