@@ -675,12 +675,12 @@ def test_a_long_table_takes_a_computed_key(table: str, entry: str, key: str, tmp
 @pytest.mark.parametrize(
     ("use", "result"),
     [
-        ("INSTANCE Inner\nV == W", "refused: Inner"),
-        ("I == INSTANCE Inner\nV == I!W", "refused: Inner"),
+        ("INSTANCE Inner\nV == W", "violated"),
+        ("I == INSTANCE Inner\nV == I!W", "violated"),
         ("V == 9", "3"),
     ],
 )
-def test_a_nested_module_is_refused_if_it_is_used(use: str, result: str, tmp_path: Path) -> None:
+def test_a_nested_module_sees_the_definitions_before_it(use: str, result: str, tmp_path: Path) -> None:
     text = f"EXTENDS Integers\n{COUNTER}Head(s) == s[2]\n---- MODULE Inner ----\nW == Head(<<9, 1>>)\n====\n"
     assert outcome(tmp_path, f"{text}{use}\nInv == x <= V\n-- INVARIANT Inv") == result
 
