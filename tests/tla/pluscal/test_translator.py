@@ -133,6 +133,25 @@ EXPECTED = {
         main("a: while (TRUE) { x := 1 }", "macro m() { goto Done }"),
         'Terminating == pc = "Done" /\\ UNCHANGED vars\nNext == a \\/ Terminating',
     ),
+    "a return in a macro is not joined with the call before it": (
+        main("call Q()", "macro m() { return } procedure P() { return } procedure Q() { call P(); m() }"),
+        "Q == Lbl_2 \\/ Lbl_3",
+    ),
+    "nor is a return after a brace": (
+        main("call Q()", "procedure P() { return } procedure Q() { { call P() }; return }"),
+        "Q == Lbl_2 \\/ Lbl_3",
+    ),
+    "the main body counts as a part of the last procedure": (
+        main("v := 1; call Q()", "procedure P(v = 0) { return } procedure Q() { return }"),
+        'Lbl_3 == pc = "Lbl_3" /\\ v\' = 1 /\\ pc\' = "Lbl_4" /\\ UNCHANGED <<x, y, stack>>',
+    ),
+    "branches that end in a `with` forget the earlier assignments": (
+        main(
+            "x := 1; either { with (i = 1) { skip } } or { with (i = 2) { skip } };"
+            "if (y = 0) { while (y < 0) { skip }; y := 1; with (w \\in {2}) { x := w } }"
+        ),
+        'Terminating == pc = "Done" /\\ UNCHANGED vars\nNext == Lbl_1 \\/ Lbl_2 \\/ Terminating',
+    ),
     "fairness includes the called procedures": (
         f"--algorithm A {{ variables x = 0; {CALLS} }}",
         r"""Spec == Init /\ [][Next]_vars /\ \A self \in 1..2 :
@@ -377,6 +396,22 @@ def test_prose_is_not_an_algorithm(prose):
     assert staleness(module(prose, rest="VARIABLE y\nInit == y = 0")) is None
     assert staleness(replaced(with_translation(LOOP), (LOOP, prose))) is None
     assert staleness(replaced(with_translation(LOOP), (LOOP, f"{prose}\n{LOOP}"))) is None
+
+
+@pytest.mark.every_commit
+@pytest.mark.parametrize(
+    ("recursion", "is_refused"),
+    [("call P(0); b: x := n; return", True), ("call R(); goto a", True), ("call P(0); return", False)],
+)
+def test_a_tail_call_must_not_lose_the_parameters_of_a_waiting_call(recursion, is_refused):
+    procedures = "procedure Q() { q: return } procedure R() { r: call P(0); return }"
+    procedures += f"procedure P(n) {{ a: if (n = 0) {{ call Q(); return }} else {{ {recursion} }} }}"
+    assert ("would lose the parameters" in forms_or_error(main("m: call P(1)", procedures))) == is_refused
+
+
+def test_a_goto_after_a_call_can_end_an_endless_loop():
+    algorithm = main("a: while (TRUE) { call P(); goto Done }", "procedure P() { p: return }")
+    assert '"Done"' in forms(module(algorithm))["Next"]
 
 
 def test_a_global_stack_is_shared_by_all_processes():

@@ -6,6 +6,7 @@ from collections.abc import Callable
 
 from quorate.tla.pluscal import syntax as s
 from quorate.tla.pluscal.actions import Scope, quoted
+from quorate.tla.pluscal.calls import called_procedures
 from quorate.tla.pluscal.layout import Block, beside, conjunction, listed, word
 from quorate.tla.pluscal.options import FairnessOption, Options
 
@@ -27,22 +28,11 @@ def write_fairness(algorithm: s.Algorithm, options: Options, scope_of: Callable[
         if fairness is s.Fairness.NONE and option in _OF_OPTION:
             fairness = _OF_OPTION[option]
         if fairness is not s.Fairness.NONE:
-            routines = (process, *_called_procedures(algorithm, process))
+            routines = (process, *called_procedures(algorithm, process.body))
             parts = [part for routine in routines for part in _conditions(routine, fairness, scope_of(process))]
             head = beside("\\A self \\in ", process.identity.lay_out(), " : ") if process.is_set else ""
             conjuncts.append(beside(head, conjunction(parts)))
     return conjuncts
-
-
-def _called_procedures(algorithm: s.Algorithm, process: s.Process) -> list[s.Procedure]:
-    by_name = {procedure.name.text: procedure for procedure in algorithm.procedures}
-    called, bodies = dict[str, s.Procedure](), [process.body]
-    for body in bodies:
-        for statement in s.walk(body):
-            if isinstance(statement, s.Call) and (name := statement.procedure.text) not in called:
-                called[name] = by_name[name]
-                bodies.append(by_name[name].body)
-    return list(called.values())
 
 
 def _conditions(routine: s.Routine, fairness: s.Fairness, scope: Scope) -> list[Block]:

@@ -19,7 +19,7 @@ from quorate.tla.pluscal.tokens import Token
 
 
 def add_labels(algorithm: s.Algorithm, options: Options) -> s.Algorithm:
-    """Return the algorithm with all required labels, and each call joined with the jump after it.
+    """Return the algorithm with all required labels.
 
     Labels are added if an option says so, or if there are neither processes nor labels. Raises BadAlgorithm.
     """
@@ -34,19 +34,6 @@ def add_labels(algorithm: s.Algorithm, options: Options) -> s.Algorithm:
     return algorithm.with_bodies(label_routine)
 
 
-def _join_calls(body: s.Body) -> s.Body:
-    statements = list[s.Statement]()
-    for statement in body:
-        previous = statements[-1] if statements else None
-        is_jump = isinstance(statement, s.Return | s.Goto) and not statement.label
-        if is_jump and isinstance(previous, s.Call) and not previous.then:
-            assert isinstance(statement, s.Return | s.Goto)
-            statements[-1] = replace(previous, then=statement)
-        else:
-            statements.append(statement)
-    return tuple(statements)
-
-
 class _Labeller:
     def __init__(self, algorithm: s.Algorithm, routine: s.Routine, new_names: Iterator[str] | None) -> None:
         self._procedures = {procedure.name.text: procedure for procedure in algorithm.procedures}
@@ -54,6 +41,8 @@ class _Labeller:
             binding.name.text for procedure in algorithm.procedures for binding in procedure.declarations
         )
         self._routine, self._new_names = routine, new_names
+        is_main = routine is algorithm.main and algorithm.procedures
+        self._recursive = algorithm.procedures[-1] if is_main else routine  # as `pcal` takes it
 
     def label(
         self, body: s.Body, assigned: frozenset[str], reason: str | None, *, is_in_with: bool
@@ -64,7 +53,7 @@ class _Labeller:
         """
         statements = list[s.Statement]()
         assigned_at_entry = assigned
-        for statement in _join_calls(body):
+        for statement in body:
             targets = self._targets(statement)
             if isinstance(statement, s.While):
                 reason = "it is a loop"
@@ -82,7 +71,7 @@ class _Labeller:
                 branches = [self.label(inner, assigned, None, is_in_with=is_in_with) for inner in statement.bodies]
                 statement = replace(statement, bodies=tuple(inner for inner, _ in branches))
                 if not isinstance(statement, s.While):
-                    assigned = assigned.union(*(variables for _, variables in branches))
+                    assigned = frozenset[str]().union(*(variables for _, variables in branches))
             else:
                 assigned |= targets
             reason = _reason_after(statement)
@@ -136,7 +125,7 @@ class _Labeller:
                 check_argument_count(name, len(procedure.parameters), len(statement.arguments))
                 if isinstance(then, s.Return):
                     return self._targets(then)
-                return self._procedure_variables | {"stack"} if procedure is self._routine else frozenset({"stack"})
+                return self._procedure_variables | {"stack"} if procedure is self._recursive else frozenset({"stack"})
         return frozenset()
 
 

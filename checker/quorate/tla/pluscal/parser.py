@@ -164,11 +164,22 @@ class _Parser(Cursor):
         statements = list[s.Statement]()
         while True:
             statements += self._labelled()
+            statements[-1] = self._join_jump(statements[-1])
             is_separated = self.accept(";") or (self._has_braces and self.peek(-1).text in ("}", ";"))
             if self.is_at(*ends):
                 return tuple(statements)
             if not is_separated:
                 raise self.unexpected("`;`", "put it after the statement before this")
+
+    def _join_jump(self, statement: s.Statement) -> s.Statement:
+        """Add a `return` or `goto` to the call directly before it. A brace or a macro between them prevents that."""
+        is_call = isinstance(statement, s.Call) and self.peek(-1).text == ")"
+        if not (is_call and self.is_at(";") and self.peek(1).text in ("return", "goto")):
+            return statement
+        self.take()
+        jump = self._statement()
+        assert isinstance(statement, s.Call) and isinstance(jump, s.Return | s.Goto)
+        return replace(statement, then=jump)
 
     def _labelled(self) -> s.Body:
         """Read one statement, or those in a pair of braces."""

@@ -6,6 +6,7 @@ from collections.abc import Iterable, Iterator
 
 from quorate.tla.pluscal import syntax as s
 from quorate.tla.pluscal.actions import ActionWriter, Scope, first_label, quoted
+from quorate.tla.pluscal.calls import refuse_lost_parameters
 from quorate.tla.pluscal.fairness import write_fairness
 from quorate.tla.pluscal.labels import add_labels
 from quorate.tla.pluscal.layout import Block, above, beside, bulleted, conjunction, listed, word
@@ -19,7 +20,9 @@ from quorate.tla.pluscal.tokens import Token
 
 def translate(algorithm: s.Algorithm, options: Options) -> Block:
     """Return the declarations and definitions. Raises a Refusal."""
-    algorithm, renamings = rename(add_labels(expand_macros(algorithm), options))
+    algorithm = add_labels(expand_macros(algorithm), options)
+    refuse_lost_parameters(algorithm)
+    algorithm, renamings = rename(algorithm)
     units = _Translator(algorithm, options).write_units()
     return above(*(f"\\* {note}" for note in renamings), *(part for unit in units for part in (unit, "")))
 
@@ -40,7 +43,8 @@ def _goto_targets(algorithm: s.Algorithm) -> set[str]:
     """Return the labels that a `goto` names. As for `pcal`, one in an unused macro counts."""
     bodies = [routine.body for routine in algorithm.routines] + [macro.body for macro in algorithm.macros]
     statements = (statement for body in bodies for statement in s.walk(body))
-    return {statement.target.text for statement in statements if isinstance(statement, s.Goto)}
+    jumps = (statement.then if isinstance(statement, s.Call) else statement for statement in statements)
+    return {jump.target.text for jump in jumps if isinstance(jump, s.Goto)}
 
 
 def _is_endless_loop(routine: s.Routine) -> bool:
