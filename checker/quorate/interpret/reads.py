@@ -42,18 +42,20 @@ def deciding_parts(
     interpreter: Interpreter, formula: ir.Expr, state: State, names: Env, old: State | None = None
 ) -> tuple[ReadPart, ...]:
     """The parts in the order of evaluation. If one operand or one choice decides, only the first such one counts."""
-    reader = _Reader(interpreter, state, old)
+    reader = PartReader(interpreter, state, old)
     with suppress(EvaluationError):
         reader.visit(formula, names)
     return reader.merged()
 
 
-class _Reader:
+class PartReader:
+    """Collects the `parts` of a state that decide the expressions that it visits."""
+
     def __init__(self, interpreter: Interpreter, state: State, old: State | None) -> None:
         self._interpreter, self._state, self._old = interpreter, state, old
         self._domains, self._analysis = interpreter.domains(state), Analysis(interpreter.spec)
         self._variables = {v.name: v for v in interpreter.spec.variables if v.kind not in ("limit", "observer")}
-        self._parts: dict[ReadPart, None] = {}
+        self.parts: dict[ReadPart, None] = {}
         self._visits = 0
 
     def merged(self) -> tuple[ReadPart, ...]:
@@ -61,11 +63,11 @@ class _Reader:
 
         def outermost(part: ReadPart) -> ReadPart:
             around = (replace(part, keys=part.keys[:n]) for n in range(len(part.keys)))
-            return next((each for each in around if each in self._parts or inner[each] > self._most(each)), part)
+            return next((each for each in around if each in self.parts or inner[each] > self._most(each)), part)
 
-        paths = {replace(part, keys=part.keys[: n + 1]) for part in self._parts for n in range(len(part.keys))}
+        paths = {replace(part, keys=part.keys[: n + 1]) for part in self.parts for n in range(len(part.keys))}
         inner = Counter(replace(path, keys=path.keys[:-1]) for path in paths)
-        return tuple(dict.fromkeys(map(outermost, self._parts)))
+        return tuple(dict.fromkeys(map(outermost, self.parts)))
 
     def _most(self, part: ReadPart) -> int:
         variable = self._variables[part.variable]
@@ -84,10 +86,10 @@ class _Reader:
             case ir.Call(name, (entries, key)) if self._analysis.definitions[name].operation in ("at", "has"):
                 self.visit(entries, env, (self._key(key, env), *keys))
             case ir.Old(operand=operand) if self._old is not None:
-                before = _Reader(self._interpreter, self._old, self._old)
+                before = PartReader(self._interpreter, self._old, self._old)
                 before._visits = self._visits
                 before.visit(operand, env, keys)
-                self._parts |= {replace(part, old=True): None for part in before._parts}
+                self.parts |= {replace(part, old=True): None for part in before.parts}
                 self._visits = before._visits
             case ir.Call(name=name, arguments=arguments):
                 definition = self._analysis.definitions[name]
@@ -118,7 +120,7 @@ class _Reader:
 
     def _add(self, name: str, keys: tuple[ShownValue, ...] = ()) -> None:
         if name in self._variables:
-            self._parts[ReadPart(name, keys)] = None
+            self.parts[ReadPart(name, keys)] = None
 
     def _whole(self, expr: ir.Expr) -> None:
         for name in sorted(self._analysis.reads(expr)):

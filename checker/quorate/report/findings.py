@@ -11,12 +11,15 @@ from hashlib import blake2b
 from typing import Literal, TypeVar
 
 from quorate.report.results import PLAIN, Report, Result
+from quorate.report.shared_runs import length
 from quorate.report.text import proof
 from quorate.report.text.exploration import headline, render_result
+from quorate.report.text.trace import View
 from quorate.report.text.unchecked import not_checked
 from quorate.source import Diagnostic, Severity, is_option
 from quorate.support.frozen import frozen
 from quorate.verdict import Assurance, ObligationResult, Outcome, Place, PropertyResult, Status, Trace, Verdict
+from quorate.verdict.trace import LONG_RUN
 
 Level = Literal["error", "warning", "note"]
 _T = TypeVar("_T")
@@ -94,7 +97,8 @@ class Finding:
 
     `title` is one line, `text` the full report. `about` identifies the finding among those of its rule and file, by
     the user's own names and text, without lines or the words of a message. `end` is the line and column after the last
-    character. A `known` finding is reported, but is not a failure.
+    character. A `known` finding is reported, but is not a failure. An `excerpt` is the report of a long run
+    with only its key steps.
     """
 
     rule: str
@@ -107,6 +111,7 @@ class Finding:
     end: tuple[int, int] | None = None
     trace: Trace | None = None
     known: bool = False
+    excerpt: str = ""
 
     @property
     def source(self) -> str:
@@ -190,6 +195,7 @@ def _violation(result: Result, verdict: Verdict, violation: PropertyResult) -> F
     rule = "unknown" if violation in verdict.doubts else rule
     title = f"{headline(violation, verdict)} ({verdict.spec}, {result.name})"
     known = not result.is_new(violation)
+    is_long = length(violation) >= LONG_RUN
     return Finding(
         rule,
         "note" if known else "error",
@@ -200,6 +206,7 @@ def _violation(result: Result, verdict: Verdict, violation: PropertyResult) -> F
         violation.place or (violation.trace.steps[-1].place if violation.trace and violation.trace.steps else None),
         trace=violation.trace,
         known=known,
+        excerpt=render_result(violation, verdict, PLAIN, View(most_steps=0)) if is_long else "",
     )
 
 

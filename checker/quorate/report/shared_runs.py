@@ -4,9 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
+from itertools import zip_longest
 
 from quorate.support.frozen import frozen
 from quorate.verdict import Clause, PropertyResult, Status, Trace
+from quorate.verdict.trace import MOST_KEY_STEPS
 
 
 @frozen
@@ -45,10 +47,12 @@ def shared_runs(results: Sequence[PropertyResult]) -> list[SharedRun]:
 
 
 def _joined(results: list[PropertyResult]) -> SharedRun:
-    """The run of the first result, with the quorums that the formulas of the others use."""
+    """The run of the first result, with the quorums that the formulas of the others use, and their key steps."""
     constants = {name: value for each in results if each.trace for name, value in each.trace.constants}
     trace = results[0].trace
-    whole = None if trace is None else replace(trace, constants=tuple(constants.items()))
+    in_turns = zip_longest(*(each.trace.key_steps for each in results if each.trace))
+    key_steps = tuple(dict.fromkeys(n for turn in in_turns for n in turn if n))[:MOST_KEY_STEPS]
+    whole = None if trace is None else replace(trace, constants=tuple(constants.items()), key_steps=key_steps)
     return SharedRun(whole, tuple(sorted(results, key=length)))
 
 

@@ -13,7 +13,9 @@ from quorate.verdict.values import (
 )
 
 LONG_RUN = 16
-"""A run of at least this number of steps does not fit on a screen, so a report begins with its story."""
+"""A run of at least this number of steps does not fit on a screen, so it has key steps."""
+
+MOST_KEY_STEPS = 15
 
 
 @frozen
@@ -112,6 +114,8 @@ class Trace:
     An infinite run has `loop_from`: the last state is equal to `states[loop_from]`, and the steps from there on repeat
     forever. If this is the last state itself, the run stops there. A run that never comes back to a state has
     `repeats` instead.
+
+    A long run can have `key_steps`: the numbers of the steps that lead to its end, with the most important one first.
     """
 
     variables: tuple[Variable, ...]
@@ -121,6 +125,7 @@ class Trace:
     loop_from: int | None = None
     repeats: Repetition | None = None
     watched: tuple[Watched, ...] = ()
+    key_steps: tuple[int, ...] = field(default=(), compare=False)
     origin: Origin | None = field(default=None, compare=False, repr=False)
 
     @property

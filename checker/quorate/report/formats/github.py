@@ -55,11 +55,13 @@ def _annotation(report: Report, finding: Finding) -> str:
     properties["title"] = f"Quorate: {finding.rule}"
     options = ",".join(f"{name}={_escaped(value, ':,')}" for name, value in properties.items())
     text = finding.title if finding.trace is None else f"{finding.title}\n\n{finding.text}"
+    if finding.excerpt and _shortened(text) != text:
+        text = f"{finding.title}\n\n{finding.excerpt}"
     return f"::{finding.level} {options}::{_escaped(_shortened(text))}"
 
 
 def _shortened(text: str) -> str:
-    """A text that fits into an annotation. It keeps more of its start, which has the story of a long run."""
+    """A text that fits into an annotation. It keeps more of its start, which has the clause of a long run."""
     units = text.encode("utf-16-le", "replace")
     if len(units) <= 2 * _MOST_UNITS:
         return text

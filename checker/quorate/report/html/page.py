@@ -365,7 +365,7 @@ def _section(key: str, run: _Run) -> RunSection:
     rows = tuple(_rows(run, of_nodes or run.trace, drawn))
     mentioned = " ".join(exploration.texts(sum((each.why for each in run.several), run.why)))
     variables = tuple((i, v, View().shows(v, mentioned)) for i, v in enumerate(run.trace.variables))
-    return RunSection(key, run, story(run.trace, run.why, width=None), variables, drawn, rows, tables(run.trace))
+    return RunSection(key, run, story(run.trace, run.why), variables, drawn, rows, tables(run.trace))
 
 
 def _rows(run: _Run, of_nodes: Trace, drawn: Diagram) -> Iterator[StoryRow]:

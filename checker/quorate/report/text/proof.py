@@ -8,11 +8,11 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 
 from quorate.report.stored_names import denial_of, is_about_statement, variable_of
-from quorate.report.story import story
+from quorate.report.story import key_steps
 from quorate.report.text.exploration import OF_PROOFS, PART_OF_A_PROOF, labelled, location, qualified, render_result
 from quorate.report.text.guarantees import covered, guarantees
 from quorate.report.text.state_changes import brief
-from quorate.report.text.story import story_blocks
+from quorate.report.text.story import render_ending
 from quorate.report.text.style import Cell, Style, printable, seconds, sentence, table
 from quorate.report.text.trace import DEFAULT_VIEW, View, message, render_trace
 from quorate.report.text.translations import name_stale_translations
@@ -184,8 +184,8 @@ def render_failure(o: ObligationResult, style: Style, view: View = DEFAULT_VIEW)
 
 
 def _run(run: Trace, failure: InductionFailure, style: Style, view: View) -> str:
-    told, steps = story(run, failure.run_clauses, view, style.arrow, style.width - 4), render_trace(run, style, view)
-    blocks = [*story_blocks(told, style), f"  All steps:\n{steps}"] if told.steps else [steps]
+    steps = render_trace(run, style, view, key_steps=key_steps(run, failure.run_clauses))
+    blocks = [steps, *render_ending(run, failure.run_clauses, style, view)]
     return "\n\n".join(["  A run from an initial state that violates it:", *blocks])
 
 

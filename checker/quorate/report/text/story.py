@@ -1,17 +1,21 @@
-"""The story of a long run as text."""
+"""The end of a long run as text: the values that decide its clause, and its nodes."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
-from quorate.report.story import EndValue, KeyStep, Story
-from quorate.report.text.style import Cell, Style, flow, table, wrap
+from quorate.report.story import EndValue, ending
+from quorate.report.text.style import Cell, Style, flow, table
+from quorate.report.text.trace import View
+from quorate.verdict import Clause, Trace
+from quorate.verdict.trace import LONG_RUN
 
 
-def story_blocks(story: Story, style: Style) -> Iterator[str]:
-    """The key steps, and the end of the run."""
-    key = " (* wrote a value of the clause)" if any(step.decides for step in story.steps) else ""
-    yield "\n".join([f"  Key steps{key}:", *_steps(story.steps, style)])
+def render_ending(trace: Trace, clauses: Sequence[Clause], style: Style, view: View) -> Iterator[str]:
+    """Yield the paragraph about the end of a run, unless the run is short or there is nothing to say."""
+    if len(trace.steps) < LONG_RUN:
+        return
+    story = ending(trace, clauses, view, style.width - 4)
     lines = [f"    {line}" for line in flow([_since(each) for each in story.values], style.width - 4)]
     for head, *nodes in story.tables:
         rows: list[list[Cell]] = [[(text, "soft") for text in head]]
@@ -23,20 +27,3 @@ def story_blocks(story: Story, style: Style) -> Iterator[str]:
 
 def _since(value: EndValue) -> str:
     return f"{value.text} {f'since step {value.since}' if value.since else 'all along'}"
-
-
-def _steps(steps: tuple[KeyStep, ...], style: Style) -> Iterator[str]:
-    """The effects of a step are in a column beside its event, or below an event that leaves no room for them."""
-    left = len(str(steps[-1].number)) + 6
-    column = left + 2 + max((len(each.event) for each in steps if len(each.event) < style.width // 3), default=0)
-    for step in steps:
-        head = f"  {'*' if step.decides else ' '} {style.paint(str(step.number).rjust(left - 6), 'soft')}  "
-        first, *rest = wrap(step.event, style.width - left, indent=2)
-        effects, start = "; ".join(step.effects), max(column, left + len(step.event) + 2)
-        is_beside = effects and start + len(effects) <= style.width
-        yield head + style.paint(first, "strong") + (" " * (start - left - len(first)) + effects if is_beside else "")
-        yield from (" " * left + style.paint(line, "strong") for line in rest)
-        if not is_beside:
-            yield from (" " * (left + 4) + line for line in flow(step.effects, style.width - left - 4))
-        if step.mark:
-            yield from style.indented(f"! {step.mark}", left + 2, "warn")

@@ -7,17 +7,19 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from itertools import groupby
 
 from quorate.report.arrivals import marks
 from quorate.report.stored_names import interrupted_by, released_by, subject_of
+from quorate.report.text.outline import Part, outline
 from quorate.report.text.state_changes import SHORT, brief, changes
-from quorate.report.text.style import Style, flow, printable, wrap
+from quorate.report.text.style import Style, Tone, flow, printable, wrap
 from quorate.report.text.watches import WatchLine, watch_lines
 from quorate.support.frozen import frozen
 from quorate.support.plurals import count
 from quorate.verdict import MapValue, RecordValue, SetValue, ShownValue, Step, Trace, Variable, show
+from quorate.verdict.folds import Fold
 
 
 @frozen
@@ -28,6 +30,7 @@ class View:
     only: frozenset[str] = frozenset()
     hide: frozenset[str] = frozenset()
     most_changes: int | None = None  # of one variable in one step
+    most_steps: int = 100  # a run that needs more rows shows only its key steps
 
     def hides(self, variable: Variable) -> bool:
         """Whether the user has excluded the variable."""
@@ -58,18 +61,25 @@ class _Row:
     state: tuple[tuple[str, str, bool], ...] = ()
     mark: str = ""
     watched: tuple[WatchLine, ...] = ()
+    is_key: bool = False
+    is_summary: bool = False
 
     @property
     def has_effect(self) -> bool:
         return bool(self.changed or self.sent or self.watched)
 
 
-def render_trace(trace: Trace, style: Style, view: View = DEFAULT_VIEW, mentioned: str = "") -> str:
+def render_trace(
+    trace: Trace, style: Style, view: View = DEFAULT_VIEW, mentioned: str = "", key_steps: Collection[int] = ()
+) -> str:
     """The trace with one event on each line and its effects beside it. Ghosts named in the text `mentioned` are
-    shown."""
+    shown. The `key_steps` have a mark."""
     shown = tuple(i for i, v in enumerate(trace.variables) if view.shows(v, mentioned))
-    rows = list(_rows(trace, shown, style, view))
+    parts = range(1, len(trace.states)) if view.full else outline(trace, key_steps, view.most_steps)
+    rows = list(_rows(trace, parts, key_steps, shown, style, view))
     lines = _layout(rows if view.full else list(_collapse(rows)), style)
+    if key_steps:
+        lines.insert(0, "  Steps (* marks the key steps):")
     if trace.goes_on:
         lines.append("  " + style.paint(forever(trace), "strong"))
     return "\n".join(lines)
@@ -91,13 +101,19 @@ def forever(trace: Trace) -> str:
 # --- one step ---------------------------------------------------------------------------------------
 
 
-def _rows(trace: Trace, shown: tuple[int, ...], style: Style, view: View) -> Iterator[_Row]:
+def _rows(
+    trace: Trace, parts: Sequence[Part], key_steps: Collection[int], shown: tuple[int, ...], style: Style, view: View
+) -> Iterator[_Row]:
     full, marked = view.full, marks(trace)
     opening = list(trace.constants)
     opening += [(v.full_name, trace.states[0][i]) for i in shown if (v := trace.variables[i]).arbitrary]
     start = tuple(printable(f"{name} = {brief(value)}") for name, value in opening)
     yield _Row("0", "start", start, (), _whole_state(trace, 0, shown) if full else (), watched=watch_lines(trace, 0))
-    for n, step in enumerate(trace.steps, start=1):
+    for n in parts:
+        if not isinstance(n, int):
+            yield _summary(trace, n, shown, style, view)
+            continue
+        step = trace.steps[n - 1]
         at = (("at", f"{step.place.file}:{step.place.line}", False),) if full and step.place else ()
         state = (*at, *_whole_state(trace, n, shown)) if full else ()
         yield _Row(
@@ -108,7 +124,24 @@ def _rows(trace: Trace, shown: tuple[int, ...], style: Style, view: View) -> Ite
             state,
             marked.get(n, ""),
             tuple(line for line in watch_lines(trace, n) if full or line.changed),
+            is_key=n in key_steps,
         )
+
+
+def _summary(trace: Trace, part: Fold | range, shown: tuple[int, ...], style: Style, view: View) -> _Row:
+    """One row for many steps. That of a fold has the changes of all its steps together."""
+    steps = part.steps if isinstance(part, Fold) else part
+    numbers = f"{steps[0]}..{steps[-1]}"
+    watched = tuple(line for line in watch_lines(trace, steps[-1], steps[0] - 1) if line.changed)
+    if not isinstance(part, Fold):
+        return _Row(numbers, f"{len(steps):,} other steps (--full)", watched=watched, is_summary=True)
+    first, last = part.first_round[0], part.first_round[-1]
+    like = f"steps like step {first}" if first == last else f"rounds like steps {first} to {last}"
+    ends = (trace.states[steps[0] - 1], trace.states[steps[-1]])
+    node = trace.steps[first - 1].node if first == last else None
+    as_one_step = Trace(trace.variables, ends, (Step("", "action", node=node),))
+    changed = tuple(_changed(as_one_step, 1, shown, style, view))
+    return _Row(numbers, f"{len(steps) // part.period:,} more {like}", changed, watched=watched, is_summary=True)
 
 
 def event(step: Step) -> str:
@@ -269,7 +302,9 @@ def _without_single_node(variable: Variable, value: ShownValue) -> ShownValue:
 
 def _collapse(rows: list[_Row]) -> Iterator[_Row]:
     """Combines three or more consecutive steps without a visible effect into one line that counts them."""
-    for visible, group in groupby(rows, lambda row: row.has_effect or row.number == "0"):
+    for visible, group in groupby(
+        rows, lambda row: row.has_effect or row.is_key or row.is_summary or row.number == "0"
+    ):
         run = list(group)
         if visible or len(run) <= 2:
             yield from run
@@ -302,7 +337,8 @@ def _layout(rows: list[_Row], style: Style) -> list[str]:
     If the columns are still too narrow for many steps, the effects of each step are below its event.
     """
     numbers = max((len(row.number) for row in rows), default=1)
-    left = 2 + numbers + 2
+    has_keys = any(row.is_key for row in rows)
+    left = 2 + 2 * has_keys + numbers + 2
     events = _widest([[row.event] for row in rows if row.changed or row.sent])
     changed = left + min(events, max(24, (style.width - left) * 45 // 100)) + 3
     sent = changed + _widest([row.changed for row in rows]) + 3
@@ -312,15 +348,16 @@ def _layout(rows: list[_Row], style: Style) -> list[str]:
         changed, three = left + 4, False
     lines: list[str] = []
     for row in rows:
-        head = "  " + style.paint(row.number.rjust(numbers), "soft") + "  "
+        head = "  " + ("* " if row.is_key else "  " * has_keys) + style.paint(row.number.rjust(numbers), "soft") + "  "
+        tone: Tone = "plain" if has_keys and not row.is_key else "strong"
         # An event without effects can use the whole line. If an event is longer than its column, its effects are below.
         event_lines = wrap(row.event, style.width - left, indent=2)
         beside = not stacked and len(event_lines) == 1 and len(row.event) + 2 <= changed - left
         effects = _beside(row, style, changed, sent if three else None)
-        lines.append(head + style.paint(event_lines[0], "strong"))
+        lines.append(head + style.paint(event_lines[0], tone))
         if beside and effects:
             lines[-1] += " " * (changed - left - len(row.event)) + effects.pop(0)
-        lines.extend(" " * left + style.paint(part, "strong") for part in event_lines[1:])
+        lines.extend(" " * left + style.paint(part, tone) for part in event_lines[1:])
         below = [" " * changed + line for line in effects]
         mark = style.indented(f"! {row.mark}", left + 2, "warn") if row.mark else []
         lines.extend(below + mark if beside else mark + below)

@@ -16,13 +16,13 @@ class WatchLine:
     changed: bool
 
 
-def watch_lines(trace: Trace, n: int) -> tuple[WatchLine, ...]:
-    """The lines for state `n`. The reason why a value is undefined is not repeated."""
-    return tuple(_line(each, n) for each in trace.watched)
+def watch_lines(trace: Trace, n: int, since: int | None = None) -> tuple[WatchLine, ...]:
+    """The lines for state `n`, compared with the one before or `since`. The reason for a gap is not repeated."""
+    return tuple(_line(each, n, n - 1 if since is None else since) for each in trace.watched)
 
 
-def _line(watched: Watched, n: int) -> WatchLine:
+def _line(watched: Watched, n: int, since: int) -> WatchLine:
     values, reasons = watched.values, dict(watched.undefined)
-    changed = n == 0 or (values[n], reasons.get(n)) != (values[n - 1], reasons.get(n - 1))
+    changed = n == 0 or (values[n], reasons.get(n)) != (values[since], reasons.get(since))
     value = brief(values[n]) if n not in reasons else f"undefined ({reasons[n]})" if changed else "undefined"
     return WatchLine(printable(f"{watched.expression}: {value}"), changed)

@@ -1,0 +1,31 @@
+"""Which steps of a run get a row of their own in a text."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from itertools import groupby
+from typing import TypeAlias
+
+from quorate.verdict import Trace
+from quorate.verdict.folds import Fold, find_folds
+
+Part: TypeAlias = int | Fold | range
+"""A step, steps that repeat, or steps that are left out."""
+
+
+def outline(trace: Trace, key_steps: Collection[int], most: int) -> list[Part]:
+    """Return the parts of a run in order. If there are more than `most`, the steps between key steps are left out."""
+    parts: list[Part] = []
+    start = 1
+    for fold in find_folds(trace):
+        if not any(n in fold.steps for n in key_steps):
+            parts += [*range(start, fold.steps.start), fold]
+            start = fold.steps.stop
+    parts += range(start, len(trace.states))
+    if len(parts) <= most or not key_steps:
+        return parts
+    parts = []
+    for is_key, group in groupby(range(1, len(trace.states)), key_steps.__contains__):
+        steps = list(group)
+        parts += steps if is_key or len(steps) == 1 else [range(steps[0], steps[-1] + 1)]
+    return parts
