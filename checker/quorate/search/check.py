@@ -13,6 +13,7 @@ from quorate.interpret.evaluation_errors import shallow
 from quorate.interpret.ghost_start import check_ghost_start
 from quorate.interpret.interpreter import State
 from quorate.interpret.replay import NotARun, place, text, trace_from_states
+from quorate.interpret.slicing.results import sliced
 from quorate.interpret.witness import why_false, why_stuck, why_true
 from quorate.language import ir
 from quorate.language.analyses.clocks import clock_notes
@@ -399,8 +400,9 @@ def _result(question: Problem, goal: Goal, found: Found | None, reach: Extent) -
         raise NotARun(f"the run reported for `{goal.name}` does not show it")
     if goal.is_violation:
         clauses = why_false(interpreter, goal.clauses, last, old)
-        return replace(known, status=Status.VIOLATED, trace=trace, clauses=clauses)
-    return replace(known, status=Status.REACHED, trace=trace, clauses=why_true(interpreter, goal.clauses, last))
+        return sliced(replace(known, status=Status.VIOLATED, trace=trace, clauses=clauses), interpreter, run)
+    clauses = why_true(interpreter, goal.clauses, last)
+    return sliced(replace(known, status=Status.REACHED, trace=trace, clauses=clauses), interpreter, run)
 
 
 def _unseen(known: PropertyResult, reach: Extent) -> PropertyResult:
@@ -424,7 +426,8 @@ def _deadlock(question: Problem, found: Found | None, reach: Extent) -> Property
     if not question.shows(DEADLOCK, found.run):
         raise NotARun("the state reported as a deadlock is not one")
     trace = trace_from_states(interpreter, found.run)
-    return replace(known, status=Status.VIOLATED, trace=trace, message=why_stuck(interpreter, last))
+    stuck = replace(known, status=Status.VIOLATED, trace=trace, message=why_stuck(interpreter, last))
+    return sliced(stuck, interpreter, found.run)
 
 
 def undefined(question: Problem, run: tuple[State, ...]) -> PropertyResult:

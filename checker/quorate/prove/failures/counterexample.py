@@ -17,6 +17,7 @@ from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.instance import Instance, instantiate
 from quorate.interpret.interpreter import FailedStep, Interpreter, State, Taken
 from quorate.interpret.replay import NotARun, place, trace_from_states
+from quorate.interpret.slicing.results import sliced_trace
 from quorate.interpret.witness import why_false
 from quorate.language import ir
 from quorate.language import types as ty
@@ -386,7 +387,7 @@ def _violation(
             if plan.spec.has_abstract_network:  # the run may not exist in the declared network
                 return _NoRun.UNKNOWN
             why = why_false(interpreter, clauses, hit.run[-1], hit.run[-2] if o.kind == "step" else None)
-            return _Real(trace_from_states(interpreter, hit.run), why)
+            return _Real(sliced_trace(trace_from_states(interpreter, hit.run), why, interpreter, hit.run), why)
     if answer.end is not End.COMPLETE or any(hit.subject == ERROR for hit in answer.found):  # an error ends a run
         return _NoRun.UNKNOWN
     may_be_cut = unbounded_types(plan.spec)  # in a proof, their bounds are guards, which no search counts

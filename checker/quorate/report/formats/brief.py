@@ -14,6 +14,7 @@ from quorate.report.formats.json import BRIEF_FORMAT, JsonObject, diagnostics_to
 from quorate.report.results import Report, Result
 from quorate.report.shared_runs import SharedRun, length, shared_runs
 from quorate.report.stored_names import is_about_start
+from quorate.report.story import key_steps
 from quorate.report.text import conform, exploration, proof, repair
 from quorate.report.text.state_changes import brief as value_text
 from quorate.report.text.summary import result_answer
@@ -270,6 +271,7 @@ def _trace(trace: Trace, clauses: tuple[Clause, ...] = ()) -> JsonObject:
         for n, step in enumerate(trace.steps, start=1)
     ]
     opening = _filled(start=start, watched=_watched(trace, 0))
+    opening |= _filled(key_steps=key_steps(trace, clauses))
     return opening | {"steps": steps} | _filled(then=trace.goes_on and forever(trace))
 
 

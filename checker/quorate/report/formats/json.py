@@ -109,6 +109,7 @@ def trace_to_json(trace: Trace) -> JsonObject:
         "loop_from": trace.loop_from,
         **({} if trace.repeats is None else {"repeats": encode(trace.repeats)}),
         **({"watched": encode(trace.watched)} if trace.watched else {}),
+        **({"key_steps": encode(trace.key_steps)} if trace.key_steps else {}),
     }
 
 
@@ -255,7 +256,10 @@ def trace_from_json(data: Any) -> Trace:
     watched = _decode(field_types(Trace)["watched"], fields.get("watched", []), "watched")
     if any(len(each.values) != len(states) for each in watched):
         raise NotAVerdict("a watched expression must have one value for each state")
-    return Trace(variables, found, steps, constants, loop_from, repeats, watched)
+    key_steps = _decode(field_types(Trace)["key_steps"], fields.get("key_steps", []), "key_steps")
+    if not all(1 <= n <= len(steps) for n in key_steps):
+        raise NotAVerdict(f"`key_steps` must have numbers of steps, from 1 to {len(steps)}")
+    return Trace(variables, found, steps, constants, loop_from, repeats, watched, key_steps)
 
 
 def _keys(value: ShownValue) -> tuple[ShownValue, ...]:

@@ -9,10 +9,10 @@ from collections.abc import Iterator, Sequence
 
 from quorate.bounds import Bound, Constraint, Limit, stored_bound
 from quorate.report.shared_runs import SharedRun, shared_runs
-from quorate.report.story import story
+from quorate.report.story import key_steps
 from quorate.report.text.coverage import coverage_blocks
 from quorate.report.text.state_changes import brief
-from quorate.report.text.story import story_blocks
+from quorate.report.text.story import render_ending
 from quorate.report.text.style import TIED, Cell, Style, Tone, printable, seconds, sentence, table, wrap, wrap_advice
 from quorate.report.text.trace import DEFAULT_VIEW, View, forever, render_trace, state_lines
 from quorate.report.text.translations import name_stale_translations
@@ -309,7 +309,7 @@ def _render_run(run: SharedRun, verdict: Verdict, style: Style, view: View) -> s
 
 
 def evidence(run: SharedRun, style: Style, view: View) -> Iterator[str]:
-    """The paragraphs below the headlines of a run. A long run begins with its clauses and its story."""
+    """The paragraphs below the headlines of a run. A long run begins with its clauses, and ends with its nodes."""
     if run.trace is None:
         yield from _reasons(run, style)
     elif len(run.trace.steps) < LONG_RUN:
@@ -317,13 +317,14 @@ def evidence(run: SharedRun, style: Style, view: View) -> Iterator[str]:
         yield from _reasons(run, style)
     else:
         yield from _reasons(run, style)
-        yield from story_blocks(story(run.trace, run.last_clauses, view, style.arrow, style.width - 4), style)
-        yield "  All steps:\n" + "\n\n".join(_steps(run, run.trace, style, view))
+        yield from _steps(run, run.trace, style, view)
+        yield from render_ending(run.trace, run.last_clauses, style, view)
 
 
 def _steps(run: SharedRun, trace: Trace, style: Style, view: View) -> Iterator[str]:
     """The trace, and the states that explain it."""
-    yield render_trace(trace, style, view, " ".join(text for result in run.results for text in texts(result.clauses)))
+    mentioned = " ".join(text for result in run.results for text in texts(result.clauses))
+    yield render_trace(trace, style, view, mentioned, key_steps(trace, run.last_clauses))
     ends = {len(p.trace.steps) for p in run.results if p.trace and _needs_last_state(p) and not view.full}
     yield from (_state(trace, n, style, view) for n in sorted(ends))
 

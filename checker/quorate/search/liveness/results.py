@@ -12,6 +12,7 @@ from quorate.interpret.interpreter import Interpreter, State, Taken
 from quorate.interpret.reads import deciding_parts
 from quorate.interpret.replay import NotARun, place, text, trace_from_states, trace_of_steps
 from quorate.interpret.runs import Run
+from quorate.interpret.slicing.results import sliced
 from quorate.language import ir
 from quorate.language.analyses.liveness import originals
 from quorate.language.passes.observers import CHOSEN
@@ -63,9 +64,8 @@ def doubt_reason(names: Sequence[str]) -> str:
 def of_error(interpreter: Interpreter, run: Sequence[State], error: EvaluationError) -> PropertyResult:
     """The result for a run that ends with an undefined operation or a value outside its range."""
     name, trace = ERROR_NAMES[error.kind], trace_from_states(interpreter, run, may_leave=True)
-    return PropertyResult(
-        name, error.kind, Status.VIOLATED, place(error.span), trace, message=error.message, code=error.code
-    )
+    result = PropertyResult(name, error.kind, Status.VIOLATED, place(error.span), trace, (), error.message, error.code)
+    return sliced(result, interpreter, run)
 
 
 def violated(
@@ -94,7 +94,8 @@ def violated(
     last = run.states[-1 if loop_from is None else loop_from :][-_MOST_EXPLAINED:]
     reads = dict.fromkeys(part for state in last for part in deciding_parts(interpreter, clause.goal, state, names))
     failed = Clause(text(clause.span), witnesses, place(clause.span), reads=tuple(reads))
-    return replace(known(property_, Status.VIOLATED), trace=trace, clauses=(failed,))
+    result = replace(known(property_, Status.VIOLATED), trace=trace, clauses=(failed,))
+    return sliced(result, interpreter, Run(run.start, tuple(declared_steps(interpreter.spec, run.steps))))
 
 
 def declared_steps(spec: ir.Spec, steps: Sequence[Taken]) -> list[Taken]:

@@ -18,6 +18,7 @@ from quorate.tla.reference import Evaluator
 from quorate.tla.reference.temporal import Form
 from quorate.tla.reference.unlisted import incomparable
 from quorate.tla.resolve.model import Model
+from quorate.tla.slicing import sliced
 from quorate.tla.values import LEVEL, State
 from quorate.verdict import PropertyResult, Status
 from quorate.verdict.check import ERROR_NAMES
@@ -79,7 +80,7 @@ class Replay:
             return self.error(run)
         if result is None:
             raise Difference(f"a counterexample of the search does not violate `{claim.name}` in the module")
-        return replace(result, trace=self.traces.trace(run))
+        return self._sliced(replace(result, trace=self.traces.trace(run)), run, claim.origin)
 
     def deadlock(self, run: Sequence[Row]) -> PropertyResult:
         try:
@@ -88,7 +89,7 @@ class Replay:
                 raise Difference("a deadlock of the search has a step in the module")
         except Undefined:
             return self.error(run)
-        return replace(DEADLOCK_RESULT, status=Status.VIOLATED, trace=self.traces.trace(run))
+        return self._sliced(replace(DEADLOCK_RESULT, status=Status.VIOLATED, trace=self.traces.trace(run)), run)
 
     def endless_violation(self, claim: Claim, lasso: Lasso) -> PropertyResult:
         try:
@@ -100,7 +101,11 @@ class Replay:
             raise Difference(f"a counterexample of the search does not violate `{claim.name}` in the module")
         trace, note = self.traces.trace(lasso.states, lasso.loop_from), self.traces.neglected_steps(lasso)
         clause = self.traces.clause(reason, is_of_step=False)
-        return replace(open_result(claim), status=Status.VIOLATED, trace=trace, clauses=(clause,), message=note)
+        result = replace(open_result(claim), status=Status.VIOLATED, trace=trace, clauses=(clause,), message=note)
+        return self._sliced(result, lasso.states, claim.origin)
+
+    def _sliced(self, result: PropertyResult, run: Sequence[Row], formula: str = "") -> PropertyResult:
+        return sliced(result, formula, self._system.model, [*map(self.state, run)])
 
     def behaviour(self, lasso: Lasso) -> list[State]:
         """The different states of a lasso, which must satisfy the whole specification."""
@@ -179,4 +184,5 @@ class Replay:
     def _of_error(self, error: Undefined, run: Sequence[Row]) -> PropertyResult:
         status = Status.UNKNOWN if isinstance(error, PerhapsUndefined) else Status.VIOLATED
         at, trace, kind = place(error.span) if error.span else None, self.traces.trace(run), "undefined"
-        return PropertyResult(ERROR_NAMES[kind], kind, status, at, trace, (), error.message, error.code_of_result)
+        result = PropertyResult(ERROR_NAMES[kind], kind, status, at, trace, (), error.message, error.code_of_result)
+        return self._sliced(result, run)

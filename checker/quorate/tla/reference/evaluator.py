@@ -21,7 +21,7 @@ from quorate.tla.errors import (
     false_assumption,
 )
 from quorate.tla.modules import Module, Modules
-from quorate.tla.reference import calls, expressions, operators, sets, steps, temporal
+from quorate.tla.reference import calls, expressions, operators, reads, sets, steps, temporal
 from quorate.tla.reference.machine import Machine, placed
 from quorate.tla.reference.obstacles import Blocked, Choice, blocked_choices
 from quorate.tla.reference.reasons import Reason, reason_for
@@ -176,6 +176,13 @@ class Evaluator:
         t, frame = self._specification.next[0]
         with self._at(t, dict(state)) as m:
             return [*blocked_choices(m, t, frame, Choice("Next"), {})]
+
+    def deciding_parts(self, state: State, after: State, name: str = "") -> list[reads.Part]:
+        """Return what a definition reads in the first state of a step. Without a name, it is the next-state action."""
+        t, frame = (self._named(name), self._frame) if name else self._specification.next[0]
+        with self._at(t, dict(state)) as m:
+            m.after = dict(after)
+            return reads.deciding_parts(m, t, frame)
 
     def value(self, name: str, state: State, after: State | None = None) -> Value:
         with self._at(t := self._named(name), dict(state)) as m:
