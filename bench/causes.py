@@ -1,7 +1,7 @@
 """`python -m bench.causes [DIRECTORY]`: whether the key steps of a run have the step that causes its bug.
 
 The file `causes.tsv` of the directory has a label for each spec. The cause is the `first` or the `last` step (`which`)
-whose event matches `step` and whose effects match `change`. The first instance is checked, for the `property` and with
+whose event matches `step` and whose changes match `change`. The first instance is checked, for the `property` and with
 the settings in `set`, if there are any. Labels that are `held_back` must not guide a change, and need `--held-back`.
 A run that is too short for key steps is counted apart.
 """
@@ -19,11 +19,11 @@ import click
 from quorate.check.portfolio.policy import Policy
 from quorate.check.portfolio.scheduler import run_portfolio
 from quorate.language.load import load
-from quorate.report.text.style import Style
-from quorate.report.text.trace import effects, event
+from quorate.report.text.trace import changed, event
 from quorate.search.problem import Options
 from quorate.support.budget import Budget
 from quorate.verdict import Trace
+from quorate.verdict.folds import changed_variables
 from quorate.verdict.trace import LONG_RUN
 
 from bench.hunt import ROOT, Bug
@@ -54,12 +54,12 @@ def find_run(directory: Path, label: Label, seconds: float) -> Trace | None:
 
 def find_cause(trace: Trace, label: Label) -> int | None:
     """Return the number of the step that the label describes."""
-    steps = [
-        n
-        for n, step in enumerate(trace.steps, start=1)
-        if re.search(label["step"], event(step))
-        and re.search(label["change"], "; ".join(effects(trace, n, Style(100))))
-    ]
+
+    def matches(n: int) -> bool:
+        changes = "; ".join(text for i in changed_variables(trace, n) for text in changed(trace, n, i))
+        return bool(re.search(label["step"], event(trace.steps[n - 1])) and re.search(label["change"], changes))
+
+    steps = list(filter(matches, range(1, len(trace.states))))
     return steps[0 if label["which"] == "first" else -1] if steps else None
 
 

@@ -9,7 +9,7 @@ from quorate.interpret import reads
 from quorate.language.load import load_source
 from quorate.report.formats.json import verdict_from_json, verdict_to_json
 from quorate.report.html.page import page
-from quorate.report.story import MOST_KEY_STEPS, story
+from quorate.report.story import story
 from quorate.report.text.exploration import report
 from quorate.report.text.style import Style
 from quorate.report.text.trace import View
@@ -17,7 +17,7 @@ from quorate.search.check import check
 from quorate.search.problem import Options
 from quorate.source import Source
 from quorate.verdict import Clause, MapValue, RecordValue, Step, Trace, Variable
-from quorate.verdict.trace import ReadPart
+from quorate.verdict.trace import MOST_KEY_STEPS, ReadPart
 
 from tests.edits import replaced
 from tests.report.page_reading import Reading
@@ -133,9 +133,9 @@ def test_rising_ballots_violate_nothing_earlier():
     assert [step.node for step in verdict.properties[0].trace.steps if step.action == "Node.finish"] == ["n0", "n1"]
 
 
-def test_a_long_run_begins_with_its_story_in_text_and_html(work):
+def test_a_long_run_has_its_story_in_text_and_html(work):
     text = report(work, Style(100))
-    for top in (text.partition("All steps:")[0], Reading(page([work])).text):
+    for top in (text, Reading(page([work])).text):
         words = " ".join(top.split())
         for part in ("a.ballot == b.ballot", "n1 finish done: false → true", "11 n0 on Go(ballot: 2) ballot: 0 → 2"):
             assert part in words
@@ -144,21 +144,24 @@ def test_a_long_run_begins_with_its_story_in_text_and_html(work):
 
 
 def test_the_story_follows_the_options_and_the_terminal(work):
-    text = report(work, Style(50, unicode=False), View(hide=frozenset({"done", "work"})))
-    told = text[text.index("Key steps") : text.index("All steps")]
+    text = report(work, Style(60, unicode=False), View(hide=frozenset({"done", "work"})))
+    told = text[text.index("Steps (") : text.rindex("violated:")]
     assert told.isascii() and "done" not in told and "work" not in told
-    assert max(map(len, told.splitlines())) <= 50
+    assert max(map(len, told.splitlines())) <= 60
 
 
 def test_the_story_of_a_huge_run_is_short_and_stays_text(work):
     name = "<img src=x>\x1b[2J"
-    states = tuple((MapValue(tuple((f"n{k}", f"{name}{n}" * 30) for k in range(20))),) for n in range(101))
-    trace = Trace((Variable(name, name),), states, (Step(name, "action", (), "n0"),) * 100)
+    states = tuple((MapValue(tuple((f"n{k}", f"{name}{n}" * 30) for k in range(20))),) for n in range(121))
+    steps = tuple(Step(f"{name}{n}", "action", (), "n0") for n in range(120))
+    trace = Trace((Variable(name, name),), states, steps, key_steps=tuple(range(1, 120, 8)))
     clauses = (Clause(name, (("n", "n0"),), reads=tuple(ReadPart(name, (f"n{k}",)) for k in range(20))),)
     verdict = replace(work, properties=(replace(work.violations[0], trace=trace, clauses=clauses),))
-    top = report(verdict, Style(200)).partition("All steps")[0]
+    text = report(verdict, Style(200))
+    end = text.partition("At the end")[2]
     assert len(story(trace, clauses).steps) == MOST_KEY_STEPS
-    assert len(top.splitlines()) < 70 and "\x1b" not in top and "(7 of 20)" in top
+    assert len(end.splitlines()) < 40 and "\x1b" not in text and "(7 of 20)" in end
+    assert text.count("7 other steps (--full)") == MOST_KEY_STEPS
     assert "<img" not in page([verdict])
 
 
@@ -228,13 +231,13 @@ def key_steps(*edits):
 )
 def test_an_ignored_message_is_a_key_step_and_so_is_its_cause(edits):
     steps = key_steps(*edits)
-    assert steps["Door on Open from Guest"][0] == "changes no variable"
-    assert {("locked: false → true",), ("asked: false → true",)} & set(steps.values())
+    assert "Door on Open from Guest" in steps
+    assert steps["Door on Ping(n: 7) from Guest"][0] == "locked: false → true"
 
 
 def test_the_key_steps_leave_out_routine_messages():
     steps = key_steps(("require locked and not asked", "require sent Opened and not asked"))
-    assert not [event for event in steps if "Ping" in event and "7" not in event]
+    assert not [event for event in steps if "Ping" in event and event[16] in "2345"]
 
 
 def test_a_message_that_is_only_noted_is_a_key_step():
@@ -248,26 +251,8 @@ def test_a_message_that_is_never_taken_is_sent_in_a_key_step():
     assert "sends Open to Door" in steps["Guest on Pong(n: 7) from Door"]
 
 
-def test_the_page_has_whole_key_steps_and_the_text_shortens_them_between_words(work):
+def test_the_page_has_whole_key_steps(work):
     long = RecordValue("Append", tuple((f"field_number_{n}", n) for n in range(12)))
-    trace = Trace((), ((),) * 17, (Step("tell", "action", sent=(long,)),) * 16)
+    trace = Trace((), ((),) * 17, (Step("tell", "action", sent=(long,)),) * 16, key_steps=(16, 1))
     html = page([replace(work, properties=(replace(work.violations[0], trace=trace, clauses=()),))])
-    assert html.partition('class="key-steps"')[2].partition("</ol>")[0].count("field_number_11: 11)") == MOST_KEY_STEPS
-    assert story(trace, ()).steps[0].effects[0].endswith(" ...")
-
-
-def test_a_number_that_falls_is_a_key_step_with_what_it_allows():
-    text = replaced(
-        WORK,
-        ("    durable done: Bool = false\n", "    durable done: Bool = false\n    durable again: Bool = false\n"),
-        (
-            "        done := true\n",
-            "        done := true\n    action undo\n        require work == 5\n        again := true\n",
-        ),
-        ("require work == 5\n", "require work == 5 and not again\n        work := 3\n"),
-        ("require work == 6\n", "require work == 6 and again\n"),
-    )
-    spec = load_source(Source("work.spec", text)).spec
-    (found,) = check(spec, spec.instances[0], Options()).violations
-    effects = [each.effects[0] for each in story(found.trace, found.clauses).steps]
-    assert effects[effects.index("work: 5 → 3") + 1] == "work: 3 → 4"
+    assert html.partition('class="key-steps"')[2].partition("</ol>")[0].count("field_number_11: 11)") == 2

@@ -3,7 +3,8 @@
 A step depends on those that wrote what it has read, in a value or in a guard, and on the one that sent its message.
 The slice has all steps on which the end of the run depends. What is stuck also depends on the messages that were
 ignored. Nearly all steps of a shortest run are in its slice, but many do the same, such as the votes of a quorum. So
-each sort of step comes once before any comes twice, and within that order, those that are nearer to the end come first.
+the sorts of steps take turns, and those that change a variable of the clause are one turn ahead. Within a turn, the
+steps that are nearer to the end come first.
 """
 
 from __future__ import annotations
@@ -60,11 +61,13 @@ def with_key_steps(trace: Trace, reader: Callable[[], RunReader], *, is_stuck: b
 
 def find_key_steps(trace: Trace, reader: RunReader, *, is_stuck: bool) -> tuple[int, ...]:
     """Return the first steps of the slice by rank."""
+    clause = reader.read_clause()
+    read = {part.variable for part in clause.parts}
     seen: Counter[Hashable] = Counter()
     ranks = {}
-    for n in _Slicer(trace, reader).slice(is_stuck=is_stuck):
+    for n in _Slicer(trace, reader).slice(clause, is_stuck=is_stuck):
         seen[sort := _sort_of_step(trace, n)] += 1
-        ranks[n] = seen[sort]
+        ranks[n] = seen[sort] - any(trace.variables[i].name in read for i in changed_variables(trace, n))
     return tuple(sorted(ranks, key=ranks.__getitem__)[:MOST_KEY_STEPS])
 
 
@@ -87,9 +90,8 @@ class _Slicer:
             for message in step.sent:
                 self._senders[message].append(n)
 
-    def slice(self, *, is_stuck: bool) -> list[int]:
+    def slice(self, clause: Reads, *, is_stuck: bool) -> list[int]:
         """Return the steps of the slice by their distance from the end. Of equally near ones, the later come first."""
-        clause = self._reader.read_clause()
         level = {*self._sources(clause, self._last), *(self._trace.loop or [self._last])}
         waiting: set[int] = set()
         if is_stuck:

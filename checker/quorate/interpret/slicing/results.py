@@ -42,7 +42,8 @@ class SpecRunReader:
 
     def __init__(self, result: PropertyResult, interpreter: Interpreter, run: _Replayed) -> None:
         self._result, self._original = result, interpreter
-        self._states, self._steps = (run.states, run.steps) if isinstance(run, Run) else (run, None)
+        self._states: Sequence[State] = run.states if isinstance(run, Run) else run
+        self._steps = run.steps if isinstance(run, Run) else None
         self._interpreter = MeteredInterpreter(interpreter, Meter(_WORK))
         self._parts = tuple(part for clause in result.clauses for part in clause.reads)
         ghosts = {variable.name for variable in interpreter.spec.variables if variable.kind == "ghost"}

@@ -14,7 +14,10 @@ Part: TypeAlias = int | Fold | range
 
 
 def outline(trace: Trace, key_steps: Collection[int], most: int) -> list[Part]:
-    """Return the parts of a run in order. If there are more than `most`, the steps between key steps are left out."""
+    """Return the parts of a run in order.
+
+    If there are more than `most`, the steps between key steps are left out, unless the trace does not name these.
+    """
     parts: list[Part] = []
     start = 1
     for fold in find_folds(trace):
@@ -22,7 +25,7 @@ def outline(trace: Trace, key_steps: Collection[int], most: int) -> list[Part]:
             parts += [*range(start, fold.steps.start), fold]
             start = fold.steps.stop
     parts += range(start, len(trace.states))
-    if len(parts) <= most or not key_steps:
+    if len(parts) <= most or not (key_steps and trace.key_steps):
         return parts
     parts = []
     for is_key, group in groupby(range(1, len(trace.states)), key_steps.__contains__):
