@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from bench import cases, hunt, liveness, proofs, waits
+from bench import cases, causes, hunt, liveness, proofs, waits
 from bench.__main__ import liveness_configurations
 
 
@@ -44,6 +44,16 @@ def test_a_check_shows_the_bug_of_a_report() -> None:
     bugs = list(hunt.listed_bugs(hunt.ROOT / "bench" / "reports"))
     assert [bug.loaded()[1].name for bug in bugs] == ["bug"] * 10 + ["small"]
     assert hunt.one_check(bugs[0], 0, 600) == bugs[0].known
+
+
+@pytest.mark.slow
+@pytest.mark.compiler
+def test_the_cause_of_a_reported_bug_is_a_key_step() -> None:
+    directory = hunt.ROOT / "bench" / "reports"
+    labels = {label["file"]: label for label in causes.read_labels(directory)}
+    assert labels.keys() == {path.name for path in directory.glob("*.spec")}
+    label = labels["kafka_17754.spec"]
+    assert causes.judge(causes.find_run(directory, label, 600), label) is causes.Answer.KEY_STEP
 
 
 @pytest.mark.slow

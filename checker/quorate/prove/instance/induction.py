@@ -15,6 +15,7 @@ from quorate.interpret.ghost_start import check_ghost_start
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import FailedStep, Interpreter, State
 from quorate.interpret.replay import NotARun, place, trace_from_states
+from quorate.interpret.slicing.results import sliced
 from quorate.interpret.witness import why_false
 from quorate.language import ir
 from quorate.language.analyses.expressions import Analysis
@@ -242,7 +243,7 @@ class _Induction:
         if real:
             clauses = () if clause is None else (clause,)
             found = PropertyResult(item.property, item.kind, Status.VIOLATED, item.place, trace, clauses)
-            found = found if error is None else undefined(self.question, states)
+            found = sliced(found, self.interpreter, states) if error is None else undefined(self.question, states)
             self.violations.setdefault(found.name, found)
         sizes = self.interpreter.instance.sizes
         return InductionFailure(trace, sizes, (), clause, real or None, trace if real else None)
