@@ -3,8 +3,8 @@
 A step depends on those that wrote what it has read, in a value or in a guard, and on the one that sent its message.
 The slice has all steps on which the end of the run depends. What is stuck also depends on the messages that were
 ignored. Nearly all steps of a shortest run are in its slice, but many do the same, such as the votes of a quorum. So
-the sorts of steps take turns, and those that change a variable of the clause are one turn ahead. Within a turn, the
-steps that are nearer to the end come first.
+the sorts of steps take turns, and within a turn, the steps that are nearer to the end come first. A sort is one turn
+ahead if it changes a variable of the clause, and one more if it is not a handler, which only answers another step.
 """
 
 from __future__ import annotations
@@ -67,7 +67,8 @@ def find_key_steps(trace: Trace, reader: RunReader, *, is_stuck: bool) -> tuple[
     ranks = {}
     for n in _Slicer(trace, reader).slice(clause, is_stuck=is_stuck):
         seen[sort := _sort_of_step(trace, n)] += 1
-        ranks[n] = seen[sort] - any(trace.variables[i].name in read for i in changed_variables(trace, n))
+        changes_clause = any(trace.variables[i].name in read for i in changed_variables(trace, n))
+        ranks[n] = seen[sort] - changes_clause - (trace.steps[n - 1].kind != "on")
     return tuple(sorted(ranks, key=ranks.__getitem__)[:MOST_KEY_STEPS])
 
 
