@@ -15,7 +15,6 @@ from quorate.search.check import check
 from quorate.source import SpecError
 
 from tests.caches import without_results
-from tests.catalogue import by_spec
 from tests.pages import BLOCKS, PAGES, ROOT, Block, commands, read
 
 GOOD, BAD, FAULTY = ([block for block in BLOCKS if block.kind == kind] for kind in ("good", "error", "fault"))
@@ -61,7 +60,11 @@ def test_pages_show_outputs() -> None:
     assert {"README.md", "tutorial.md"} <= {page.name for page in RUN}
 
 
-@pytest.mark.parametrize("page", by_spec(RUN, quick={"README"}))
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "page",
+    [pytest.param(page, id=page.stem, marks=pytest.mark.every_commit if page.stem == "README" else ()) for page in RUN],
+)
 def test_commands_print_what_the_page_shows(page: Path, tmp_path: Path, request: pytest.FixtureRequest) -> None:
     """Runs the commands of a page in order, in a directory that has the files of a checkout."""
     for entry in ROOT.iterdir():
