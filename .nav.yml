@@ -38,15 +38,17 @@ nav:
       - docs/conformance.md
       - docs/trace-format.md
       - docs/scenarios.md
-      - docs/case-studies/pysyncobj.md
-      - docs/case-studies/zookeeper.md
-      - docs/histories.md
       - Programs: models/README.md
       - docs/*.md
+  - Appendix:
+      - docs/histories.md
+      - docs/case-studies/pysyncobj.md
+      - docs/case-studies/zookeeper.md
   - Errors:
       - checker/quorate/explain/[a-z]*.md
       - checker/quorate/explain/*.md
   - Project:
+      - "*.md"
+  - For contributors:
       - CONTRIBUTING.md
       - docs/architecture.md
-      - "*.md"

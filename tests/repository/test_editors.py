@@ -1,4 +1,4 @@
-"""The recipes of docs/editors.md: their data can be read, and Vim formats a spec when it is saved."""
+"""The recipes for editors: their data can be read, and Vim formats a spec when it is saved."""
 
 from __future__ import annotations
 
@@ -14,7 +14,8 @@ from pathlib import Path
 import pytest
 from quorate.language.syntax.parser import all_keywords
 
-TEXT = (Path(__file__).parents[2] / "docs" / "editors.md").read_text(encoding="utf-8")
+PAGES = ("docs/editors.md", "editors/README.md")
+TEXT = "".join((Path(__file__).parents[2] / page).read_text(encoding="utf-8") for page in PAGES)
 BLOCKS = dict(re.findall(r"^```(\w+)\n(.*?)^```$", TEXT, re.MULTILINE | re.DOTALL))
 
 
