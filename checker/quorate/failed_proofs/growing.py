@@ -5,24 +5,23 @@ The work is counted in states and steps, so that the result does not depend on t
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Mapping
-from contextlib import suppress
+from collections.abc import Collection, Iterator
 from dataclasses import dataclass, field, replace
 
+from quorate.hunt.growing import LISTING_WORK, AllowedSizes
 from quorate.hunt.hunt import hunt
 from quorate.hunt.rounds import Hunt
-from quorate.interpret.instance import default_instance, instantiate
-from quorate.interpret.metered import first_worlds
+from quorate.interpret.instance import default_instance
 from quorate.interpret.overrides import with_overrides
 from quorate.language import ir
-from quorate.language.analyses.sizes import all_sizes, resized
+from quorate.language.analyses.sizes import all_sizes
 from quorate.language.analyses.unbounded import bound_offsets
 from quorate.search.check import check
 from quorate.search.problem import Options
 from quorate.search.progress import OnProgress
 from quorate.source import SpecError
 from quorate.support.budget import Budget, stop_for
-from quorate.support.work import PER_SECOND, Meter, TooCostly
+from quorate.support.work import PER_SECOND
 from quorate.verdict import Verdict
 
 ROUNDS, _STEPS = 5, 50_000
@@ -49,24 +48,19 @@ class ShortSearches:
     seed: int
     threads: int | None = None
     progress: OnProgress = None
-    listing_work: int = 10 * PER_SECOND
-    """The most work to list the values of the constants for new sizes. No time limit interrupts this list."""
-    _too_large: list[dict[str, int]] = field(default_factory=list)
+    listing_work: int = LISTING_WORK
+    """As in `AllowedSizes`."""
     _in_vain: list[tuple[ir.InstanceDecl, int]] = field(default_factory=list)
+
+    def __post_init__(self) -> None:
+        self._sizes = AllowedSizes(self.spec, self.listing_work)
+        self.grown = self._sizes.grown
 
     def declared(self, names: Collection[str]) -> list[ir.InstanceDecl]:
         """The usable instances of the spec, which check only these properties."""
         decls = self.spec.instances or [_made_up(self.spec)]
         plain = (replace(decl, only=tuple(names), expected=(), engine=None) for decl in decls)
-        return list(filter(self._is_allowed, plain))
-
-    def grown(self, decl: ir.InstanceDecl, more: Mapping[str, int] | None = None) -> ir.InstanceDecl:
-        """The instance with `more` elements where the assumptions allow it. The default is one more of each kind."""
-        for name, size in sorted(all_sizes(self.spec, decl).items(), key=lambda each: each[1]):
-            added = 1 if more is None else more.get(name, 0)
-            larger = resized(decl, {name: size + added})
-            decl = larger if added and self._is_allowed(larger) else decl
-        return decl
+        return list(filter(self._sizes.is_allowed, plain))
 
     def further(self, decl: ir.InstanceDecl, *, at_least_one: bool) -> Iterator[tuple[ir.InstanceDecl, int]]:
         """Instances with room for longer runs, each with its rounds. The work is in proportion to that of a proof."""
@@ -103,18 +97,6 @@ class ShortSearches:
         if found.cut != "time":
             self._in_vain.append((decl, rounds))
         return None
-
-    def _is_allowed(self, decl: ir.InstanceDecl) -> bool:
-        """Whether the instance satisfies the assumptions, and has no other error. See also `listing_work`."""
-        sizes = all_sizes(self.spec, decl)
-        with suppress(SpecError):
-            if any(sizes == all_sizes(self.spec, own) for own in self.spec.instances):
-                return bool(instantiate(self.spec, decl))
-            if not any(all(sizes.get(name, 0) >= n for name, n in each.items()) for each in self._too_large):
-                with suppress(TooCostly):
-                    return bool(first_worlds(self.spec, decl, {}, Meter(self.listing_work), self.listing_work))
-                self._too_large.append(sizes)
-        return False
 
 
 def _made_up(spec: ir.Spec) -> ir.InstanceDecl:

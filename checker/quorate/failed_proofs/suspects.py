@@ -8,6 +8,7 @@ from dataclasses import replace
 from quorate.failed_proofs.growing import ROUNDS, ShortSearches
 from quorate.failed_proofs.spurious import SpuriousSearch, with_spurious_runs
 from quorate.failed_proofs.unproved_liveness import liveness_refutation
+from quorate.hunt.growing import second_element_advice
 from quorate.interpret.replay import place, text
 from quorate.language import ir
 from quorate.language.analyses.sizes import all_sizes
@@ -162,10 +163,4 @@ def _notes(spec: ir.Spec, declared: ir.InstanceDecl, decl: ir.InstanceDecl) -> I
     yield note_text(Note(NoteKind.OTHER, fact, f"to hunt in the same instance: {command}"))
     for constraint in (each for each in declared.constraints if each not in decl.constraints):
         yield f"this run ignores the instance's constraint `{text(constraint.span)}`; delete it before you hunt"
-    for name in (sort.name for sort in spec.sorts if grown == [(sort.name, 2)]):
-        formula = f"forall a in {name}, b in {name}: a == b"
-        assumption = f"assume {formula}"
-        if any(role.name == name for role in spec.roles):
-            assumption = f"single role {name}"
-        advice = f"this run has a second {name}. If there is only one, say so: `{assumption}`"
-        yield note_text(Note(NoteKind.OTHER, "", advice, formula))
+    yield from second_element_advice(spec, grown)

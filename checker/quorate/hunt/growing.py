@@ -1,0 +1,58 @@
+"""Instances with more elements, in which a hunt can find what the declared ones are too small for."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import dataclass, field
+
+from quorate.interpret.instance import instantiate
+from quorate.interpret.metered import first_worlds
+from quorate.language import ir
+from quorate.language.analyses.sizes import all_sizes, resized
+from quorate.source import SpecError
+from quorate.support.work import PER_SECOND, Meter, TooCostly
+from quorate.verdict.notes import Note, NoteKind, note_text
+
+LISTING_WORK = 10 * PER_SECOND
+
+
+@dataclass
+class AllowedSizes:
+    """The sizes that the assumptions of a spec allow."""
+
+    spec: ir.Spec
+    listing_work: int = LISTING_WORK
+    """The most work to list the values of the constants for new sizes. No time limit interrupts this list."""
+    _too_large: list[dict[str, int]] = field(default_factory=list, init=False)
+
+    def grown(self, decl: ir.InstanceDecl, more: Mapping[str, int] | None = None) -> ir.InstanceDecl:
+        """The instance with `more` elements where the assumptions allow it. The default is one more of each kind."""
+        for name, size in sorted(all_sizes(self.spec, decl).items(), key=lambda each: each[1]):
+            added = 1 if more is None else more.get(name, 0)
+            larger = resized(decl, {name: size + added})
+            decl = larger if added and self.is_allowed(larger) else decl
+        return decl
+
+    def is_allowed(self, decl: ir.InstanceDecl) -> bool:
+        """Whether the instance satisfies the assumptions, and has no other error. See also `listing_work`."""
+        sizes = all_sizes(self.spec, decl)
+        with suppress(SpecError):
+            if any(sizes == all_sizes(self.spec, own) for own in self.spec.instances):
+                return bool(instantiate(self.spec, decl))
+            if not any(all(sizes.get(name, 0) >= n for name, n in each.items()) for each in self._too_large):
+                with suppress(TooCostly):
+                    return bool(first_worlds(self.spec, decl, {}, Meter(self.listing_work), self.listing_work))
+                self._too_large.append(sizes)
+        return False
+
+
+def second_element_advice(spec: ir.Spec, grown: Sequence[tuple[str, int]]) -> Iterator[str]:
+    """Yield a note if all that has `grown` is a sort with one element, of which the real system may have only one."""
+    for name in (sort.name for sort in spec.sorts if [*grown] == [(sort.name, 2)]):
+        formula = f"forall a in {name}, b in {name}: a == b"
+        assumption = f"assume {formula}"
+        if any(role.name == name for role in spec.roles):
+            assumption = f"single role {name}"
+        advice = f"this run has a second {name}. If there is only one, say so: `{assumption}`"
+        yield note_text(Note(NoteKind.OTHER, "", advice, formula))
