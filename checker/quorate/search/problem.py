@@ -18,6 +18,7 @@ from quorate.language.passes.views import AppliedView
 from quorate.search.agenda import checked_claims
 from quorate.search.answer import DEADLOCK, ERROR
 from quorate.search.capabilities import Preserves
+from quorate.search.progress import OnProgress
 from quorate.search.reporting.vacuity import probes
 from quorate.search.visited import Visited
 from quorate.source import Diagnostic, Span, SpecError
@@ -215,6 +216,8 @@ class Options:
     """Whether a hunt ends when it has found all violations and witnesses that it looks for, and not only at a limit."""
     arguments: tuple[str, ...] = ()
     """The user's options that a recommended command must repeat, such as `--set`."""
+    is_refuted: Callable[[str, OnProgress], bool] | None = None
+    """Whether a larger instance violates a liveness property. A long attempt to prove it beyond the bounds asks."""
 
     @property
     def inspects_states(self) -> bool:

@@ -95,7 +95,7 @@ def in_stage(progress: OnProgress, stage: str, *, is_brief: bool = False) -> OnP
     return lambda now: progress(replace(now, stage=stage, is_brief=is_brief or now.is_brief))
 
 
-_BETWEEN_REPORTS = 20_000  # units of work
+BETWEEN_REPORTS = 20_000  # units of work
 
 
 class StageMeter(Meter):
@@ -111,7 +111,7 @@ class StageMeter(Meter):
         if self.spent > self.limit:
             raise TooCostly
         if self.spent >= self._due:
-            self._due = self.spent + _BETWEEN_REPORTS
+            self._due = self.spent + BETWEEN_REPORTS
             self._budget.check()
             if self._progress:
                 seconds, used = self._clock.seconds, min(1, self.spent / self._whole)

@@ -204,7 +204,7 @@ class _Checker:
         return self.is_unbounded() or self.wider.satisfies(self.property_.name, self.runs.states)
 
     def abstract_failure(self) -> Failure | None:
-        return self.wider.abstract_failure(self.property_.name, self.options.budget)
+        return self.wider.abstract_failure(self.property_.name, self.options.budget, self.options.is_refuted)
 
     def is_unbounded(self) -> bool:
         """Whether the instance itself has them."""

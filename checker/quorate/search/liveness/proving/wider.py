@@ -34,6 +34,7 @@ from quorate.search.liveness.graphs import Graph, smallest_graphs
 from quorate.search.liveness.labelling import labelled
 from quorate.search.liveness.proving import scope
 from quorate.search.liveness.proving.abstraction import check as abstraction
+from quorate.search.liveness.proving.giving_up import Refutation, until_refuted
 from quorate.search.liveness.questions import FairRuns, Question, RunsOf, Undefined, WiderRun
 from quorate.search.progress import OnProgress
 from quorate.source import SpecError
@@ -105,10 +106,14 @@ class WiderSystem:
                     for each_system in again:
                         self._each_graph(each_system, states, partial(self._holds, each_system))
 
-    def abstract_failure(self, name: str, budget: Budget) -> abstraction.Failure | None:
+    def abstract_failure(
+        self, name: str, budget: Budget, is_refuted: Callable[[str, OnProgress], bool] | None = None
+    ) -> abstraction.Failure | None:
         """None if a system of `abstraction` satisfies the property. These cover more specs, but take longer."""
         try:
-            return abstraction.failure_of(*self._alone(name), budget, self.progress)
+            return abstraction.failure_of(*self._alone(name), budget, until_refuted(name, self.progress, is_refuted))
+        except Refutation:
+            return abstraction.Failure.REFUTED
         except Stopped as stop:
             if stop.limit != "memory":
                 raise

@@ -37,6 +37,7 @@ class Failure(Enum):
     UNSUPPORTED = "does not handle a construct of this spec"
     COSTLY = "has used up its budget; fewer nodes may help"
     COARSE = "cannot exclude a violation"
+    REFUTED = "was given up, because a larger instance violates the property"
 
 
 def failure_of(
