@@ -108,6 +108,14 @@ class Module(Spec):
     def _check(self, subject: Subject, options: Options, progress: OnProgress, engine: EngineName) -> Verdict:
         return self._verdict(subject, lambda instance: instance.check(options, progress, engine=engine))
 
+    def _check_beyond(
+        self, subject: Subject, options: Options, progress: OnProgress, engine: EngineName, seconds: float | None
+    ) -> Verdict:
+        if seconds is not None:
+            hint = "use `hunt` with larger `sizes`"
+            raise SpecError([Diagnostic("Q0713", "`grow` needs a spec, and not a module of TLA+", hint=hint)])
+        return self._check(subject, options, progress, engine)
+
     def _hunt(self, subject: Subject, plan: Hunt, options: Options, progress: OnProgress) -> Verdict:
         return self._verdict(subject, lambda instance: instance.hunt(plan, options, progress))
 

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import os
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import field
+from dataclasses import field, replace
+from functools import partial
 from typing import TYPE_CHECKING, TypeAlias
 
 from quorate.language import ir
@@ -45,6 +46,11 @@ class Subject:
     @property
     def is_steered(self) -> bool:
         return self.start is not None or bool(self.via)
+
+    @property
+    def arguments(self) -> tuple[str, ...]:
+        """The options that give a command these sizes."""
+        return tuple(word for name, size in (self.sizes or {}).items() for word in ("--set", f"{name}={_text(size)}"))
 
 
 @frozen
@@ -101,6 +107,8 @@ class Spec:
         progress: Callable[[Progress], None] | None = None,
         start: Trace | Verdict | str | os.PathLike[str] | None = None,
         via: Sequence[str] = (),
+        look: bool = False,
+        grow: float | None = None,
     ) -> Verdict:
         """Explores every reachable state of an instance. The name is optional if there is only one.
 
@@ -110,6 +118,9 @@ class Spec:
 
         `start` and `via` steer the search, like `--from` and `--via`: it then covers only some of the states.
         With `coverage`, the verdict has the `coverage` that `--coverage` shows.
+
+        With `look`, an instance that holds gets the short look of `quorate check`, whose run is in `Verdict.larger`.
+        `grow` is like `--grow`, in seconds: if it finds a run, the verdict is that of the larger instance.
         """
         from quorate.search.problem import Options
 
@@ -123,17 +134,27 @@ class Spec:
             hash_compact=hash_compact,
             coverage=coverage,
         )
-        return self._check(Subject(instance, sizes, start, via), options, progress, engine)
+        subject = Subject(instance, sizes, start, via)
+        if look or grow is not None:
+            return self._check_beyond(subject, options, progress, engine, grow)
+        return self._check(subject, options, progress, engine)
+
+    def _check_beyond(
+        self, subject: Subject, options: Options, progress: OnProgress, engine: EngineName, seconds: float | None
+    ) -> Verdict:
+        from quorate.check.instance import with_look
+
+        decl, options = self._instance(subject.instance, subject.sizes), replace(options, arguments=subject.arguments)
+        check = partial(self._check, subject, progress=progress, engine=engine)
+        return with_look(self.typed, decl, options, progress, check, seconds)
 
     def _check(self, subject: Subject, options: Options, progress: OnProgress, engine: EngineName) -> Verdict:
         from quorate.check.instance import Invocation, check_instance
 
         decl = self._instance(subject.instance, subject.sizes)
-        sets = [word for name, size in (subject.sizes or {}).items() for word in ("--set", f"{name}={_text(size)}")]
+        invocation = Invocation(decl.name, subject.arguments)
         route = _route(decl, subject.start, subject.via) if subject.is_steered else None
-        return check_instance(
-            self.typed, decl, options, progress, engine=engine, route=route, invocation=Invocation(decl.name, sets)
-        )
+        return check_instance(self.typed, decl, options, progress, engine=engine, route=route, invocation=invocation)
 
     def hunt(
         self,

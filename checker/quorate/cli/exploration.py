@@ -27,6 +27,7 @@ if TYPE_CHECKING:
     from quorate.check.steering.route import Route
     from quorate.interpret.watching import Watcher
     from quorate.language.ir import InstanceDecl, Spec
+    from quorate.report.text.style import Cell
     from quorate.search.progress import Progress
 
 Explore: TypeAlias = "Callable[[Spec, InstanceDecl, Budget, Callable[[Progress], None]], Verdict]"
@@ -92,11 +93,12 @@ class Exploration:
         single: str = "",
         timeout: float | None = None,
         memory: int | None = None,
+        afterwards: Callable[[list[Result]], list[Result]] | None = None,
     ) -> Exit:
         """Explores all selected instances of specs and modules. All files are loaded first, and their errors reported.
 
         `single` is an option that requires a single instance: several are then an error (Q0713). `timeout` and `memory`
-        limit the loading of files and each exploration.
+        limit the loading of files and each exploration. `afterwards` can change the results once they are printed.
         """
         choice = ModuleChoice(
             self.configs,
@@ -123,7 +125,7 @@ class Exploration:
             except (SpecError, Stopped, KeyboardInterrupt) as reason:
                 results.append(self._without_verdict(reason, path, instance))
             else:
-                self._print(verdict, first=not verdicts)
+                self.print_verdict(verdict, first=not verdicts)
                 verdicts.append(verdict)
                 results.append(of_verdict(verdict, path))
             if results[-1].outcome is Outcome.INTERRUPTED:
@@ -132,6 +134,8 @@ class Exploration:
             self._print_recap(verdicts)
         known = {each.order for each in first}
         self.console.diagnose(late := [each for each in found.warnings if each.order not in known])
+        if afterwards is not None and all(each.outcome is not Outcome.INTERRUPTED for each in results):
+            results = afterwards(results)
         return conclude(self.console, self.formats, results, (*first, *late))
 
     def _jobs(self, found: LoadedSpecs, explore: Explore, explore_module: ExploreModule, single: str) -> list[_Job]:
@@ -186,19 +190,23 @@ class Exploration:
                 hint = did_you_mean(name, names) or known
                 raise usage("Q0716", f"`--witness`: there is no `reachable` property `{name}`", hint)
 
-    def _print(self, verdict: Verdict, *, first: bool) -> None:
-        from quorate.report.text.style import named_sentence
+    def print_verdict(self, verdict: Verdict, *, first: bool) -> None:
         from quorate.report.text.trace import View
         from quorate.report.text.verdicts import answer, report
 
+        whole = partial(report, verdict, self.console.style, View(self.full), frozenset(self.witness))
+        self.print_report(verdict, answer(verdict), whole, first=first)
+
+    def print_report(self, verdict: Verdict, line: Cell, whole: Callable[[], str], *, first: bool) -> None:
+        """Prints the `whole` text about an instance, or only a `line` when quiet, unless a program reads stdout."""
+        from quorate.report.text.style import named_sentence
+
         if self.formats.fill_stdout:
             return
-        style = self.console.style
         if self.console.quiet:
-            self.console.out(named_sentence(f"{verdict.spec} {verdict.instance}", answer(verdict), style))
-            return
-        text = report(verdict, style, View(self.full), frozenset(self.witness))
-        self.console.out(text if first else f"\n{_RULE}\n\n{text}")
+            self.console.out(named_sentence(f"{verdict.spec} {verdict.instance}", line, self.console.style))
+        else:
+            self.console.out(whole() if first else f"\n{_RULE}\n\n{whole()}")
 
     def _print_recap(self, verdicts: list[Verdict]) -> None:
         """Prints one line for each instance."""

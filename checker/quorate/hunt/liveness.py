@@ -185,6 +185,7 @@ class LivenessHunt:
     states: int = 0
     """The most that a round has kept."""
     steps: int = 0
+    offers: int = 0
     depth: int = 0
     taken: Counter[str] = field(default_factory=Counter)
     """The steps of each action, by its name."""
@@ -204,6 +205,8 @@ class LivenessHunt:
     @property
     def _rounds_left(self) -> int:
         """Those of the next turn. A plan gives the rounds for each property."""
+        if self.offers >= self.plan.offers:
+            return 0
         most = None if self.plan.rounds is None else self.plan.rounds * len(self._hunted or ())
         return TURN if most is None else min(TURN, most - self.rounds)
 
@@ -235,12 +238,15 @@ class LivenessHunt:
                 for (hunted, walking), future in zip(rounds, futures, strict=True):
                     if self._finds(hunted, walking, future):
                         return
+                    self.offers += walking.counts.offers
+                    if self.offers >= self.plan.offers:
+                        return
                     self._show()
             finally:
                 pool.shutdown(wait=False, cancel_futures=True)
                 for _, walking in rounds:
                     walking.stop()
-        for hunted in self._open():
+        for hunted in self._open() if self.plan.follows_leads else ():
             if run := self._endless_run(hunted, memory):
                 hunted.result = hunted.graph.confirmation.result(run)
                 if hunted.result.status is Status.VIOLATED:
@@ -298,7 +304,8 @@ class LivenessHunt:
         facts = walker.facts
         strategy = draw_strategy(choose_views, facts, chance) if choose_views else usual_strategy(facts, chance)
         task = WalkTask(starts, chance.getrandbits(64), steps, memory)
-        with_leads = number % TURN == TURN - 1 and graph.confirmation.endless.can_search(property_)
+        is_last = number % TURN == TURN - 1
+        with_leads = self.plan.follows_leads and is_last and graph.confirmation.endless.can_search(property_)
         most = MOST_RUNS if hunted.has_doubts else 1
         return FairWalking(walker, graph.goals, property_, task, strategy, most, with_leads=with_leads)
 

@@ -15,6 +15,7 @@ from concurrent.futures import FIRST_COMPLETED, Future, ThreadPoolExecutor, wait
 from contextlib import ExitStack, closing
 from dataclasses import replace
 from itertools import zip_longest
+from math import inf
 
 from quorate.bounds import Bound
 from quorate.hunt.novelty import NoveltyWalker, NoveltyWalks
@@ -75,6 +76,10 @@ class Hunt:
     """The steps of the first round."""
     portfolio: tuple[ViewChoice | None, ...] = PORTFOLIO
     """How the rounds choose their views, in turn; see `PORTFOLIO`."""
+    offers: float = inf
+    """No round is counted after the model has listed so many enabled steps. Time follows these more than the steps."""
+    follows_leads: bool = True
+    """Whether the hunt for fair runs also looks for those that the bounds hide, which is slow."""
 
 
 def search(
@@ -122,7 +127,7 @@ class Hunter(ABC):
         """The rounds after these that have started, in order."""
         self.found: dict[int, tuple[NoveltyWalks, Strategy | None, LabelledRun]] = {}
         """The first run to each subject, with the walker and the strategy that found it."""
-        self.states = self.steps = self.depth = self.dropped = 0
+        self.states = self.steps = self.depth = self.dropped = self.offers = 0
         self.taken = self.discovered = tuple[int, ...]()
         self.bounds: Counter[Bound] = Counter()
 
@@ -187,7 +192,7 @@ class Hunter(ABC):
         if self.pending and self.pending[0].future.done():
             end = self._after(self._count(self.pending.popleft()))
             return End.FOUND if end is None and self.after_round(self.number) else end
-        if self.number == self.plan.rounds:
+        if self.number == self.plan.rounds or self.offers >= self.plan.offers:
             return End.STATES
         if self.options.budget.is_late:
             return End.TIME
@@ -236,6 +241,7 @@ class Hunter(ABC):
         self.number += 1
         self.steps += result.steps
         self.dropped += result.dropped
+        self.offers += done.walking.counts.offers
         self.depth = max(self.depth, result.depth)
         self.taken = tuple(map(sum, zip_longest(self.taken, result.taken, fillvalue=0)))
         self.bounds |= Counter(result.bounds)

@@ -14,6 +14,7 @@ from quorate.support.frozen import frozen
 from quorate.verdict.agenda import NO_DEADLOCK, NO_ERRORS, WHOLE_PROOF, Item, Standing, Topic, expect_line
 from quorate.verdict.census import Census, Contribution
 from quorate.verdict.coverage import Coverage
+from quorate.verdict.notes import Note, NoteKind, note_text
 from quorate.verdict.outcome import Assurance, Cut, Outcome, Status
 from quorate.verdict.proof import ObligationResult, ProofGraph, ProofScope, Validation
 from quorate.verdict.trace import Clause, Place, Trace
@@ -70,6 +71,39 @@ class Expectation:
     found: str = ""
     place: Place | None = None
     about: str | None = None
+
+
+@frozen
+class Trial:
+    """A search with these `settings` for `--set`, which took so many `steps`. `remark` says why it ended early."""
+
+    settings: tuple[str, ...]
+    steps: int
+    remark: str = ""
+
+
+@frozen
+class LargerRun:
+    """A `violation` in an instance with these `sizes`, which the `settings` for `--set` give. `command` checks it."""
+
+    violation: PropertyResult
+    sizes: tuple[tuple[str, str], ...]
+    settings: tuple[str, ...]
+    command: str
+    notes: tuple[str, ...] = ()
+
+
+@frozen
+class Look:
+    """The searches beyond an instance that holds. They can find a `run`, but never show that a property holds.
+
+    `notes` say what was not made larger. `cut` is the reason if they were stopped before their planned end.
+    """
+
+    trials: tuple[Trial, ...] = ()
+    run: LargerRun | None = None
+    notes: tuple[str, ...] = ()
+    cut: Cut = ""
 
 
 @frozen
@@ -135,6 +169,18 @@ class Verdict:
     """If no violation that the proof of a module has found is with the configured constants: those of the first."""
     stale_translations: tuple[StaleTranslation, ...] = ()
     """The translations of PlusCal that were checked, and are not known to be those of their algorithms."""
+    look: Look | None = None
+    """The searches beyond the instance, if there were any. They do not change the outcome."""
+
+    @property
+    def larger(self) -> Verdict | None:
+        """The verdict of the larger instance in which the `look` has found a run, unless this verdict is about it."""
+        if self.look is None or (run := self.look.run) is None or run.violation in self.properties:
+            return None
+        fact = f"this run is beyond the declared instance, and needs {', '.join(run.settings)}"
+        notes = (note_text(Note(NoteKind.BOUNDS, fact, f"to repeat it, run: {run.command}")), *run.notes)
+        violated = (run.violation,)
+        return Verdict(self.spec, self.instance, "hunt", Assurance.VIOLATED, violated, run.sizes, notes=notes)
 
     @property
     def assumption(self) -> str:

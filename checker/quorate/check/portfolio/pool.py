@@ -141,7 +141,7 @@ class EnginePool:
             known = frozenset(
                 name for name, (p, _) in self.results.decided_results.items() if p.status is Status.VIOLATED
             )
-            options = replace(options, budget=Budget(memory=options.budget.memory_left), known=known)
+            options = replace(options, budget=Budget(memory=options.budget.memory_left), known=known, is_refuted=None)
             slot.process = EngineProcess(Task(slot.engine, self.spec, self.results.decl, slot.property_names, options))
         return slot.process
 

@@ -13,7 +13,9 @@ import click
 from quorate.cli.disk import advise, disk_options
 from quorate.cli.errors import usage
 from quorate.cli.exit_codes import Exit
-from quorate.cli.options import memory_option, module_options, run_options, threads_option, time_limit_option
+from quorate.cli.load_specs import refuse_for_modules
+from quorate.cli.looking import Looks
+from quorate.cli.options import duration, memory_option, module_options, run_options, threads_option, time_limit_option
 from quorate.cli.output.graphs import Graphs
 from quorate.cli.output.report_files import output_file, target
 from quorate.cli.skipping import check_without_liveness, without_liveness_of
@@ -65,6 +67,18 @@ class _Explored(NamedTuple):
 @click.option("--liveness/--no-liveness", default=True, help="Check the liveness properties.")
 @click.option("--continue", "go_on", is_flag=True, help="Continue after a violation, to find one for each property.")
 @click.option("--coverage", is_flag=True, help="Show branches never taken, and which variables make the states grow.")
+@click.option(
+    "--grow",
+    callback=duration,
+    metavar="TIME",
+    help="If an instance holds, search for this time with higher bounds and sizes. A run there is a failure.",
+)
+@click.option(
+    "--look/--no-look",
+    default=True,
+    envvar="QUORATE_LOOK",
+    help="After the verdicts, look briefly for a run with higher bounds. QUORATE_LOOK=0 turns this off too.",
+)
 @module_options
 @steering_options
 @disk_options
@@ -77,6 +91,8 @@ def command(
     engine: EngineChoice,
     go_on: bool,
     liveness: bool,
+    grow: float | None,
+    look: bool,
     storage: Storage | None,
     dot: str | None,
     graph: str | None,
@@ -106,6 +122,13 @@ def command(
     if dump is not None:
         require_plain_search("--dump", engine, run.route, storage, hashed=options["hash_compact"])
         run = replace(run, formats=run.formats.beside(dump))
+    if grow is not None:
+        refuse_for_modules(run.files, {"--grow": True}, "run `quorate hunt` with larger constants, such as `--set N=4`")
+        if run.route is not None:
+            raise unsteerable("--grow")
+        if options["depth"] is not None:
+            raise usage("Q0713", "`--grow` does not work with `--depth`", "remove `--depth`")
+    looks = Looks(run, grow) if look or grow is not None else None
 
     def explore(spec: Spec, decl: InstanceDecl, budget: Budget, progress: Any) -> Verdict:
         check = partial(with_options, budget, progress)
@@ -144,7 +167,7 @@ def command(
         verdict = check_instance(
             spec,
             decl,
-            chosen,
+            chosen if looks is None else looks.prepare(spec, decl, chosen),
             progress,
             engine=engine,
             route=run.route,
@@ -159,7 +182,8 @@ def command(
     kept: list[Visited] = []
     kept_of_module: list[KeptStates] = []
     single = wanted.option or ("--disk" if storage else "--dump" if dump else "")
-    code = run.each(explore, explore_module, single=single, timeout=timeout, memory=memory)
+    afterwards = None if looks is None else looks.take
+    code = run.each(explore, explore_module, single=single, timeout=timeout, memory=memory, afterwards=afterwards)
     for verdict, graph_of, states in explored:
         if storage is not None:
             advise(run.console, verdict, storage)

@@ -15,6 +15,7 @@ from quorate.report.results import Report, Result
 from quorate.report.shared_runs import SharedRun, length, shared_runs
 from quorate.report.stored_names import is_about_start
 from quorate.report.text import conform, exploration, proof, repair
+from quorate.report.text.look import describe_trials
 from quorate.report.text.state_changes import brief as value_text
 from quorate.report.text.summary import result_answer
 from quorate.report.text.trace import DEFAULT_VIEW, changed, event, forever, sends
@@ -101,6 +102,20 @@ def _result(result: Result, witnesses: Collection[str], *, is_row: bool) -> Json
         notes=verdict.notes,
         runs=not (is_row and result.outcome in (Outcome.PASSED, Outcome.KNOWN))
         and [*_runs(verdict, witnesses), *(() if has_lemmas else _failed_proof(verdict))],
+        look=_look(verdict),
+    )
+
+
+def _look(verdict: Verdict) -> JsonObject:
+    """The searches beyond the instance. If their run has made the verdict, it is among its `runs`."""
+    if (look := verdict.look) is None:
+        return {}
+    larger = verdict.larger
+    return _filled(
+        tried=list(describe_trials(look)),
+        settings=look.run and look.run.settings,
+        command=look.run and look.run.command,
+        run=larger and next(_runs(larger, ())),
     )
 
 

@@ -1,0 +1,139 @@
+"""The larger instances of one that holds. They keep each size and limit that may be a claim of the design."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Mapping
+from dataclasses import replace
+from typing import TypeAlias
+
+from quorate.hunt.growing import AllowedSizes
+from quorate.interpret.overrides import with_overrides
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.analyses.endless import counted_types, in_use, node_orders
+from quorate.language.analyses.sizes import all_sizes
+from quorate.language.analyses.unbounded import given_bounds
+from quorate.language.canonical import canonical_form
+from quorate.language.passes.limits import LIMITED, counts_action
+from quorate.language.traverse import reached
+from quorate.search.agenda import open_results
+from quorate.support.frozen import frozen
+
+MORE = 3
+"""What is added to each order and limit. One hunt with all of them finds more than one hunt for each."""
+
+Settings: TypeAlias = Mapping[str, int | None]
+"""Values for `--set`. None removes a limit."""
+
+
+def as_texts(settings: Settings) -> dict[str, str]:
+    return {name: "none" if value is None else str(value) for name, value in settings.items()}
+
+
+def as_words(settings: Settings) -> tuple[str, ...]:
+    return tuple(f"{name}={text}" for name, text in as_texts(settings).items())
+
+
+@frozen
+class LargerSettings:
+    """Chooses settings for the instance `decl`."""
+
+    allowed: AllowedSizes
+    decl: ir.InstanceDecl
+
+    @property
+    def spec(self) -> ir.Spec:
+        return self.allowed.spec
+
+    @property
+    def declared(self) -> dict[str, int]:
+        """The sizes, bounds and limits of the instance."""
+        bounds = {each.name: each.most for each in given_bounds(self.spec, self.decl)}
+        return all_sizes(self.spec, self.decl) | bounds | dict(self.decl.limits)
+
+    def instance(self, settings: Settings, only: Collection[str] | None = None) -> ir.InstanceDecl:
+        """Return the instance with these settings, and without its expectations. It checks `only` these properties."""
+        decl = replace(with_overrides(self.spec, self.decl, as_texts(settings)), expected=(), engine=None, view=None)
+        return decl if only is None else replace(decl, only=tuple(only))
+
+    def higher_bounds(self) -> Settings:
+        """Return longer orders and higher limits, and no limit on restarts. A limit of 0 excludes its steps."""
+        limits = {name: most + MORE for name, most in self.decl.limits if most and self._has_effect(name)}
+        settings: dict[str, int | None] = {name: most for name, most in limits.items() if name != "crashes"}
+        if "crashes" in limits and not self._has_stops:
+            settings["crashes"] = None
+        return self.longer_orders(settings)
+
+    def longer_orders(self, settings: Settings) -> Settings:
+        """Return the settings with longer orders and higher bounds of numbers, where the spec allows them."""
+        for bound in given_bounds(self.spec, self.instance(settings)):
+            if self.allowed.is_allowed(self.instance(higher := {**settings, bound.name: bound.most + MORE})):
+                settings = higher
+        return self._grown(settings, dict.fromkeys(self._orders, MORE))
+
+    def more_elements(self, settings: Settings) -> Settings:
+        """Return the settings with one more element of each sort, where the spec allows it."""
+        return self._grown(settings, dict.fromkeys(all_sizes(self.spec, self.decl).keys() - self._orders, 1))
+
+    def notes(self, settings: Settings) -> Iterator[str]:
+        """Yield the reasons why the largest of the settings leave something as it is."""
+        if self._has_stops and dict(self.decl.limits).get("crashes"):
+            yield "the limit on crashes was kept, because it also limits the nodes that stop for good"
+        kept = [name for name in all_sizes(self.spec, self.decl) if name not in {*settings, *self.spec.fixed_sizes}]
+        if kept:
+            yield f"the size of {', '.join(kept)} was kept, because a quorum, constant or assumption depends on it"
+
+    def _grown(self, settings: Settings, more: Mapping[str, int]) -> Settings:
+        before = self.instance(settings)
+        after = self.allowed.grown(before, {name: n for name, n in more.items() if self._may_grow(name)})
+        sizes = all_sizes(self.spec, before)
+        return {**settings, **{name: n for name, n in all_sizes(self.spec, after).items() if n != sizes[name]}}
+
+    @property
+    def _orders(self) -> set[str]:
+        """The orders whose elements are not nodes."""
+        return {order.name for order in self.spec.orders} - node_orders(self.spec)
+
+    @property
+    def _has_stops(self) -> bool:
+        return any(action.kind == "stop" for action in self.spec.actions)
+
+    def _has_effect(self, limit: str) -> bool:
+        if limit in LIMITED:
+            return any(counts_action(limit, action) for action in self.spec.actions)
+        return bool(self.spec.messages)
+
+    def _may_grow(self, name: str) -> bool:
+        """Whether the quorums of a sort follow its size. Two of three are a majority, but two of four are not.
+
+        A step that counts elements has a fixed quorum too, unless the spec also uses the size of the whole sort.
+        """
+        spec, types = self.spec, (ty.Sort(name), ty.Order(name))
+        given = dict(self.decl.quorums)
+        families = (given.get(quorum.name, ir.Majorities()) for quorum in spec.quorums if quorum.of in types)
+        if name in spec.fixed_sizes or not all(isinstance(each, ir.Majorities) for each in families):
+            return False
+        if name in self._orders or not counted_types(spec, in_use(spec)).isdisjoint(types):
+            return True
+        steps = list(reached(spec, spec.actions))
+        sets = [part.operand.type for part in steps if isinstance(part, ir.Size)]
+        counted = [each.item for each in sets if isinstance(each, ty.Set)]
+        counted += [part.binders[0].type for part in steps if isinstance(part, ir.Fold) and part.kind == "sum"]
+        return set(counted).isdisjoint(types)
+
+
+def open_claims(spec: ir.Spec, decl: ir.InstanceDecl, known: Collection[str], *, deadlock: bool) -> dict[str, str]:
+    """Return the kind of each property whose violation in a larger instance would be news.
+
+    That excludes the `known` ones, and those that an instance with the same constants expects to be violated.
+    """
+    alike = (each for each in spec.instances if _design(spec, each) == _design(spec, decl))
+    expected = {*known, *decl.expected_violations, *(name for each in alike for name in each.expected_violations)}
+    claims = open_results(spec, decl, deadlock=deadlock)
+    return {p.name: p.kind for p in claims if p.kind != "reachable" and p.name not in expected}
+
+
+def _design(spec: ir.Spec, decl: ir.InstanceDecl) -> object:
+    """The constants of an instance that are neither sizes nor bounds."""
+    sizes = {*all_sizes(spec, decl), *(each.name for each in given_bounds(spec, decl))}
+    return {name: canonical_form(value) for name, value in decl.constants if name not in sizes}

@@ -1,0 +1,93 @@
+"""Turns a violation in a larger instance into a run that can be shown, with the least settings that it needs."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from contextlib import suppress
+from dataclasses import replace
+
+from quorate.check.beyond.instances import MORE, LargerSettings, Settings, as_words
+from quorate.check.steering.saved_runs import SavedRun, repeat, run_of
+from quorate.hunt.growing import second_element_advice
+from quorate.hunt.hunt import question_of
+from quorate.interpret.evaluation_errors import EvaluationError
+from quorate.interpret.instance import instantiate
+from quorate.search.answer import DEADLOCK, ERROR, End, Found
+from quorate.search.check import Extent, to_verdict
+from quorate.search.engine import nothing
+from quorate.search.interpreted.declared import replay_declared
+from quorate.search.problem import Options
+from quorate.search.reporting.forecast import command_line
+from quorate.source import SpecError
+from quorate.verdict import Assurance, PropertyResult, Trace
+from quorate.verdict.check import LargerRun
+
+
+def confirm_run(
+    larger: LargerSettings, settings: Settings, violation: PropertyResult, options: Options
+) -> LargerRun | None:
+    """Return the run for a violation with these settings, or None if longer orders do not have it.
+
+    The search for fair runs makes this test itself. Settings are lowered only as long as the budget lasts.
+    """
+    assert violation.trace is not None
+    if violation.kind != "liveness" and not _replay(larger, larger.longer_orders(settings), violation, options):
+        return None
+    for name in settings if violation.trace.repeats is None else ():
+        others = {each: value for each, value in settings.items() if each != name}
+        declared = larger.declared[name]
+        for value in _lower_values(declared, settings[name], violation.trace):
+            lower = others if value == declared else {**settings, name: value}
+            if lower and not options.budget.is_late and (again := _replay(larger, lower, violation, options)):
+                settings, violation = lower, again
+                break
+        assert violation.trace is not None
+    spec, words = larger.spec, as_words(settings)
+    command = command_line("check", spec, larger.decl.name, _with_settings(options.arguments, words))
+    advice = second_element_advice(spec, [(name, value or 0) for name, value in settings.items()])
+    return LargerRun(violation, instantiate(spec, larger.instance(settings)).sizes, words, command, tuple(advice))
+
+
+def _lower_values(declared: int, raised: int | None, trace: Trace) -> range:
+    """The values to try in place of a raised one, or of a limit that was removed."""
+    return range(declared, min(declared + 2 * MORE, len(trace.steps) + 1) if raised is None else raised)
+
+
+def _with_settings(arguments: Sequence[str], words: Sequence[str]) -> list[str]:
+    """The user's arguments with these settings, in place of earlier ones of the same names."""
+    names = {word.partition("=")[0] for word in words}
+    replaced = {n for n, word in enumerate(arguments) if word == "--set" and arguments[n + 1].split("=")[0] in names}
+    kept = [word for n, word in enumerate(arguments) if n not in replaced and n - 1 not in replaced]
+    return [*kept, *(each for word in words for each in ("--set", word))]
+
+
+def _replay(
+    larger: LargerSettings, settings: Settings, violation: PropertyResult, options: Options
+) -> PropertyResult | None:
+    """The violation as the interpreter repeats it with other settings, or None. Of a fair run, it repeats the steps."""
+    assert violation.trace is not None
+    spec, saved = larger.spec, _unrolled(violation.trace).for_spec(larger.spec)
+    with suppress(SpecError, EvaluationError):
+        question = question_of(spec, larger.instance(settings), options)
+        run = repeat(question.interpreter, saved)
+        if len(run.steps) < len(saved.steps):
+            return None
+        if violation.kind == "liveness":
+            return None if run.leaves or any(run.differences) else violation
+        goals = {goal.name: number for number, goal in enumerate(question.goals)}
+        subject = ERROR if violation.is_error else DEADLOCK if violation.kind == "deadlock" else goals[violation.name]
+        if question.shows(subject, run.states):
+            answer = replace(nothing(question, End.FOUND), found=(Found(subject, tuple(run.states)),))
+            found = to_verdict(question, answer, Extent(Assurance.INCONCLUSIVE), keep_order=True).violations
+            replay_declared(spec, found)
+            return next((each for each in found if each.kind == violation.kind), None)
+    return None
+
+
+def _unrolled(trace: Trace) -> SavedRun:
+    """The run, with its loop so often that it exceeds each limit that is tried and that counts one of its steps."""
+    saved = run_of(trace)
+    if (start := trace.loop_from) is None:
+        return saved
+    steps, states = saved.steps[start:] * 3 * MORE, saved.states[start + 1 :] * 3 * MORE
+    return replace(saved, steps=saved.steps + steps, states=saved.states + states)

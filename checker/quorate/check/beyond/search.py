@@ -1,0 +1,268 @@
+"""The two searches beyond an instance that holds: a short look by counted work, and a long one for a given time."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator
+from contextlib import contextmanager, suppress
+from dataclasses import dataclass, field, replace
+from functools import cached_property
+
+from quorate.check.beyond import work
+from quorate.check.beyond.instances import LargerSettings, Settings, as_words, open_claims
+from quorate.check.engines import has_compiler
+from quorate.hunt.growing import AllowedSizes
+from quorate.language import ir
+from quorate.language.analyses.expressions import has_assertions
+from quorate.search.check import check
+from quorate.search.engine import Engine
+from quorate.search.interpreted.reference import INTERPRETER
+from quorate.search.problem import Options
+from quorate.search.progress import OnProgress, Progress, in_stage
+from quorate.source import SpecError
+from quorate.support.budget import STOPS, Budget, Stopped, cause_of, stop_for
+from quorate.support.resource_limits import strictly_within
+from quorate.support.work import PER_SECOND, Meter, TooCostly
+from quorate.verdict import Assurance, Cut, Outcome, PropertyResult, Verdict
+from quorate.verdict.check import LargerRun, Look, Trial
+
+PATIENCE = 10.0
+"""The seconds after which a part of a short look is given up, if its work was counted far too low."""
+
+_STAGE = "the look beyond the instance"
+_ROUNDS, _FAIR_ROUNDS, _STEPS = 16, 12, 4_000  # of a short hunt; the steps are those of its first round
+_FEW_STATES = 100  # an instance with more is seldom small enough for the interpreter if its bounds are higher
+
+
+def can_look_beyond(verdict: Verdict) -> bool:
+    """Whether the whole instance was searched, and has no violation, not even an expected one."""
+    return verdict.outcome is Outcome.PASSED and verdict.assurance is Assurance.EXHAUSTIVE and not verdict.violations
+
+
+@contextmanager
+def _until_superseded() -> Iterator[None]:
+    """A block that the limits of `work` can end."""
+    try:
+        yield
+    except Stopped as stop:
+        if stop.limit != "superseded":
+            raise
+
+
+@dataclass
+class SearchBeyond:
+    """The searches beyond one instance, which was checked with these `options`. Short looks can share a `meter`."""
+
+    spec: ir.Spec
+    decl: ir.InstanceDecl
+    options: Options
+    meter: Meter = field(default_factory=lambda: Meter(work.LOOK))
+    _trials: dict[tuple[str, ...], Trial] = field(default_factory=dict)
+    _run: LargerRun | None = None
+    _notes: list[str] = field(default_factory=list)
+    _cut: Cut = ""
+    _hunted: set[str] = field(default_factory=set)
+    """The liveness properties that have had their short hunt."""
+
+    def is_refuted(self, name: str, progress: OnProgress) -> bool:
+        """Whether a short hunt finds a run that violates a liveness property. It is for `Options.is_refuted`.
+
+        With a near time limit there is none, because it must not change the verdict. Raises KeyboardInterrupt.
+        """
+        left = self.options.budget.seconds_left
+        is_news = name in self._claims and name not in self._hunted and not self.decl.expected_violations
+        if is_news and (left is None or left > 6 * PATIENCE):
+            if progress is not None and self._bounds:
+                warning = f"no run of the instance violates {name}; looking beyond its bounds"
+                progress(Progress(0, 0, 0, 0, 0.0, is_brief=True, warning=warning))
+            with self._briefly() as budget:
+                self._hunt_fair_runs(name, budget, None)
+            if self._cut == "interrupted":
+                raise KeyboardInterrupt
+        return self._run is not None and self._run.violation.name == name
+
+    def look(self, verdict: Verdict, progress: OnProgress = None) -> Verdict:
+        """Return the verdict with a short look, unless there is nothing to look for. An interrupt ends only this."""
+        if verdict.open_runs:  # it has a warning with a run already
+            return verdict
+        if can_look_beyond(verdict):
+            with self._briefly() as budget:
+                self._look(verdict, budget, in_stage(progress, _STAGE))
+        return verdict if self._result == Look() else replace(verdict, look=self._result)
+
+    def grow(self, verdict: Verdict, seconds: float, progress: OnProgress = None) -> Verdict:
+        """Return the verdict of a larger instance with a violation, or else this one with what was tried."""
+        if not can_look_beyond(verdict):
+            return verdict if self._run is None else replace(verdict, look=self._result)
+        budget = Budget(seconds, self.options.budget.memory)
+        try:
+            self._look(verdict, budget, in_stage(progress, _STAGE))
+            larger = replace(self._larger, allowed=AllowedSizes(self.spec, listing_work=PER_SECOND))
+            largest = larger.more_elements(bounds := larger.higher_bounds())
+            self._notes += larger.notes(largest)
+            planned = [*filter(None, [bounds] if largest == bounds else [bounds, largest])]
+            for number, settings in enumerate(planned):
+                turn = budget.turn((budget.seconds_left or 0) / (len(planned) - number))
+                self._search_for_long(settings, verdict, turn, in_stage(progress, ", ".join(as_words(settings))))
+        except STOPS as stop:
+            self._cut = "" if cause_of(stop) == "time" else cause_of(stop)
+        verdict = replace(verdict, look=self._result)
+        if (violated := verdict.larger) is None:
+            return verdict
+        return replace(violated, look=verdict.look, seconds=verdict.seconds + budget.clock.seconds)
+
+    @property
+    def _result(self) -> Look:
+        return Look(tuple(self._trials.values()), self._run, tuple(self._notes), self._cut)
+
+    @cached_property
+    def _larger(self) -> LargerSettings:
+        return LargerSettings(AllowedSizes(self.spec, listing_work=work.INTERPRETED // 4), self.decl)
+
+    @cached_property
+    def _bounds(self) -> Settings:
+        return self._larger.higher_bounds()
+
+    @cached_property
+    def _claims(self) -> dict[str, str]:
+        return open_claims(self.spec, self.decl, self.options.known, deadlock=self.options.deadlock)
+
+    @cached_property
+    def _size(self) -> int:
+        return work.model_size(self.spec)
+
+    def _options(self, budget: Budget, threads: int | None = 1) -> Options:
+        return Options(budget=budget, deadlock=self.options.deadlock, threads=threads, arguments=self.options.arguments)
+
+    # --- the short look -----------------------------------------------------------------------------
+
+    @contextmanager
+    def _briefly(self) -> Iterator[Budget]:
+        """A block with a time limit, which only a very slow machine or model reaches. No exception leaves it."""
+        try:
+            with strictly_within(budget := self.options.budget.turn(PATIENCE)):
+                yield budget
+        except STOPS as stop:
+            self._cut = cause_of(stop)
+        except Exception as error:  # the verdict does not depend on the look
+            self._notes.append(f"{_STAGE} ended with an internal error, which `--grow` shows too: {error!r}")
+
+    def _look(self, verdict: Verdict, budget: Budget, progress: OnProgress) -> None:
+        """Search with higher bounds: briefly in the interpreter, and then for safety and for each liveness property."""
+        safety = [name for name, kind in self._claims.items() if kind != "liveness"]
+        liveness = [p.name for p in verdict.properties if p.only_within_bounds and p.name in self._claims]
+        has_safety = bool(safety) or has_assertions(self.spec)
+        if self._run or not (has_safety or liveness) or self.meter.left < work.INTERPRETED or not self._bounds:
+            return
+        if verdict.census.states <= _FEW_STATES or not has_compiler():
+            spent = work.INTERPRETED if has_compiler() else self.meter.left // 2
+            self.meter.spent_already(spent)
+            degree = 1 + verdict.census.transitions // max(1, verdict.census.states)
+            states = work.affordable_steps(self._size, spent) // degree
+            options, stages = replace(self._options(budget), states=max(1, states)), work.limit_stages(spent, progress)
+            if self._explore(self._bounds, [*safety, *liveness], options, stages, work.metered_interpreter(spent)):
+                return
+        if has_safety and self._can_afford_hunt(1):
+            self._hunt(self._bounds, safety, self._options(budget), work.limit_slow_steps(progress), _ROUNDS)
+        for name in liveness:
+            self._hunt_fair_runs(name, budget, progress)
+
+    def _can_afford_hunt(self, models: int) -> bool:
+        """Whether a short hunt with the work of so many models is still useful and possible. It is then counted."""
+        cost = models * work.compile_work(self._size) + work.WALKS
+        if self._run or cost > self.meter.left or not has_compiler():
+            return False
+        self.meter.spend(cost)
+        return True
+
+    def _hunt_fair_runs(self, name: str, budget: Budget, progress: OnProgress) -> None:
+        is_new = name not in self._hunted
+        self._hunted.add(name)
+        if not (is_new and self._bounds and self._can_afford_hunt(2)):
+            return
+        from quorate.hunt.liveness import LivenessHunt
+        from quorate.hunt.rounds import Hunt
+
+        plan = Hunt(0, _FAIR_ROUNDS, _STEPS, offers=work.affordable_offers(self._size), follows_leads=False)
+        decl = self._larger.instance(self._bounds, [name])
+        hunt = LivenessHunt(self.spec, decl, plan, self._options(budget), work.limit_slow_steps(progress))
+        try:
+            with _until_superseded():
+                while not hunt.is_over:
+                    hunt.take_turn()
+        except SpecError as error:
+            self._record(self._bounds, 0, error.diagnostics[0].message)
+        else:
+            self._judge(self._bounds, hunt.steps, hunt.violated.values(), budget)
+
+    # --- the long search ----------------------------------------------------------------------------
+
+    def _search_for_long(self, settings: Settings, verdict: Verdict, budget: Budget, progress: OnProgress) -> None:
+        """Search until the budget ends. After a run that is not shown, go on without its property."""
+        is_same_system = settings.keys() <= self._bounds.keys()
+        proved = {p.name for p in verdict.properties if p.kind == "liveness" and not p.only_within_bounds}
+        names = [name for name in self._claims if not (is_same_system and name in proved)]
+        while self._run is None and (names or has_assertions(self.spec)) and not budget.is_late:
+            if not has_compiler():
+                self._explore(settings, names, self._options(budget), progress, INTERPRETER)
+                return
+            ended_by = self._hunt(settings, names, self._options(budget, self.options.threads), progress)
+            if ended_by.isdisjoint(names):
+                return
+            names = [name for name in names if name not in ended_by]
+
+    # --- single searches ----------------------------------------------------------------------------
+
+    def _explore(
+        self, settings: Settings, names: Collection[str], options: Options, progress: OnProgress, engine: Engine
+    ) -> bool:
+        """Let the interpreter explore an instance. Return whether no hunt can add to this."""
+        try:
+            with _until_superseded(), suppress(TooCostly):
+                found = check(self.spec, self._larger.instance(settings, names), options, progress, engine=engine)
+                self._conclude(settings, found, options.budget)
+                return bool(found.violations) or not found.cut
+        except SpecError as error:
+            self._record(settings, 0, error.diagnostics[0].message)
+            return True
+        return False
+
+    def _hunt(
+        self, settings: Settings, names: Collection[str], options: Options, progress: OnProgress, rounds: int = 0
+    ) -> set[str]:
+        """Hunt, briefly if there are `rounds`. Return the properties with a run, whether or not it is shown."""
+        from quorate.hunt.hunt import hunt
+        from quorate.hunt.rounds import Hunt
+
+        plan = Hunt(0, rounds, _STEPS, offers=work.affordable_offers(self._size)) if rounds else Hunt(seed=1)
+        try:
+            found = hunt(self.spec, self._larger.instance(settings, names), plan, options, progress)
+        except SpecError as error:
+            self._record(settings, 0, error.diagnostics[0].message)
+            return set()
+        self._conclude(settings, found, options.budget)
+        return {p.name for p in (*found.violations, *found.doubts)}
+
+    def _conclude(self, settings: Settings, found: Verdict, budget: Budget) -> None:
+        if found.cut == "interrupted":
+            self._record(settings, found.census.transitions)
+            raise stop_for(found.cut)
+        self._judge(settings, found.census.transitions, found.violations, budget)
+
+    def _judge(self, settings: Settings, steps: int, violations: Collection[PropertyResult], budget: Budget) -> None:
+        """Keep the first violation that can be shown, or else the reason why one is not."""
+        self._record(settings, steps)
+        for each in (p for p in violations if p.trace is not None and p.name not in self.options.known):
+            from quorate.check.beyond.runs import confirm_run
+
+            if each.kind == "range":
+                self._record(settings, 0, f"a range is too small for these settings: {each.message}")
+            elif run := confirm_run(self._larger, settings, each, self._options(Budget(PATIENCE / 2, budget.memory))):
+                self._run = run
+                return
+            else:
+                self._record(settings, 0, f"{each.name} fails only at the end of an order")
+
+    def _record(self, settings: Settings, steps: int, remark: str = "") -> None:
+        words = as_words(settings)
+        before = self._trials.get(words, Trial(words, 0))
+        self._trials[words] = Trial(words, before.steps + steps, remark or before.remark)

@@ -1,0 +1,276 @@
+"""The searches beyond an instance that holds show only real runs, and a short look keeps the verdict."""
+
+import json
+import shlex
+from pathlib import Path
+
+import jsonschema
+import pytest
+import quorate
+from quorate.check.beyond import search, work
+from quorate.cli import run
+from quorate.report.formats.json import read_document
+from quorate.search.liveness.disproving.endless.find import EndlessRuns
+from quorate.search.liveness.proving import giving_up
+
+from tests.caches import without_results
+from tests.catalogue import ROOT
+from tests.edits import replaced
+
+BOOTS = """spec Boots
+order Epoch from zero
+single role Server
+    durable epoch: Epoch = zero
+    durable boots: 0..3 = 0
+    volatile up: Bool = false
+    on restart
+        epoch := epoch.next
+        boots := min(boots + 1, 3)
+    action start
+        fair
+        up := true
+invariant FewBoots
+    Server.boots < 3
+instance small
+    Epoch = 2
+    crashes <= 1
+"""
+GIVES_UP = replaced(
+    BOOTS,
+    ("up := true", "up := boots < 3"),
+    (
+        "invariant FewBoots\n    Server.boots < 3",
+        "liveness Up\n    assuming no Server.crash\n    always eventually Server.up",
+    ),
+)
+CORRECT = replaced(BOOTS, ("Server.boots < 3", "Server.boots <= 3"))
+VOTES = """spec Votes
+sort Node
+quorum Quorum of Node
+state yes: Set[Node] = {}
+state no_votes: Set[Node] = {}
+state accepted: Bool = false
+state refused: Bool = false
+action vote(n in Node, agrees in Bool)
+    require n not in yes and n not in no_votes
+    if agrees
+        yes := yes union {n}
+    else
+        no_votes := no_votes union {n}
+action count
+    accepted := exists q in Quorum: q subset yes
+    refused := exists q in Quorum: q subset no_votes
+invariant OneResult
+    not (accepted and refused)
+instance small
+    Node = 3
+"""
+PAIR = """spec Pair
+sort Client
+state inside: Set[Client] = {}
+action enter(c in Client)
+    inside := inside union {c}
+invariant Alone
+    forall a, b in inside: a == b
+instance small
+    Client = 1
+"""
+
+
+@pytest.fixture
+def command(capsys, monkeypatch, tmp_path):
+    """Run a command line on a spec in `a.spec`, with the default of users. It returns the exit code and stdout."""
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.delenv("QUORATE_LOOK")
+
+    def run_line(text, line):
+        Path("a.spec").write_text(text)
+        return run(shlex.split(line)), capsys.readouterr().out
+
+    return run_line
+
+
+@pytest.fixture
+def no_open_runs(monkeypatch):
+    """In so small a spec, the check itself would suspect the run."""
+    for name in ("find", "replay"):
+        monkeypatch.setattr(EndlessRuns, name, lambda *_: None)
+
+
+def look_of(text, **options):
+    verdict = quorate.loads(text).check("small", threads=1, **options or {"look": True})
+    assert verdict.outcome is quorate.Outcome.PASSED
+    return verdict.look
+
+
+@pytest.mark.slow
+def test_a_check_shows_the_run_after_its_verdict_and_the_command_repeats_it(command):
+    code, printed = command(BOOTS, "check a.spec --set Epoch=3 --watch Server.boots+7")
+    assert code == 0 and printed.index("holds: all") < printed.index("FewBoots is violated after 3 steps")
+    assert "with crashes=3, Epoch=4, FewBoots is violated" in printed and "watch Server.boots+7: 10" in printed
+    line = printed.rpartition("quorate ")[2]
+    code, printed = command(BOOTS, line)
+    assert line.count("Epoch=") == 1 and code == 1 and "violated: FewBoots after 3 steps" in printed
+
+
+def test_the_look_can_be_turned_off(command, monkeypatch):
+    assert "beyond" in command(BOOTS, "check -q a.spec")[1]
+    assert "beyond" not in command(BOOTS, "check -q a.spec --no-look")[1]
+    monkeypatch.setenv("QUORATE_LOOK", "0")
+    assert "beyond" not in command(BOOTS, "check -q a.spec")[1]
+    assert quorate.loads(BOOTS).check().look is None
+
+
+def test_all_verdicts_come_before_the_first_look(command):
+    printed = command(BOOTS + "instance other\n    Epoch = 1\n    crashes <= 1\n", "check -q a.spec")[1]
+    assert printed.index("other: holds") < printed.index("small: warning")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("option", "code", "outcome"), [("", 0, "passed"), ("--grow 1m", 1, "violated")])
+def test_json_has_the_run_and_only_grow_fails(command, option, code, outcome):
+    ran = command(BOOTS, f"check a.spec {option} --json")
+    document = json.loads(ran[1])
+    jsonschema.validate(document, json.loads((ROOT / "docs" / "verdict.schema.json").read_text()))
+    assert (ran[0], document["results"][0]["outcome"]) == (code, outcome)
+    assert read_document(document)[0].look.run.settings == ("crashes=3", "Epoch=4")
+    (result,) = json.loads(command(BOOTS, f"check a.spec {option} --json --brief")[1])["results"]
+    assert len((result["runs"][0] if code else result["look"]["run"])["steps"]) == 3
+
+
+@pytest.mark.parametrize(("option", "code"), [("", 0), ("--grow 1m", 130)])
+def test_an_interrupt_keeps_the_verdict(command, monkeypatch, option, code):
+    def interrupt(*_, **__):
+        raise KeyboardInterrupt
+
+    monkeypatch.setattr(search, "check", interrupt)
+    ran = command(BOOTS, f"check a.spec {option} --json=a.json")
+    assert ran[0] == code and "holds: all" in ran[1]
+    assert json.loads(Path("a.json").read_text())["verdicts"][0]["assurance"] == "exhaustive"
+
+
+def test_an_internal_error_of_the_look_keeps_the_verdict(monkeypatch):
+    monkeypatch.setattr(search, "check", None)
+    assert "internal error" in look_of(BOOTS).notes[0]
+
+
+@pytest.mark.parametrize(
+    "line", ["check a.spec --grow 1 --depth 2", "check a.spec --grow 1 --via Server.up", "check M.tla --grow 1"]
+)
+def test_grow_refuses_a_partial_search_and_a_module(command, line):
+    Path("M.tla").write_text("---- MODULE M ----\n====")
+    assert command(BOOTS, line) == (2, "")
+
+
+def test_without_a_compiler_the_interpreter_searches(monkeypatch):
+    monkeypatch.setattr(search, "has_compiler", lambda: False)
+    monkeypatch.setattr(search, "_FEW_STATES", 0)
+    assert look_of(BOOTS).run.violation.name == "FewBoots"
+    verdict = quorate.loads(PAIR).check(grow=600)
+    assert verdict.look.run.settings == ("Client=2",) and "second Client" in quorate.as_text(verdict)
+
+
+def test_the_look_ends_when_its_work_is_spent(monkeypatch):
+    monkeypatch.setattr(work, "LOOK", work.INTERPRETED - 1)
+    assert look_of(BOOTS) is None
+
+
+@pytest.mark.slow
+@pytest.mark.compiler
+@pytest.mark.parametrize("text", [BOOTS, GIVES_UP], ids=["safety", "liveness"])
+def test_a_hunt_finds_the_run_of_a_larger_instance(monkeypatch, no_open_runs, text):
+    monkeypatch.setattr(search, "_FEW_STATES", 0)
+    settings = look_of(text).run.settings
+    assert settings == ("crashes=3", "Epoch=4")
+    assert quorate.loads(text).check(sizes=dict(each.split("=") for each in settings)).failures
+
+
+@pytest.mark.slow
+@pytest.mark.compiler
+def test_a_run_ends_the_attempt_to_prove_its_property_and_keeps_the_result(monkeypatch, no_open_runs):
+    monkeypatch.setattr(giving_up, "HEAD_START", 0)
+    plain, looked = (quorate.loads(GIVES_UP).check(look=look) for look in (False, True))
+    assert looked.properties == plain.properties and looked.larger.failures[0].name == "Up"
+    assert ["given up" in " ".join(each.notes) for each in (plain, looked)] == [False, True]
+
+
+@pytest.mark.slow
+@pytest.mark.compiler
+def test_grow_without_a_run_says_what_it_has_tried(command):
+    code, printed = command(CORRECT, "check a.spec --grow 1m")
+    assert code == 0 and "proves nothing about larger ones" in printed and "tried crashes=none, Epoch=5:" in printed
+
+
+@pytest.mark.slow
+def test_ci_looks_only_on_request_and_a_new_project_requests_it(command, monkeypatch, tmp_path_factory):
+    monkeypatch.setenv("QUORATE_CACHE", without_results(tmp_path_factory.mktemp("home") / "cache"))
+    assert "beyond" not in command(BOOTS, "ci")[1]
+    command(BOOTS, "init")
+    for _ in ("checked", "cached"):
+        code, printed = command(BOOTS, "ci --sarif a.sarif")
+        assert code == 0 and "FewBoots is violated after 3 steps" in printed
+        assert '"ruleId": "larger-instance"' in Path("a.sarif").read_text()
+    Path("quorate.toml").write_text('look = true\nbaseline = ["a.spec:small:FewBoots"]\n')
+    assert "FewBoots is violated" not in command(BOOTS, "ci")[1]
+
+
+# --- no false alarms --------------------------------------------------------------------------------
+
+STOPS = """spec Stops
+sort Node
+quorum Majority of Node
+role Node
+    fault stop
+state bit: Bool = false
+action flip
+    require exists q in Majority: forall n in q: not n.stopped
+    bit := not bit
+instance small
+    Node = 3
+    crashes <= 1
+"""
+ENDS = replaced(CORRECT, ("Server.boots <= 3", "exists e in Epoch: e > Server.epoch"), ("Epoch = 2", "Epoch = 3"))
+NO_NEWS = {
+    "a majority stops": STOPS,
+    "an order ends": ENDS,
+    "a guard finds no element": replaced(
+        BOOTS, ("up := true", "require exists e in Epoch: e > epoch\n        up := true")
+    )
+    .replace("boots < 3", "boots <= 3")
+    .replace("Epoch = 2", "Epoch = 3"),
+    "a range is too small": replaced(CORRECT, ("min(boots + 1, 3)", "boots + 1")),
+    "a limit is 0": replaced(BOOTS, ("crashes <= 1", "crashes <= 0")),
+    "an assumption": replaced(BOOTS, ("single role", "assume size(Epoch) <= 3\nsingle role")),
+    "a constant has all elements": replaced(
+        BOOTS,
+        ("single role", "constant on_time: Map[Epoch, Bool]\nsingle role"),
+        ("Epoch = 2", "Epoch = 2\n    on_time = [0 -> true, 1 -> true]"),
+    ),
+    "another instance expects it": BOOTS + "instance known\n    Epoch = 4\n    expect violated FewBoots\n",
+    "the instance does not check it": BOOTS + "    check Deadlock\n",
+    "a witness is lost": replaced(CORRECT, ("instance small", "reachable Short\n    size(Epoch) == 2\ninstance small")),
+    "a quorum has a fixed size": replaced(VOTES, ("Node = 3", "Node = 3\n    Quorum = 2 of Node")),
+    "a step counts to a constant": replaced(
+        VOTES,
+        ("exists q in Quorum: q subset yes", "size(yes) >= 2"),
+        ("exists q in Quorum: q subset no_votes", "size(no_votes) >= 2"),
+    ),
+}
+
+
+@pytest.mark.every_commit
+@pytest.mark.parametrize("case", NO_NEWS)
+def test_a_run_that_is_due_to_the_settings_or_is_known_is_not_shown(monkeypatch, case):
+    monkeypatch.setattr(search, "has_compiler", lambda: False)
+    assert look_of(NO_NEWS[case], grow=600).run is None
+
+
+def test_an_expected_violation_of_another_design_is_still_news():
+    text = replaced(
+        BOOTS, ("single role", "constant fixed: Bool\nsingle role"), ("Epoch = 2", "Epoch = 2\n    fixed = true")
+    )
+    assert look_of(text + "instance bug\n    Epoch = 4\n    fixed = false\n    expect violated FewBoots\n").run
+
+
+def test_an_instance_with_an_expected_violation_gets_no_look():
+    assert look_of(replaced(BOOTS, ("boots < 3", "boots < 1")) + "    expect violated FewBoots\n") is None
