@@ -113,6 +113,7 @@ def _jobs(settings: ProjectSettings, file: str, outline: Outline, cache: Verdict
         known = settings.known_in(path, name)
         denies = settings.deny_warnings and kind == "instance"
         key = cache.key("verdict", file, kind, name, limits.depth, limits.hunt, known, denies, outline.digest)
+        key = cache.key(key, "look") if limits.look and kind == "instance" else key
         skipped = any(matches(pattern, path, name) for pattern in settings.skip)
         return Job(
             file, name, kind, limits, outline, key, known=known, place=place, skipped=skipped, denies_warnings=denies

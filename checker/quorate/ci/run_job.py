@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable
 from dataclasses import replace
 from fnmatch import fnmatchcase
+from functools import partial
 
 from quorate.ci.checked import Checked
 from quorate.ci.jobs import Job
@@ -97,7 +98,7 @@ def _verdict(spec: Spec, job: Job, threads: int | None, progress: Callable[[Prog
 
         jobs = threads or cores()
         return prove(spec, ProofOptions(explore=0.0, total=Budget(limits.timeout), jobs=jobs, left_out=job.left_out))
-    from quorate.check.instance import check_instance
+    from quorate.check.instance import check_instance, with_look
     from quorate.search.problem import Options
 
     decl = find_instance(spec, job.name)
@@ -108,7 +109,9 @@ def _verdict(spec: Spec, job: Job, threads: int | None, progress: Callable[[Prog
         from quorate.hunt.sampled import sample
 
         return sample(spec, decl, limits.hunt, replace(options, depth=None), progress)
-    return check_instance(spec, decl, replace(options, denies_warnings=job.denies_warnings), progress)
+    options = replace(options, denies_warnings=job.denies_warnings)
+    check = partial(check_instance, spec, decl, progress=progress)
+    return with_look(spec, decl, options, progress, check) if limits.look else check(options)
 
 
 def _known(properties: Iterable[str], job: Job) -> frozenset[str]:

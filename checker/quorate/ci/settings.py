@@ -31,7 +31,8 @@ class JobLimits:
 
     `timeout` is in seconds, `memory` in bytes, `depth` in steps. With a `depth`, the verdict is bounded. With `hunt`,
     the instance is not explored, but hunted in for so many rounds. `assurance` is the required assurance of an
-    instance; `proved` also requires a proof of the spec, with all its liveness properties.
+    instance; `proved` also requires a proof of the spec, with all its liveness properties. With `look`, an instance of
+    a spec that holds gets a short look beyond its bounds.
     """
 
     timeout: float = 600.0
@@ -39,6 +40,7 @@ class JobLimits:
     depth: int | None = None
     assurance: Required = "exhaustive"
     hunt: int = 0
+    look: bool = False
 
 
 @frozen
@@ -267,5 +269,6 @@ _LIMITS: dict[str, Callable[[Any], Any]] = {
     "depth": partial(_count, "steps"),
     "assurance": _assurance,
     "hunt": partial(_count, "rounds, such as 20"),
+    "look": _flag,
 }
 assert set(map(_field, _LIMITS)) == {f.name for f in fields(JobLimits)}

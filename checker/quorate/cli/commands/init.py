@@ -21,6 +21,7 @@ _SETTINGS = """\
 # The settings of `quorate ci` and of pytest. `quorate explain ci` describes all of them.
 paths = ["."]       # where the specs are
 time-limit = "10m"  # for each instance, and for each proof
+look = true         # warn if a short look finds a bug just beyond an instance
 """
 _FIRST_STEPS = {
     "quorate check lock.spec": "find the bug",
