@@ -29,6 +29,9 @@ settings.load_profile("repeatable")
 os.environ.pop("PYTHONDONTWRITEBYTECODE", None)
 sys.dont_write_bytecode = False
 
+# Most tests of `check` are about its verdict, and the look beyond an instance can take longer than they do.
+os.environ["QUORATE_LOOK"] = "0"
+
 # Tests keep millions of objects of specs, and each full garbage collection visits all of them.
 # Collections run between tests, where they cannot use up a time limit. Within a test, only young objects are visited.
 gc.set_threshold(1_500_000, 1 << 30, 1 << 30)

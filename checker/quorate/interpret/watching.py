@@ -56,6 +56,9 @@ class Watcher:
             return replace(p, trace=p.trace and self.trace(p.trace), open_run=p.open_run and of_property(p.open_run))
 
         properties = tuple(map(of_property, verdict.properties))
+        if (look := verdict.look) is not None and look.run is not None:
+            run = replace(look.run, violation=of_property(look.run.violation))
+            verdict = replace(verdict, look=replace(look, run=run))
         return replace(verdict, properties=properties, obligations=tuple(map(of_obligation, verdict.obligations)))
 
     def trace(self, trace: Trace) -> Trace:

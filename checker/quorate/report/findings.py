@@ -13,6 +13,7 @@ from typing import Literal, TypeVar
 from quorate.report.results import PLAIN, Report, Result
 from quorate.report.text import proof
 from quorate.report.text.exploration import headline, render_result
+from quorate.report.text.look import render_run, run_warning
 from quorate.report.text.unchecked import not_checked
 from quorate.source import Diagnostic, Severity, is_option
 from quorate.support.frozen import frozen
@@ -57,6 +58,7 @@ RULES = {
         Rule("vacuous-refinement", "No step changes the image of a refinement."),
         Rule("only-within-bounds", "A liveness property is checked only on the runs within the bounds of an instance."),
         Rule("open-run", "A run beyond the bounds of an instance may violate a liveness property."),
+        Rule("larger-instance", "An instance holds, but a run with higher bounds violates a property."),
         Rule("only-checked", "A liveness property of a proved spec is only checked in instances."),
         Rule("assumed-view", "A result assumes that the view of an instance hides no behaviour."),
         Rule("assumed-delivery", "A liveness property relies on fair handlers in a network that can lose messages."),
@@ -262,6 +264,7 @@ def remarks(results: Iterable[Result]) -> tuple[Finding, ...]:
             by_file.setdefault(result.file, []).append(result.verdict)
             found += _not_checked(result, result.verdict)
             found += _open_runs(result, result.verdict)
+            found += _larger_run(result, result.verdict)
     found += _assumed_delivery(results)
     needed = {place for verdicts in by_file.values() for verdict in verdicts for place in _inherited_premises(verdict)}
     return (*found, *(f for file, verdicts in by_file.items() for f in _remarks(file, verdicts, needed)))
@@ -278,6 +281,13 @@ def _open_runs(result: Result, verdict: Verdict) -> Iterator[Finding]:
     for run in verdict.open_runs:
         finding = _violation(result, verdict, run)
         yield replace(finding, rule="open-run", level="note" if finding.known else "warning")
+
+
+def _larger_run(result: Result, verdict: Verdict) -> Iterator[Finding]:
+    if verdict.look and (run := verdict.look.run) and (text := render_run(verdict, PLAIN)):
+        finding = _violation(result, verdict, run.violation)
+        title = f"{result.name}: {run_warning(run)}"
+        yield replace(finding, rule="larger-instance", level="warning", title=title, text=text)
 
 
 def _assumed_delivery(results: Iterable[Result]) -> Iterator[Finding]:

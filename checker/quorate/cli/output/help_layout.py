@@ -12,12 +12,12 @@ _COLUMN = 22  # longer names of options get a line of their own
 _UNGROUPED = 10  # a list of so many options needs no headings
 _GROUPS = {
     "Everyday": "--instance --set --write --only --invariant --watch --coverage --continue --changed --fail-fast "
-    "--lemma --guesses --trace --map --model --consistency --outline --variable --hide --witness --full --html",
+    "--grow --lemma --guesses --trace --map --model --consistency --outline --variable --hide --witness --full --html",
     "Limits": "--time-limit --solver-limit --memory --jobs --depth --max-states --window --walks --length",
     "Input": "--config --library --without --retranslate --only-specs --format --ignore --follow --initial "
     "--negative-balances --merge --concatenate",
-    "Method": "--engine --deadlock --liveness --symmetry --hash-compact --assurance --finite --k --recheck --hunt "
-    "--first --seed --cache",
+    "Method": "--engine --deadlock --liveness --look --symmetry --hash-compact --assurance --finite --k --recheck "
+    "--hunt --first --seed --cache",
     "Steering": "--from --run --via --waypoints",
     "Long searches": "--disk --disk-space --resume --checkpoint --cluster --shards",
     "Output": "--json --brief --junit --sarif --gitlab --github --itf --dump --graph --dot --by --proof-graph --smt2 "

@@ -25,7 +25,7 @@ def is_answer(verdict: Verdict, known: Collection[str] = ()) -> bool:
 
     One with unchecked entries is not, because a follow-up covers more where it can be compiled.
     """
-    if unchecked(verdict, known):
+    if unchecked(verdict, known) or (verdict.look is not None and verdict.look.cut):
         return False
     settled = verdict.assurance not in (Assurance.INCONCLUSIVE, Assurance.SAMPLED)
     return settled and not verdict.cut and verdict.outcome in (Outcome.PASSED, Outcome.VIOLATED)
