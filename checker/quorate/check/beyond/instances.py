@@ -73,13 +73,17 @@ class LargerSettings:
 
     def more_elements(self, settings: Settings) -> Settings:
         """Return the settings with one more element of each sort, where the spec allows it."""
-        return self._grown(settings, dict.fromkeys(all_sizes(self.spec, self.decl).keys() - self._orders, 1))
+        sorts = all_sizes(self.spec, self.decl).keys() - self._orders - self._lone_roles
+        return self._grown(settings, dict.fromkeys(sorts, 1))
 
     def notes(self, settings: Settings) -> Iterator[str]:
         """Yield the reasons why the largest of the settings leave something as it is."""
         if self._has_stops and dict(self.decl.limits).get("crashes"):
             yield "the limit on crashes was kept, because it also limits the nodes that stop for good"
-        kept = [name for name in all_sizes(self.spec, self.decl) if name not in {*settings, *self.spec.fixed_sizes}]
+        sizes = [name for name in all_sizes(self.spec, self.decl) if name not in {*settings, *self.spec.fixed_sizes}]
+        if lone := [name for name in sizes if name in self._lone_roles]:
+            yield f"a role with one node may be meant to have only one; to try two, add `--set {lone[0]}=2`"
+        kept = [name for name in sizes if name not in lone]
         if kept:
             yield f"the size of {', '.join(kept)} was kept, because a quorum, constant or assumption depends on it"
 
@@ -93,6 +97,11 @@ class LargerSettings:
     def _orders(self) -> set[str]:
         """The orders whose elements are not nodes."""
         return {order.name for order in self.spec.orders} - node_orders(self.spec)
+
+    @property
+    def _lone_roles(self) -> set[str]:
+        """The roles with one node, such as the leader."""
+        return {role.name for role in self.spec.roles if dict(self.decl.sizes).get(role.name) == 1}
 
     @property
     def _has_stops(self) -> bool:

@@ -12,6 +12,7 @@ from quorate.hunt.growing import second_element_advice
 from quorate.hunt.hunt import question_of
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.instance import instantiate
+from quorate.search.agenda import checked_claims
 from quorate.search.answer import DEADLOCK, ERROR, End, Found
 from quorate.search.check import Extent, to_verdict
 from quorate.search.engine import nothing
@@ -20,6 +21,7 @@ from quorate.search.problem import Options
 from quorate.search.reporting.forecast import command_line
 from quorate.source import SpecError
 from quorate.verdict import Assurance, PropertyResult, Trace
+from quorate.verdict.agenda import NO_DEADLOCK
 from quorate.verdict.check import LargerRun
 
 
@@ -43,7 +45,10 @@ def confirm_run(
                 break
         assert violation.trace is not None
     spec, words = larger.spec, as_words(settings)
-    command = command_line("check", spec, larger.decl.name, _with_settings(options.arguments, words))
+    arguments = _with_settings(options.arguments, words)
+    if violation.kind == "liveness" and NO_DEADLOCK in checked_claims(spec, larger.decl, deadlock=options.deadlock):
+        arguments.append("--no-deadlock")  # a run that stops can also be a deadlock, which would end the check first
+    command = command_line("check", spec, larger.decl.name, arguments)
     advice = second_element_advice(spec, [(name, value or 0) for name, value in settings.items()])
     return LargerRun(violation, instantiate(spec, larger.instance(settings)).sizes, words, command, tuple(advice))
 

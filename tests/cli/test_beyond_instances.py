@@ -178,11 +178,12 @@ def test_the_look_ends_when_its_work_is_spent(monkeypatch):
 @pytest.mark.slow
 @pytest.mark.compiler
 @pytest.mark.parametrize("text", [BOOTS, GIVES_UP], ids=["safety", "liveness"])
-def test_a_hunt_finds_the_run_of_a_larger_instance(monkeypatch, no_open_runs, text):
+def test_a_hunt_finds_the_run_of_a_larger_instance(command, monkeypatch, no_open_runs, text):
     monkeypatch.setattr(search, "_FEW_STATES", 0)
-    settings = look_of(text).run.settings
-    assert settings == ("crashes=3", "Epoch=4")
-    assert quorate.loads(text).check(sizes=dict(each.split("=") for each in settings)).failures
+    found = look_of(text).run
+    assert found.settings == ("crashes=3", "Epoch=4")
+    code, printed = command(text, found.command.removeprefix("quorate ").replace("text.spec", "a.spec"))
+    assert code == 1 and f"violated: {found.violation.name}" in printed
 
 
 @pytest.mark.slow
@@ -232,6 +233,7 @@ instance small
 ENDS = replaced(CORRECT, ("Server.boots <= 3", "exists e in Epoch: e > Server.epoch"), ("Epoch = 2", "Epoch = 3"))
 NO_NEWS = {
     "a majority stops": STOPS,
+    "a role has one node": replaced(PAIR, ("state inside", "role Client\n    durable idle: Bool = true\nstate inside")),
     "an order ends": ENDS,
     "a guard finds no element": replaced(
         BOOTS, ("up := true", "require exists e in Epoch: e > epoch\n        up := true")
