@@ -43,6 +43,7 @@ from quorate.verdict import (
     value_to_json,
 )
 from quorate.verdict.agenda import NO_ERRORS
+from quorate.verdict.check import LargerRun, Look, Trial
 from quorate.verdict.coverage import BranchCoverage, Coverage, Spread, VariableSpread
 from quorate.verdict.proof import ImpossibleStep, SpuriousRun
 from quorate.verdict.trace import ReadPart
@@ -147,6 +148,12 @@ def everything() -> Verdict:
         error_free_but_liveness=True,
         is_safe_without_ranges=True,
         stale_translations=(StaleTranslation("M.tla", Staleness.DIFFERS),),
+        look=Look(
+            (Trial(("crashes=none",), 7, "a remark"),),
+            LargerRun(violated().violations[0], (("Node", "3"),), ("crashes=2",), "quorate check a.spec", ("a note",)),
+            ("another note",),
+            "time",
+        ),
         depth_limit="Short",
         unconfigured=("N = -1",),
         agenda=(NO_ERRORS,),

@@ -54,7 +54,7 @@ def test_a_verdict_is_described_with_all_its_parts():
     found = list(described(Verdict, DEFINED["verdict"]))
     assert "properties.trace.steps.kind" in [path for path, _, _ in found]
     differences = {path: set(names) ^ set(listed) for path, names, listed in found if set(names) != set(listed)}
-    assert differences == {"cut": {"superseded"}}  # only a part of a portfolio has this cut, and is never written
+    assert differences == {"cut": {"superseded"}, "look.cut": {"superseded"}}  # only parts of a check have this cut
 
 
 @pytest.mark.parametrize(
