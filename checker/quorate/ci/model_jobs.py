@@ -6,6 +6,7 @@ import os
 from collections.abc import Sequence
 from dataclasses import replace
 from pathlib import Path
+from uuid import uuid4
 
 from quorate.ci.git_changes import is_affected
 from quorate.ci.jobs import Job, Outline
@@ -86,20 +87,24 @@ def plan_models(
         proving = replace(proving, assurance="proved") if limits.assurance == "proved" else proving
         place = Place(str(request.config_path), 1, 1)
         try:
-            outline = Outline(() if skipped else _sources(request), ((name, place),), False)
+            own_sources, has_inputs = ((), False) if skipped else _find_sources(request)
+            outline = Outline(own_sources, ((name, place),), False)
             saved = None if skipped or request.expected else find_saved_proof(request)
             if saved and proving.assurance == "proved":
                 require_all_properties(saved)
-            of_saved = saved and replace(outline, sources=_sources(saved))
+            of_saved = saved and replace(outline, sources=_find_sources(saved)[0])
         except SpecError as error:
             if may_refuse:
                 refused.append(invalid(error.diagnostics, request.path, name))
             continue
         sources = (*outline.sources, *(of_saved.sources if of_saved else ()))
-        if changed is not None and not any(_may_differ(Path(file), changed) for file, _ in sources):
+        if changed is not None and not has_inputs and not any(_may_differ(Path(file), changed) for file, _ in sources):
             continue
         key = cache.key("model", request, limits.depth, limits.hunt, known, outline.digest)
-        jobs.append(Job(request.path, name, "instance", limits, outline, key, known, place, skipped, request=request))
+        job_key = cache.key(key, uuid4()) if has_inputs else key  # no stored verdict has it
+        jobs.append(
+            Job(request.path, name, "instance", limits, outline, job_key, known, place, skipped, request=request)
+        )
         is_wanted = saved or request.lemmas or proving.assurance == "proved"
         if is_wanted and not (skipped or request.expected):
             names.add(proof)
@@ -116,12 +121,17 @@ def _repeats(result: Result, earlier: Sequence[Result]) -> bool:
     return any(each.message == result.message for each in earlier)
 
 
-def _sources(request: Request) -> tuple[tuple[str, str], ...]:
-    """They are found anew in each run, because a new file can hide a module of a library."""
+def _find_sources(request: Request) -> tuple[tuple[tuple[str, str], ...], bool]:
+    """Return the digests of the files of a model, and whether it may also read other files or variables.
+
+    They are found anew in each run, because a new file can hide a module of a library.
+    """
+    from quorate.tla.effects.host import may_read_inputs
     from quorate.tla.loading import deep_calls, read_model, sources_of
 
     with deep_calls(request.path):
-        return digests(sources_of(*read_model(request)))
+        modules, config = read_model(request)
+        return digests(sources_of(modules, config)), may_read_inputs(modules, config)
 
 
 def _may_differ(source: Path, changed: frozenset[Path]) -> bool:

@@ -63,9 +63,9 @@ def _check_model(
     options = Options(limits.depth, Budget(limits.timeout, limits.memory), known=known, threads=threads)
     if limits.hunt:
         verdict = instance.sample(limits.hunt, replace(options, depth=None), progress)
-        verdict = replace(verdict, agenda=verdict.agenda or instance.agenda())
     else:
         verdict = instance.check(options, progress)
+    verdict = replace(verdict, agenda=verdict.agenda or instance.agenda())  # a sample has none
     _require_unchanged(job, instance.module.sources)
     return Checked(verdict, instance.warnings)
 

@@ -20,7 +20,7 @@ class Expectations:
     """Raises SpecError (Q0731) if the configuration does not check an expected name."""
 
     def __init__(self, request: Request, config: Configuration) -> None:
-        checked = {each.text for each in (*config.invariants, *config.properties)}
+        checked = {each.text for each in (*config.invariants, *config.properties, *config.postcondition)}
         generated = {x.text + suffix: f"a part of `{x.text}`" for x in config.properties for suffix in _SUFFIXES}
         generated |= {NO_DEADLOCK.name: "a deadlock"} if config.check_deadlock else {}
         for name in (each for each in request.expected if each in checked and each in generated):

@@ -12,6 +12,7 @@ from itertools import count
 from quorate.source import Diagnostic, Severity, Source, Span
 from quorate.support.nesting import large_stack, stack_limit
 from quorate.tla.configuration import Configuration, Word, configuration
+from quorate.tla.effects.host import Host
 from quorate.tla.errors import BadConfiguration, TooLarge
 from quorate.tla.lexical import read
 from quorate.tla.modules import Modules
@@ -55,7 +56,8 @@ class Doubt(Enum):
 class LoadedModule:
     """`unchecked` has the assumptions that cannot be evaluated with so much `work` for each.
 
-    Raises a Refusal, also for a false assumption. For `is_exact`, see the evaluator. For a proof, it lists `Nat` up
+    Raises a Refusal, also for a false assumption. For `is_exact`, see the evaluator; only then it has a `host`.
+    For a proof, it lists `Nat` up
     to the `last_number`, and has `dropped` some settings and the `dropped_checks`. `lemmas` names those of the
     invariants that only the request has as lemmas.
     """
@@ -76,7 +78,9 @@ class LoadedModule:
         self.dropped = drop_limiting_settings(modules, config, order) if is_unlimited else []
         self.model = Model(modules, config, order)
         self._scope_mistakes = unexplained_scope_mistakes(modules)
-        self.reference = Evaluator(modules, config, order, is_exact, last_number if request.for_proof else None)
+        self.host = Host(request, modules, config) if is_exact else None
+        last = last_number if request.for_proof else None
+        self.reference = Evaluator(modules, config, order, is_exact, last, self.host)
         self.model.check_names_in_assumptions()
         self.unchecked = self.reference.check_assumptions(work)
         for text in request.assumptions:

@@ -23,6 +23,8 @@ class Request:
     A search for a proof adds `assumptions` in TLA+. If the module `is_saved` by such a search, this has its options,
     and `saved_without` is the part of `without` that only they have.
     With `retranslate`, an algorithm of PlusCal is checked in place of a translation that differs from it.
+    The `seed` is for the random values of the module, which can also ask whether the command `simulates`. If the
+    command `replaces_tlc`, the module may use more files and variables; see `effects/access.py`.
     """
 
     path: str
@@ -46,6 +48,9 @@ class Request:
     retranslate: bool = False
     saved_without: Sequence[str] = ()
     keeps_sets: bool = False
+    seed: int = 0
+    simulates: bool = False
+    replaces_tlc: bool = False
 
     @property
     def config_path(self) -> Path:
@@ -77,10 +82,13 @@ class ModuleChoice:
     invariants: Sequence[str] = ()
     lemmas: Sequence[str] = ()
     retranslate: bool = False
+    seed: int = 0
+    simulates: bool = False
 
     def added_to(self, request: Request) -> Request:
         request = replace(request, lemmas=(*request.lemmas, *self.lemmas))
         request = replace(request, retranslate=request.retranslate or self.retranslate)
+        request = replace(request, seed=self.seed, simulates=self.simulates)
         libraries, without = (*self.libraries, *request.libraries), (*request.without, *self.without)
         return replace(
             request, libraries=libraries, without=without, overrides=self.overrides, invariants=self.invariants

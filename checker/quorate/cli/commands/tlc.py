@@ -13,6 +13,7 @@ import click
 
 from quorate.cli.errors import exceeded
 from quorate.cli.output.console import Console
+from quorate.cli.output.prints import show_prints
 from quorate.cli.output.progress import SearchProgress
 from quorate.cli.tlc.arguments import TlcArguments, parse_arguments
 from quorate.cli.tlc.warnings import select_doubts, select_sany_errors
@@ -72,7 +73,8 @@ def command(words: tuple[str, ...]) -> int:
         return TlcExit.COMMAND_LINE
     console = Console(quiet=not arguments.shows_warnings)
     try:
-        code = _check_and_dump(arguments, console)
+        with show_prints(console.out):
+            code = _check_and_dump(arguments, console)
     except (SpecError, Stopped) as error:
         code = _print_error(_describe_error(error), _diagnostics_of(error), console)
     console.out(tlc.finish_line(clock.seconds, datetime.now().astimezone()))
@@ -101,7 +103,7 @@ def _check_and_dump(arguments: TlcArguments, console: Console) -> TlcExit:
         with SearchProgress(console, model.name) as progress, ResourceGuard(arguments.limit_seconds):
             verdict = _search(model, arguments, budget, progress, keep if arguments.states_file else None)
         Console().diagnose(doubts := select_doubts(model.warnings))
-        code = _print_verdict(verdict, doubts, arguments, console)
+        code = _print_verdict(verdict, doubts, arguments, model.request.seed, console)
         if verdict.cut != "interrupted":
             try:
                 with SearchProgress(console, f"dump of {model.name}") as progress:
@@ -119,7 +121,7 @@ def _search(
     progress: OnProgress,
     keep: Callable[[KeptStates], None] | None,
 ) -> Verdict:
-    from quorate.search.interpreted.simulate import Walks, fresh_seed
+    from quorate.search.interpreted.simulate import Walks
     from quorate.search.problem import Options
 
     options = Options(
@@ -131,8 +133,7 @@ def _search(
     if not arguments.simulates:
         return model.check(options, progress, keep=keep)
     number = sys.maxsize if arguments.walks is None else arguments.walks * (arguments.workers or 1)
-    seed = fresh_seed() if arguments.seed is None else arguments.seed
-    verdict = model.simulate(Walks(number, arguments.walk_length, seed), options, progress)
+    verdict = model.simulate(Walks(number, arguments.walk_length, model.request.seed), options, progress)
     if verdict.failures or verdict.cut or not model.module.has_behaviour:
         return verdict
     # This refuses a module that needs a translation, whose walks test only the steps that they take.
@@ -151,7 +152,7 @@ def _diagnostics_of(error: SpecError | Stopped) -> Sequence[Diagnostic]:
 
 
 def _print_verdict(
-    verdict: Verdict, doubts: Sequence[Diagnostic], arguments: TlcArguments, console: Console
+    verdict: Verdict, doubts: Sequence[Diagnostic], arguments: TlcArguments, seed: int, console: Console
 ) -> TlcExit:
     """Print TLC's lines around the report, and return the exit code."""
     from quorate.report.text.verdicts import report
@@ -162,19 +163,21 @@ def _print_verdict(
     if doubts and not verdict.failures:  # the report could say `holds`
         text = "unknown: TLC may get another result"
     else:
-        text = _describe_success(verdict, console) if is_brief else report(verdict, console.style)
+        text = _describe_success(verdict, seed, console) if is_brief else report(verdict, console.style)
     console.out("\n".join([*result.lines, "", text, "", *tlc.statistics_lines(verdict)]))
     return result.code
 
 
-def _describe_success(verdict: Verdict, console: Console) -> str:
-    """Return the last line of a report. TLC passes in two cases in which that line would say `unknown`."""
+def _describe_success(verdict: Verdict, seed: int, console: Console) -> str:
+    """Return the last line of a report. TLC passes in some cases in which that line would say `unknown`."""
     from quorate.report.text.style import sentence
     from quorate.report.text.translations import name_stale_translations
     from quorate.report.text.verdicts import verdict_line
 
-    if verdict.assurance is Assurance.SAMPLED:
+    if verdict.assurance is Assurance.SAMPLED and tlc.is_simulation(verdict):
         text = "the random walks have ended; they cover only some runs"
+    elif verdict.assurance is Assurance.SAMPLED:
+        text = f"the search has ended, but is only a sample: the module draws random values; `-seed {seed}` repeats it"
     elif verdict.outcome is Outcome.NOTHING:
         text = "the search has ended; the configuration has no properties"
     else:

@@ -4,11 +4,13 @@ from __future__ import annotations
 
 import os
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from pathlib import Path
 from zipfile import BadZipFile, ZipFile
 
 from quorate.check.modules import ModuleInstance
 from quorate.cli.tlc.arguments import TlcArguments, with_suffix
+from quorate.search.interpreted.simulate import fresh_seed
 from quorate.source import is_module
 from quorate.tla.errors import BadConfiguration, BadModule
 from quorate.tla.request import Request
@@ -29,7 +31,8 @@ def load_model(arguments: TlcArguments) -> ModuleInstance:
     libraries += [*arguments.libraries, *filter(os.path.isdir, arguments.class_path)]
     config = _find_configuration(arguments.config, [first, home, *libraries, ""]) if arguments.config else None
     request = Request(path, config, libraries, invariants=arguments.invariants, deadlock=arguments.checks_deadlock)
-    model = ModuleInstance(request)
+    seed = fresh_seed() if arguments.seed is None else arguments.seed
+    model = ModuleInstance(replace(request, seed=seed, simulates=arguments.simulates, replaces_tlc=True))
     if model.name != (name := Path(path).stem):
         raise BadModule(f"`{path}` has the module `{model.name}`, so TLC refuses it", None, f"name it `{name}`")
     _refuse_modules_in_jars(model, arguments.class_path)

@@ -12,6 +12,7 @@ from quorate.verdict import Assurance, Census, Outcome, PropertyResult, Status, 
 from quorate.verdict.check import FAILED_ASSERTION
 
 _SUCCESS = "Model checking completed. No error has been found."
+_NO_VALUE_CODE = "Q1105"
 _RUN_FOLLOWS = "Error: The behavior up to this point is:"
 
 
@@ -52,13 +53,25 @@ def tlc_result(verdict: Verdict, doubts: Sequence[Diagnostic] = ()) -> TlcResult
         return TlcResult(failures[0].code, (*lines, _RUN_FOLLOWS) if has_steps else (*lines,))
     if doubts:
         return tlc_error(TlcExit.OTHER, f"The result is unknown: see the warning {doubts[0].code}.")
-    if _is_complete_search(verdict):
+    for result in verdict.properties:
+        if result.kind == "postcondition" and result.code == _NO_VALUE_CODE:
+            return tlc_error(TlcExit.ASSUMPTION, f"Evaluating postcondition {result.name}{_at(result)} failed.")
+    if _is_complete_search(verdict) or (_has_ended(verdict, Assurance.SAMPLED) and not is_simulation(verdict)):
         return TlcResult(TlcExit.SUCCESS, (_SUCCESS,))
     if not _has_ended(verdict, Assurance.SAMPLED):
         return tlc_error(TlcExit.OTHER, "The result is unknown.")
-    if skipped := [each.name for each in verdict.properties if each.kind == "liveness"]:
+    if skipped := [each.name for each in verdict.properties if each.kind in ("liveness", "postcondition")]:
         return tlc_error(TlcExit.OTHER, f"The result is unknown: `-simulate` does not check {', '.join(skipped)}.")
     return TlcResult(TlcExit.SUCCESS, ())
+
+
+def is_simulation(verdict: Verdict) -> bool:
+    """Whether it is about random walks. Any other sample is a whole search with the random values of a module."""
+    return verdict.seed is not None
+
+
+def _at(result: PropertyResult) -> str:
+    return f" at {result.place.file}:{result.place.line}" if result.place else ""
 
 
 def _has_ended(verdict: Verdict, assurance: Assurance) -> bool:
@@ -67,9 +80,10 @@ def _has_ended(verdict: Verdict, assurance: Assurance) -> bool:
 
 
 def _is_complete_search(verdict: Verdict) -> bool:
-    """Whether everything holds in all states. Like TLC, this trusts a `VIEW`."""
+    """Whether everything holds in all states. Like TLC, this trusts a `VIEW`, and a module that ends its search."""
+    has_exited = bool(verdict.depth_limit) and _has_ended(verdict, Assurance.BOUNDED)
     return (
-        _has_ended(verdict, Assurance.EXHAUSTIVE)
+        (has_exited or _has_ended(verdict, Assurance.EXHAUSTIVE))
         and all(each.status is Status.HOLDS for each in verdict.properties)
         and (verdict.assumes_view or not verdict.unchecked)
     )
@@ -83,6 +97,8 @@ def _describe_failure(result: PropertyResult) -> TlcResult:
             return tlc_error(TlcExit.INVARIANT, f"Invariant {result.name} is violated by the initial state:")
         case "invariant":
             return tlc_error(TlcExit.INVARIANT, f"Invariant {result.name} is violated.")
+        case "postcondition":
+            return tlc_error(TlcExit.ASSUMPTION, f"Postcondition {result.name}{_at(result)} is false.")
         case "step":
             return tlc_error(TlcExit.PROPERTY, f"Action property {result.name} is violated.")
         case "liveness":  # TLC has changed this line, and scripts search for either form
@@ -102,7 +118,7 @@ NO_VALUE = tlc_error(TlcExit.EVALUATION, "An expression cannot be evaluated.")
 def statistics_lines(verdict: Verdict) -> Iterator[str]:
     """TLC counts a depth in states, and not in steps."""
     census = verdict.census
-    if verdict.seed is not None:
+    if is_simulation(verdict):
         yield f"The number of states generated: {_generated_states(census)}"
         yield f"Simulation using seed {verdict.seed}"
         return

@@ -5,6 +5,7 @@ from __future__ import annotations
 import shlex
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
+from copy import copy
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
@@ -17,12 +18,16 @@ from quorate.source import Diagnostic
 from quorate.support.budget import Stopwatch
 from quorate.support.resource_limits import strictly_within
 from quorate.tla.direct.assumptions import BRIEF_WORK, check_long_assumptions
+from quorate.tla.direct.effects import Effects, refuse_uses
+from quorate.tla.direct.ordered import OrderedSearch
+from quorate.tla.direct.postconditions import KIND, Postconditions
 from quorate.tla.direct.replay import DEADLOCK_RESULT, open_result
 from quorate.tla.direct.runtime import Kernel, NoValue, Remark, Remarks, opened
 from quorate.tla.direct.searches import Searches
 from quorate.tla.direct.stepping import Stepper
 from quorate.tla.direct.system import System
-from quorate.tla.errors import UnsupportedProperty
+from quorate.tla.direct.verdicts import as_random_sample, concluded
+from quorate.tla.errors import Unsupported
 from quorate.tla.loading import Doubt, LoadedModule, deep_calls
 from quorate.tla.request import Request
 from quorate.verdict import Assurance, PropertyResult, Status, Verdict
@@ -35,6 +40,7 @@ if TYPE_CHECKING:
     from quorate.tla.direct.kept import KeptStates
 
 _ENGINE = "native"
+_USE_CHECK = "search all states, as `quorate check` does"
 
 
 class DirectCheck:
@@ -50,12 +56,13 @@ class DirectCheck:
             self._model, config = self.module.model, self.module.model.config
             self._remarks.places[Remark.AMBIGUOUS] |= dict.fromkeys(self.module.reference.ambiguous)
             named = {each.text for each in (*config.invariants, *config.properties, *config.postcondition)}
-            for word in (each for each in config.postcondition if each.text not in request.without):
-                hint = f"delete it, or leave it out with `--without {word.text}`"
-                raise UnsupportedProperty("`POSTCONDITION` is not supported", word.span, hint)
             if not {*request.without} <= named:
                 raise Unavailable("it leaves out a part of the specification")
-            self._system = System(self._model, request.without) if self.module.has_behaviour or named else None
+            assert self.module.host is not None
+            self._host = host = self.module.host
+            self._effects = effects = Effects(self._model, self.module.reference, host)
+            self._system = System(self._model, request.without, effects) if self.module.has_behaviour or named else None
+            self._postconditions = Postconditions(self.module, host, request.without)
         self.name = self._model.modules.root.name
 
     @property
@@ -69,7 +76,8 @@ class DirectCheck:
         if self._system is None:
             return []
         deadlock = [DEADLOCK_RESULT] * (options.deadlock and self._model.config.check_deadlock)
-        return [*map(open_result, self._system.safety), *deadlock, *map(open_result, self._system.liveness * liveness)]
+        of_runs = map(open_result, self._system.liveness * liveness)
+        return [*map(open_result, self._system.safety), *deadlock, *of_runs, *self._postconditions.results]
 
     def agenda(self, options: Options, *, liveness: bool = True) -> tuple[Item, ...]:
         items = (
@@ -90,22 +98,39 @@ class DirectCheck:
         """Raises a Refusal, Unavailable, and each of `STOPS` if it comes before the search. See `Searches`."""
         if options.symmetry and not self._model.config.symmetry:
             raise Unavailable("it has no `SYMMETRY`")
-        return self._decided(options, liveness, lambda x, open_: x.decide(open_, options, progress), storage, keep)
+        effects, post = self._effects, copy(self._postconditions)
+        if storage:
+            refuse_uses([*effects.ordered, *effects.exits, *effects.inputs], "with `--disk`", "remove `--disk`")
+            if post.results or self._host.has_drawn:
+                subject = "a `POSTCONDITION`" if post.results else "a random value"
+                raise Unsupported(f"{subject} is not supported with `--disk`", None, "remove `--disk`")
+        if keep or options.coverage:
+            refuse_uses(effects.ordered, "with a dump or with coverage", "remove that option")
+
+        def search(searches: Searches, open_: Verdict) -> Verdict:
+            if self._system is None or not effects.ordered:
+                return searches.decide(open_, options, progress, post)
+            return OrderedSearch(self._system, self.module.reference, self._host, options).decide(open_, progress, post)
+
+        return self._decided(options, liveness, search, storage, keep, post)
 
     def hunt(self, plan: Hunt, options: Options, progress: OnProgress = None) -> Verdict:
         """Raises as `verdict`. A hunt for fair runs needs the translation."""
+        refuse_uses([*self._effects.ordered, *self._effects.exits], "in a hunt", _USE_CHECK)
         if self._system is None or self._system.liveness:
             raise Unavailable("it has a liveness property" if self._system else "it has no behaviour")
         return self._decided(options, False, lambda searches, open_: searches.hunt(open_, plan, options, progress))
 
     def simulate(self, walks: Walks, options: Options, progress: OnProgress = None) -> Verdict:
         """Raises as `verdict`."""
+        refuse_uses([*self._effects.ordered, *self._effects.exits], "in a simulation", _USE_CHECK)
         return self._decided(options, True, lambda searches, open_: searches.simulate(open_, walks, options, progress))
 
     @contextmanager
     def stepping(self, options: Options) -> Iterator[Stepper]:
         """Raises as `verdict`."""
         self._model.behaviour()
+        refuse_uses(self._effects.ordered, "in single steps or in a graph", _USE_CHECK)
         assert self._system is not None
         with opened(Kernel.PLAIN, self._system.lowering, self._model.order, options.budget, self._remarks) as runtime:
             with deep_calls(self._request.path):
@@ -119,8 +144,11 @@ class DirectCheck:
         search: Callable[[Searches, Verdict], Verdict],
         storage: Storage | None = None,
         keep: Callable[[KeptStates], None] | None = None,
+        post: Postconditions | None = None,
     ) -> Verdict:
-        clock, results = Stopwatch(), self.open_results(options, liveness=liveness)
+        """Return the verdict of a `search`, with the postconditions. They stay open unless it decides `post`."""
+        clock = Stopwatch()
+        results = [result for result in self.open_results(options, liveness=liveness) if result.kind != KIND]
         notes = [f"`{name}` of the module is left out" for name in sorted({*self._request.without})]
         verdict = Verdict(
             self.name, self._request.instance, _ENGINE, Assurance.INCONCLUSIVE, (*results,), self._model.sizes()
@@ -132,11 +160,17 @@ class DirectCheck:
                     with strictly_within(options.budget):
                         check_long_assumptions(self.module, self._remarks, options.budget)
                 if self._system is None:
-                    return replace(self._of_assumptions(verdict), seconds=clock.seconds)
-                hunt = self._hunt_command(options)
-                verdict = search(Searches(self._system, self.module, self._remarks, hunt, storage, keep), verdict)
+                    verdict = self._of_assumptions(verdict)
+                else:
+                    hunt = self._hunt_command(options)
+                    with self._host.keeping_registers():
+                        verdict = search(
+                            Searches(self._system, self.module, self._remarks, hunt, storage, keep), verdict
+                        )
         except NoValue:
             raise Unavailable("its evaluation has failed where the reference has a value") from None
+        verdict = concluded(replace(verdict, properties=(*verdict.properties, *(post or self._postconditions).results)))
+        verdict = as_random_sample(verdict, self._host.seed) if self._host.has_drawn else verdict
         return replace(verdict, seconds=clock.seconds)
 
     def _hunt_command(self, options: Options) -> str:

@@ -47,12 +47,13 @@ _BLIND_TO_NAMES = frozenset({
     Code.TUPLES, Code.WITH, Code.WITHOUT, Code.UNION, Code.INTERSECTION, Code.DIFFERENCE, Code.SUBSET_EQ, Code.FLATTEN,
     Code.SUBSETS, Code.PRODUCT, Code.FUNCTIONS, Code.TUPLE, Code.DOMAIN, Code.RECORD, Code.APPLY, Code.SINGLETON,
     Code.MERGE, Code.LENGTH, Code.IS_SEQUENCE, Code.HEAD, Code.TAIL, Code.SUBSEQUENCE, Code.APPEND, Code.CONCAT,
-    Code.PRINT, Code.LET, Code.FORALL, Code.FORALL_VALUES, Code.EXISTS, Code.EXISTS_OF_ALL, Code.FILTER, Code.SELECT,
+    Code.LET, Code.FORALL, Code.FORALL_VALUES, Code.EXISTS, Code.EXISTS_OF_ALL, Code.FILTER, Code.SELECT,
     Code.IMAGE, Code.FUNCTION, Code.CHOOSE, Code.EXCEPT, Code.FOLD, Code.CALL, Code.ALLOWS, Code.ALL, Code.ANY,
     Code.BRANCH, Code.GUARD, Code.PICK, Code.BIND, Code.RECUR, Code.ASSIGN, Code.ASSIGN_ANY, Code.KEEP, Code.COMPOSE,
     Code.LABEL, Code.CHOOSE_SUBSET, Code.SUBSETS_OF_SIZE,
 })  # fmt: skip
-"""The operations that tell values apart only in the ways above. `EACH` can assign in the order of its elements."""
+"""The operations that tell values apart only in the ways above. `EACH` can assign in the order of its elements, and
+`PRINT` would show only one state of each orbit."""
 _SAFE_IN_ANY_ORDER = frozenset({Code.PLUS, Code.UNION})
 """A fold of Booleans or intersections can pass over an undefined element, and a product can overflow before a zero."""
 

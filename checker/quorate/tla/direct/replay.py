@@ -12,14 +12,14 @@ from quorate.tla.clashes import clash_within
 from quorate.tla.direct.liveness import Lasso
 from quorate.tla.direct.runtime import NoValue, Row
 from quorate.tla.direct.system import Claim, Occasion, System
-from quorate.tla.direct.traces import Traces
+from quorate.tla.direct.traces import Traces, Wording
 from quorate.tla.errors import Difference, PerhapsUndefined, Undefined
 from quorate.tla.reference import Evaluator
 from quorate.tla.reference.temporal import Form
 from quorate.tla.reference.unlisted import incomparable
 from quorate.tla.resolve.model import Model
 from quorate.tla.values import LEVEL, State
-from quorate.verdict import PropertyResult, Status
+from quorate.verdict import PropertyResult, Status, Trace
 from quorate.verdict.check import ERROR_NAMES
 
 DEADLOCK_RESULT = PropertyResult("Deadlock", "deadlock", Status.UNKNOWN)
@@ -34,27 +34,35 @@ def no_initial_state(model: Model) -> Undefined:
     return Undefined("the model has no initial state", span, "check `Init`, the constants and the constraints")
 
 
-class Replay:
-    """Its methods raise Difference if the module does not confirm a run, and a Refusal if it cannot be evaluated."""
+def error_result(error: Undefined, trace: Trace) -> PropertyResult:
+    status = Status.UNKNOWN if isinstance(error, PerhapsUndefined) else Status.VIOLATED
+    at, kind = place(error.span) if error.span else None, "undefined"
+    return PropertyResult(ERROR_NAMES[kind], kind, status, at, trace, (), error.message, error.code_of_result)
 
-    def __init__(self, system: System, reference: Evaluator, traces: Traces) -> None:
-        self._system, self._reference, self.traces = system, reference, traces
+
+class Claims:
+    """Evaluates the constraints and the claims of safety with the reference. Its methods raise a Refusal."""
+
+    def __init__(self, system: System, reference: Evaluator, wording: Wording) -> None:
+        self._system, self._reference, self._wording = system, reference, wording
         self._config = system.model.config
 
     def state(self, row: Row) -> State:
         return dict(zip(self._system.names, row, strict=True))
 
-    def successors(self, row: Row) -> Iterator[Row]:
-        before = self.state(row)
-        level = [] if (own := before.get(LEVEL)) is None else [int(own) + 1]  # type: ignore[arg-type]
-        return ((*each.values(), *level) for each in self._reference.successors(before))
-
     def is_within_constraints(self, row: Row, before: Row | None) -> bool:
-        value, state = self._reference.holds, self.state(row)
-        steps = self._config.action_constraints
-        return all(value(each.text, state) for each in self._config.constraints) and (
-            before is None or all(value(each.text, self.state(before), state) for each in steps)
-        )
+        return self.cutting_constraint(row, before) is None
+
+    def cutting_constraint(self, row: Row, before: Row | None) -> str | None:
+        """Return the name of the first constraint that is false for a state, or for the step to it."""
+        holds, state = self._reference.holds, self.state(row)
+        for word in self._config.constraints:
+            if not holds(word.text, state):
+                return word.text
+        for word in self._config.action_constraints:
+            if before is not None and not holds(word.text, self.state(before), state):
+                return word.text
+        return None
 
     def violated_part(self, claim: Claim, run: Sequence[Row]) -> PropertyResult | None:
         """The result without a trace, if the end of a run violates a claim of safety."""
@@ -66,8 +74,21 @@ class Replay:
             return None
         if is_of_step and len(states) == 2:  # the first false conjunct can be an invariant
             reason = self._reference.why_step_is_false(claim.origin, *states) or reason
-        clause = self.traces.clause(reason, is_of_step=is_of_step)
+        clause = self._wording.clause(reason, is_of_step=is_of_step)
         return replace(open_result(claim), status=Status.VIOLATED, clauses=(clause,))
+
+
+class Replay(Claims):
+    """Its methods raise Difference if the module does not confirm a run, and a Refusal if it cannot be evaluated."""
+
+    def __init__(self, system: System, reference: Evaluator, traces: Traces) -> None:
+        super().__init__(system, reference, traces)
+        self.traces = traces
+
+    def successors(self, row: Row) -> Iterator[Row]:
+        before = self.state(row)
+        level = [] if (own := before.get(LEVEL)) is None else [int(own) + 1]  # type: ignore[arg-type]
+        return ((*each.values(), *level) for each in self._reference.successors(before))
 
     # --- findings -----------------------------------------------------------------------------------
 
@@ -177,6 +198,4 @@ class Replay:
                 raise Undefined(message, span, incomparable(clash).hint)
 
     def _of_error(self, error: Undefined, run: Sequence[Row]) -> PropertyResult:
-        status = Status.UNKNOWN if isinstance(error, PerhapsUndefined) else Status.VIOLATED
-        at, trace, kind = place(error.span) if error.span else None, self.traces.trace(run), "undefined"
-        return PropertyResult(ERROR_NAMES[kind], kind, status, at, trace, (), error.message, error.code_of_result)
+        return error_result(error, self.traces.trace(run))

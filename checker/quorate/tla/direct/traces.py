@@ -18,15 +18,52 @@ from quorate.verdict.trace import ReadPart, Variable
 _MOST_READS, _MOST_NAMED = 6, 3
 
 
-class Traces:
-    """The runtime must have a model of the system loaded."""
+class Wording:
+    """States and reasons, which need no evaluator."""
 
-    def __init__(self, system: System, runtime: Runtime) -> None:
-        self._system, self._runtime, self._order = system, runtime, system.model.order
-        self._labels = [*system.actions.labels]
+    def __init__(self, system: System) -> None:
+        self._system, self._order = system, system.model.order
 
     def _shown(self, value: Value) -> ShownValue:
         return shown(value, self._order)
+
+    def trace_with(self, run: Sequence[Row], steps: Sequence[Step], loop_from: int | None = None) -> Trace:
+        names = self._system.model.variables
+        states = tuple(tuple(map(self._shown, row[: len(names)])) for row in run)
+        return Trace(tuple(map(Variable, names)), states, tuple(steps), loop_from=loop_from)
+
+    def clause(self, reason: Reason, *, is_of_step: bool) -> Clause:
+        code = self._system.model.modules.code
+        changes = [
+            Clause(code(span), (("before", self._shown(before)), ("after", self._shown(after))))
+            for span, before, after in reason.changes
+        ]
+        values = tuple((self._path(each), self._shown(each.value)) for each in reason.reads[:_MOST_READS])
+        is_whole = reason.core == reason.clause
+        core = [Clause(f"`{code(reason.core)}` is false", () if changes else values, place(reason.core))] * (
+            not is_whole
+        )
+        witnesses = (*((name, self._shown(value)) for name, value in reason.witnesses), *values * is_whole)
+        reads = (
+            ReadPart(each.variable, tuple(map(self._shown, each.keys)), is_of_step and not each.is_primed)
+            for each in reason.reads
+        )
+        return Clause(code(reason.clause), witnesses, place(reason.clause), (*changes, *core), tuple(reads))
+
+    def _path(self, read: Read) -> str:
+        keys = (
+            f".{key}" if isinstance(key, str) and key.isidentifier() else f"[{self._order.text(key)}]"
+            for key in read.keys
+        )
+        return read.variable + "'" * read.is_primed + "".join(keys)
+
+
+class Traces(Wording):
+    """The runtime must have a model of the system loaded."""
+
+    def __init__(self, system: System, runtime: Runtime) -> None:
+        super().__init__(system)
+        self._runtime, self._labels = runtime, [*system.actions.labels]
 
     def trace(self, run: Sequence[Row], loop_from: int | None = None) -> Trace:
         return self.trace_of(run, self.steps_of(run), loop_from)
@@ -35,9 +72,7 @@ class Traces:
         return self._runtime.steps_along(run)
 
     def trace_of(self, run: Sequence[Row], taken: Sequence[Successor], loop_from: int | None = None) -> Trace:
-        names = self._system.model.variables
-        states = tuple(tuple(map(self._shown, row[: len(names)])) for row in run)
-        return Trace(tuple(map(Variable, names)), states, tuple(map(self.step, taken)), loop_from=loop_from)
+        return self.trace_with(run, [*map(self.step, taken)], loop_from)
 
     def step(self, taken: Successor) -> Step:
         name, span, parameters = self._labels[taken.label]
@@ -64,31 +99,6 @@ class Traces:
         if not always:
             return f"{subject} again and again, but not always"
         return f"{subject} in the {'last state' if len(loop) == 1 else 'loop'}, but not fair"
-
-    def clause(self, reason: Reason, *, is_of_step: bool) -> Clause:
-        code = self._system.model.modules.code
-        changes = [
-            Clause(code(span), (("before", self._shown(before)), ("after", self._shown(after))))
-            for span, before, after in reason.changes
-        ]
-        values = tuple((self._path(each), self._shown(each.value)) for each in reason.reads[:_MOST_READS])
-        is_whole = reason.core == reason.clause
-        core = [Clause(f"`{code(reason.core)}` is false", () if changes else values, place(reason.core))] * (
-            not is_whole
-        )
-        witnesses = (*((name, self._shown(value)) for name, value in reason.witnesses), *values * is_whole)
-        reads = (
-            ReadPart(each.variable, tuple(map(self._shown, each.keys)), is_of_step and not each.is_primed)
-            for each in reason.reads
-        )
-        return Clause(code(reason.clause), witnesses, place(reason.clause), (*changes, *core), tuple(reads))
-
-    def _path(self, read: Read) -> str:
-        keys = (
-            f".{key}" if isinstance(key, str) and key.isidentifier() else f"[{self._order.text(key)}]"
-            for key in read.keys
-        )
-        return read.variable + "'" * read.is_primed + "".join(keys)
 
 
 def _call_text(step: Step) -> str:

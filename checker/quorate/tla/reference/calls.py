@@ -3,15 +3,16 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
-from contextlib import suppress
 from operator import itemgetter
 from typing import Any, TypeAlias
 
+from quorate.tla.effects.operators import EFFECTS, RANDOM
+from quorate.tla.effects.printing import describe_unprinted, format_line
 from quorate.tla.errors import EarlyRead, Refusal, TooLarge, Unsupported
 from quorate.tla.reference.machine import AFTER, NOW, Cell, Machine, Rule, placed, taking, unsupported
 from quorate.tla.reference.scopes import Mapped, is_from_library
 from quorate.tla.reference.terms import Code, Frame, Term
-from quorate.tla.reference.unlisted import mismatch
+from quorate.tla.reference.unlisted import UnlistedFunction, UnlistedSet, mismatch
 from quorate.tla.values import PRINTING, State
 
 Entry: TypeAlias = Callable[[Frame], tuple[Term, Frame]]
@@ -143,6 +144,8 @@ def _definition(m: Machine, t: Term, loose: bool) -> Code:
     target, home = t.detail, _home(t)
     if target.parameters is not None and len(target.parameters) != len(t.parts):
         return unsupported(m, t, loose)
+    if loose and not t.parts and m.host and m.host.may_draw and _draws(m, m.body(target, 0), set()):
+        loose = False  # listing the value later would draw it again
 
     def cached(frame: Frame) -> Any:
         frame = home(frame)
@@ -164,14 +167,33 @@ def _definition(m: Machine, t: Term, loose: bool) -> Code:
     def in_library(frame: Frame) -> Any:
         outer, m.caller = m.caller, t
         try:
-            if prints:
-                with suppress(Unsupported, TooLarge):
-                    m.code(t.parts[0])(frame)
-            return code(frame)
+            return _printed(m, t, code, frame) if prints else code(frame)
         finally:
             m.caller = outer
 
     return in_library if is_from_library(target) and not t.scope.module.in_library else code
+
+
+def _printed(m: Machine, t: Term, code: Code, frame: Frame) -> Any:
+    """Return the value of `Print` or `PrintT`. Like TLC, the first also prints its result."""
+    try:
+        shown = m.code(t.parts[0])(frame)
+    except (Unsupported, TooLarge) as error:
+        shown = describe_unprinted(error.message)
+    result = code(frame)
+    if m.host and m.host.printer:
+        has_result = len(t.parts) > 1 and not isinstance(result, UnlistedSet | UnlistedFunction)
+        m.host.printer(t.span, format_line([shown, result] if has_result else [shown], m.order))
+    return result
+
+
+def _draws(m: Machine, t: Term, seen: set[object]) -> bool:
+    """Whether a term draws a random value, other than in a definition that keeps its own value."""
+    if t.kind == "definition" and t.parts and t.detail not in seen:
+        seen.add(t.detail)
+        if _draws(m, m.body(t.detail, len(t.parts)), seen):
+            return True
+    return EFFECTS.get(t.kind) in RANDOM or any(_draws(m, part, seen) for part in t.parts)
 
 
 def _let(m: Machine, t: Term, loose: bool) -> Code:

@@ -4,13 +4,14 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Container, Iterable, Iterator, Sequence
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager, nullcontext, suppress
 from dataclasses import dataclass, field
 from functools import cached_property
 from itertools import islice
 
 from quorate.source import Span
 from quorate.tla.configuration import Configuration
+from quorate.tla.effects.host import Host
 from quorate.tla.errors import (
     BadConfiguration,
     IncompleteAction,
@@ -21,9 +22,9 @@ from quorate.tla.errors import (
     false_assumption,
 )
 from quorate.tla.modules import Module, Modules
-from quorate.tla.reference import calls, expressions, operators, sets, steps, temporal
+from quorate.tla.reference import calls, effects, expressions, operators, sets, steps, temporal
 from quorate.tla.reference.machine import Machine, placed
-from quorate.tla.reference.obstacles import Blocked, Choice, blocked_choices
+from quorate.tla.reference.obstacles import Blocked, Choice, blocked_choices, split_actions
 from quorate.tla.reference.reasons import Reason, reason_for
 from quorate.tla.reference.scopes import Constant, Definition, Names, Scope, Variable
 from quorate.tla.reference.temporal import Form
@@ -31,6 +32,7 @@ from quorate.tla.reference.terms import Frame, Term, term, use
 from quorate.tla.values import ModelValue, Order, State, Value
 
 _RULES = calls.RULES | expressions.RULES | operators.RULES | sets.RULES | steps.RULES | temporal.RULES
+_RULES |= effects.RULES
 
 
 @dataclass
@@ -52,11 +54,13 @@ class Evaluator:
         order: Order,
         is_exact: bool = False,
         last_number: int | None = None,
+        host: Host | None = None,
     ) -> None:
         """One that `is_exact` also follows TLC where a translation does not: numbers have 32 bits, `Print` evaluates
         what it shows, the entry of a function can be an action, and a constant is not one.
 
         With a `last_number`, it lists `Nat` and `Int` as far as that, except in assumptions. Membership is exact.
+        Only with a `host`, it has the operators of `effects`.
         """
         self._root = Names(modules, config.settings).root
         self._frame: Frame = ({},)
@@ -64,7 +68,7 @@ class Evaluator:
         self._conjuncts: dict[tuple[Value, ...], list[temporal.Conjunct]] = {}
         self.variables = tuple(k for k, entry in self._root.context.declared.items() if isinstance(entry, Variable))
         self._config, self._machine = config, Machine(order, _RULES, len(self.variables), is_exact)
-        self._machine.last_number = last_number
+        self._machine.last_number, self._machine.host = last_number, host
 
     @property
     def choices(self) -> set[tuple[Span, Value]]:
@@ -118,10 +122,13 @@ class Evaluator:
         Like TLC, it leaves out axioms, and the assumptions of instances.
         """
         unknown, self._machine.is_in_assumption = [], True
+        if host := self._machine.host:
+            host.registers.clear()  # the assumptions set them again
         for scope, node in self._root.context.assumptions:
             if (whole := term(node, scope)).span in known:
                 continue
-            are_checked = [self._check_assumption(each, work) for each in _conjuncts_in(whole)]
+            with host.printing() if host else nullcontext():
+                are_checked = [self._check_assumption(each, work) for each in _conjuncts_in(whole)]
             if not all(are_checked):
                 unknown.append(whole.span)
         self._machine.is_in_assumption = False
@@ -170,6 +177,14 @@ class Evaluator:
     def successors(self, state: State) -> Iterator[State]:
         """Constraints are ignored, and a state can occur several times."""
         return self._states(self._specification.next, dict(state))
+
+    def named_successors(self, state: State) -> Iterator[tuple[Choice, State]]:
+        """Yield the `successors` with their actions."""
+        t, frame = self._specification.next[0]
+        with self._at(t, before := dict(state)) as m:
+            branches = [*split_actions(m, t, frame, Choice("Next"))]
+        for choice, action, inner in branches:
+            yield from ((choice, after) for after in self._states([(action, inner)], before))
 
     def blocked(self, state: State) -> list[Blocked]:
         """The choices of the actions that give no step from a state."""

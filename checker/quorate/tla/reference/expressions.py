@@ -233,6 +233,12 @@ def _application(m: Machine, t: Term, loose: bool) -> Code:
         m.code(whole, True),
         m.code(keys[0] if len(keys) == 1 else Term("tuple_literal", t.node, t.scope, keys)),
     )
+    if (host := m.host) and host.may_read_logs:
+        plain = code
+
+        def code(frame: Frame) -> Any:
+            host.note_access(table := plain(frame))
+            return table
 
     def run(frame: Frame) -> Any:
         table, key = code(frame), argument(frame)
@@ -246,6 +252,8 @@ def _application(m: Machine, t: Term, loose: bool) -> Code:
             raise placed(mismatch("a function or a record", table), t)
         elif contains(table.domain, key):
             return table.at(key)
+        if m.host and (refusal := m.host.refusal_of_field(table, key)):
+            raise placed(refusal, t)
         message = f"`{m.order.text(key)[:80]}` is not in the domain of this function"
         raise placed(Undefined(message, None, "exclude this case with a guard"), t)
 

@@ -65,6 +65,21 @@ def _in_conjunction(m: Machine, t: Term, frame: Frame, choice: Choice, known: St
             return
 
 
+def split_actions(m: Machine, t: Term, frame: Frame, choice: Choice) -> Iterator[tuple[Choice, Term, Frame]]:
+    """Yield the branches of an action, each with its last definition and its bound names. No argument is evaluated."""
+    if t.kind in TRANSPARENT and not variable(m, t) and not t.scope.module.in_library:
+        named = choice._replace(action=t.path[-1][0]) if t.kind == "definition" and t.path else choice
+        yield from split_actions(m, *entry(m, t)(frame), named)
+    elif t.kind == "\\lor" or (t.kind == "\\land" and len(t.parts) == 1):
+        yield from (branch for part in t.parts for branch in split_actions(m, part, frame, choice))
+    elif t.kind == "exists":
+        for inner in bindings(m, t)(frame):
+            arguments = choice.arguments + bound_values(t.parts[-1], inner)
+            yield from split_actions(m, t.parts[-1], inner, choice._replace(arguments=arguments))
+    else:
+        yield choice, t, frame
+
+
 def _called(m: Machine, t: Term, frame: Frame) -> Choice:
     arguments: Witnesses = ()
     for name, part in zip(t.detail.parameters or (), t.parts, strict=False):

@@ -8,10 +8,10 @@ from typing import Any
 
 from quorate.tla.clashes import clash_of
 from quorate.tla.errors import Refusal, TooLarge, Undefined
-from quorate.tla.reference.machine import NOW, Machine, Rule, placed, taking, unsupported
+from quorate.tla.reference.machine import Machine, Rule, placed, taking
 from quorate.tla.reference.terms import Code, Frame, Term
 from quorate.tla.reference.unlisted import check_size, incomparable, mismatch
-from quorate.tla.values import LEVEL, Function, entries, function
+from quorate.tla.values import Function, entries, function
 
 _MOST_BITS = 63
 _SEQUENCES, _FUNCTIONS = (tuple, str), (tuple, Function)
@@ -136,14 +136,6 @@ def _to_string(m: Machine, t: Term, loose: bool) -> Code:
     return _strict(m.order.text, "a value", None)(m, t, loose)
 
 
-def _level(m: Machine, t: Term, loose: bool) -> Code:
-    def run(frame: Frame) -> Any:
-        m.reads |= NOW
-        return 0 if m.is_initial else m.now[LEVEL] if LEVEL in m.now else unsupported(m, t, loose)(frame)
-
-    return run if (t.parts[0].kind, t.parts[0].detail) == ("literal", "level") else unsupported(m, t, loose)
-
-
 RULES: dict[str, Rule] = {
     "\\eq": _equality(True),
     "\\neq": _equality(False),
@@ -170,6 +162,4 @@ RULES: dict[str, Rule] = {
     "SubSeq": _strict(_part, "a sequence and two numbers", _SEQUENCES, (int,), (int,)),
     "Cardinality": _strict(len, "a set", (frozenset,)),
     "ToString": _to_string,
-    "TLCGet": taking(1, _level),
-    "TLCSet": taking(2, lambda m, t, loose: lambda frame: True),
 }

@@ -66,9 +66,10 @@ def reason_for(m: Machine, t: Term, frame: Frame, witnesses: Witnesses) -> Reaso
 def _false_part(m: Machine, t: Term, frame: Frame) -> tuple[Term, Frame] | None:
     match t.kind:
         case "\\land":
-            return next((each, frame) for each in t.parts if not m.test(each)(frame))
+            return next(((each, frame) for each in t.parts if not m.test(each)(frame)), None)  # it can be random
         case "forall":
-            return next((t.parts[-1], each) for each in bindings(m, t)(frame) if not m.test(t.parts[-1])(each))
+            false = ((t.parts[-1], each) for each in bindings(m, t)(frame) if not m.test(t.parts[-1])(each))
+            return next(false, None)
         case "\\implies":
             return t.parts[1], frame
         case "step_expr_or_stutter":

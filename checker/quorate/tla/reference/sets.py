@@ -140,7 +140,9 @@ def _functions(m: Machine, ranges: dict[Any, AnySet]) -> UnlistedSet:
         table = entries(value)
         return table.keys() == ranges.keys() and all(map(contains, ranges.values(), map(table.get, ranges)))
 
-    return _product(m, list(ranges.values()), has, lambda values: function(dict(zip(ranges, values, strict=True))))
+    whole = _product(m, list(ranges.values()), has, lambda values: function(dict(zip(ranges, values, strict=True))))
+    whole.factors = ranges
+    return whole
 
 
 def _all_functions(m: Machine, keys: AnySet, values: AnySet) -> UnlistedSet:

@@ -10,6 +10,7 @@ from typing import Any, TypeAlias
 from tree_sitter import Node
 
 from quorate.source import Span
+from quorate.tla.effects.operators import EFFECTS
 from quorate.tla.modules import text_of
 from quorate.tla.reference.scopes import Constant, Definition, Instance, Scope, Slot, Variable, name_of
 from quorate.tla.values import FOLDS
@@ -127,7 +128,9 @@ def use(path: Path, node: Node, scope: Scope) -> Term:
             kind = "bound" if isinstance(found, Slot) else "variable"
         case Constant(value) if value is not None:
             kind, detail = "literal", value
-        case None if not rest and not name[0].islower() and (name not in FOLDS or scope.module.in_library):
+        case None if (
+            not rest and (not name[0].islower() or name in EFFECTS) and (name not in FOLDS or scope.module.in_library)
+        ):
             kind = name
     return Term(kind, node, scope, arguments, detail, path, instances)
 

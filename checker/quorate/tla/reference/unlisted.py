@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from itertools import islice
 from typing import Any, TypeAlias
@@ -24,7 +24,7 @@ class UnlistedSet:
     """`elements` raises Unsupported if the set is infinite, and can repeat one. `size` is given if it is known.
 
     `backwards` gives the elements from the other end, if that is as cheap. `kinds` has types of its elements.
-    `base` is the set whose subsets these are, if they are.
+    `base` is the set whose subsets these are, if they are. A set of functions has the values for each key as `factors`.
     """
 
     has: Callable[[Any], bool]
@@ -34,6 +34,7 @@ class UnlistedSet:
     backwards: Callable[[], Iterable[Any]] | None = None
     kinds: tuple[type, ...] = ()
     base: AnySet | None = None
+    factors: Mapping[Any, AnySet] | None = None
 
     def __contains__(self, value: object) -> bool:
         return self.has(value)

@@ -11,7 +11,15 @@ from tree_sitter import Node
 from quorate.source import Span, did_you_mean
 from quorate.support.plurals import count
 from quorate.tla.configuration import Configuration, Setting, Word
-from quorate.tla.errors import BadConfiguration, BadModule, Refusal, UnknownName, Unsupported, UntranslatedLevel
+from quorate.tla.errors import (
+    BadConfiguration,
+    BadModule,
+    Refusal,
+    UnknownName,
+    Unsupported,
+    UntranslatedEffect,
+    UntranslatedLevel,
+)
 from quorate.tla.modules import Module, Modules, text_of
 from quorate.tla.resolve.closures import Closure
 from quorate.tla.resolve.expressions import Binder, Definition, Expr, Instantiation, Level, Op, reachable_from
@@ -115,7 +123,7 @@ class Model(Reader):
         assert isinstance(found, Definition)
         todo, seen = [found.body], {found}
         for each in todo:
-            if each.op is Op.UNSUPPORTED and not isinstance(each.data, UntranslatedLevel):
+            if each.op is Op.UNSUPPORTED and not isinstance(each.data, UntranslatedLevel | UntranslatedEffect):
                 raise each.data
             todo += each.args
             if isinstance(local := each.data, Definition) and local.local and local not in seen:

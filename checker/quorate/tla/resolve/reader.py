@@ -11,9 +11,19 @@ from tree_sitter import Node
 
 from quorate.source import Span, did_you_mean
 from quorate.support import plurals
-from quorate.tla.errors import HINTS, BadModule, Refusal, UnknownName, Unsupported, UntranslatedLevel
+from quorate.tla.effects.operators import EFFECTS
+from quorate.tla.errors import (
+    HINTS,
+    BadModule,
+    Refusal,
+    UnknownName,
+    Unsupported,
+    UntranslatedEffect,
+    UntranslatedLevel,
+)
 from quorate.tla.modules import text_of
 from quorate.tla.resolve.expressions import Binder, Definition, Expr, Op
+from quorate.tla.resolve.omitted import omitted
 from quorate.tla.resolve.scopes import Instance, Meaning, Scope, child, children, name_of, symbol
 from quorate.tla.values import FOLDS, Order, Value
 
@@ -158,6 +168,9 @@ class Reader(ABC):
                     return Expr(Op.LAMBDA, (), span, Definition("LAMBDA", binders, lambda: body, span, True))
             case "TLCGet" if [(each.op, each.data) for each in arguments] == [(Op.LITERAL, "level")]:
                 return refused(UntranslatedLevel("`TLCGet` is not supported", span, HINTS["TLCGet"]))
+            case str(word) if word in EFFECTS and len(arguments) == EFFECTS[word].arity and _is_visible(word, scope):
+                error = UntranslatedEffect(f"`{word}` is not supported", span, HINTS[word], effect=EFFECTS[word])
+                return Expr(Op.UNSUPPORTED, tuple(arguments), span, error)
             case str(word):
                 return _unknown(word, scope, span)
         message = f"`{name}` does not take {plurals.count(len(arguments), 'argument')}"
@@ -311,9 +324,14 @@ def _constant(node: Node, span: Span | None) -> Expr:
     return refused(Unsupported(f"{what} is not supported", span, hint))
 
 
+def _is_visible(name: str, scope: Scope) -> bool:
+    """Many modules of the library pass on the operators of `TLC`, and `library/` does not repeat that."""
+    return name in omitted("TLC") or bool(scope.find(name))
+
+
 def _unknown(name: str, scope: Scope, span: Span | None) -> Expr:
     what = "this operator" if name.startswith("\\") else f"`{name}`"
-    if name in HINTS or scope.find(name):
+    if _is_visible(name, scope):
         hint = HINTS.get(name, "define an operator with another name in your module, and use that")
         return refused(Unsupported(f"{what} is not supported", span, hint))
     visible, outer = list[str](), scope

@@ -1,0 +1,113 @@
+"""Evaluates each `POSTCONDITION` after a search, and explains a log that no run matches."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from contextlib import suppress
+from dataclasses import replace
+from typing import NamedTuple
+
+from quorate.interpret.replay import place
+from quorate.tla.configuration import Word
+from quorate.tla.effects.host import Host, LogLine
+from quorate.tla.errors import BadConfiguration, Refusal, TooLarge, Undefined, Unsupported
+from quorate.tla.loading import LoadedModule
+from quorate.tla.resolve.expressions import Definition
+from quorate.tla.values import LEVEL, Function, State
+from quorate.verdict import Census, PropertyResult, Status, Trace
+
+KIND = "postcondition"
+_NOT_CHECKED = "not checked: it needs a search of all states"
+_MOST_CHARACTERS = 400
+_WORK_OF_EXPLANATION = 5_000_000
+
+
+class DeepestRun(NamedTuple):
+    """A run to a deepest state of a search, and its last two states."""
+
+    trace: Trace
+    last_states: Sequence[State]
+
+
+class Postconditions:
+    """Those of a configuration that are not `left_out`. Their `results` are open until `evaluate`. Raises a Refusal."""
+
+    def __init__(self, module: LoadedModule, host: Host, left_out: Sequence[str]) -> None:
+        self._model, self._reference, self._host = module.model, module.reference, host
+        self.results = [self._open(word) for word in self._model.config.postcondition if word.text not in left_out]
+
+    def _open(self, word: Word) -> PropertyResult:
+        formula, config = self._model.named(word), self._model.config
+        if formula.level:
+            message = f"the postcondition `{word.text}` reads a variable"
+            raise BadConfiguration(message, word.span, "list it under `INVARIANT` or `PROPERTY`")
+        if any(word.text == other.text for other in (*config.invariants, *config.properties)):
+            raise BadConfiguration(f"`{word.text}` is in two sections", word.span, "delete one of them")
+        span = formula.expr.data.span if isinstance(formula.expr.data, Definition) else None
+        return PropertyResult(word.text, KIND, Status.UNKNOWN, place(span or word.span), message=_NOT_CHECKED)
+
+    def evaluate(self, census: Census, find_deepest: Callable[[], DeepestRun], *, is_complete: bool) -> None:
+        """Decide them after a search. If that is not complete, the module has ended it."""
+        statistics = Function(diameter=census.depth + 1, worker=0)  # only those that are known to have TLC's value
+        if is_complete:
+            statistics["queue"] = 0
+        if is_complete and not self._model.config.symmetry:
+            statistics["distinct"] = census.states
+        self._host.statistics = statistics
+        results = [*map(self._evaluate, self.results)]
+        self._host.statistics = None
+        if any(result.status is Status.VIOLATED for result in results):
+            message = self._describe(run := find_deepest())
+            results = [
+                replace(result, trace=run.trace, message=message) if result.status is Status.VIOLATED else result
+                for result in results
+            ]
+        self.results = results
+
+    def _evaluate(self, result: PropertyResult) -> PropertyResult:
+        try:
+            with self._host.printing():
+                holds = self._reference.holds(result.name, {})
+        except (Undefined, Unsupported, TooLarge) as error:
+            at = f" at {error.span.place}" if error.span else ""
+            message = f"cannot be evaluated{at}: {error.message}"
+            return replace(result, status=Status.UNKNOWN, message=message, code=error.code)
+        return replace(result, status=Status.HOLDS if holds else Status.VIOLATED, message="")
+
+    def _describe(self, run: DeepestRun) -> str:
+        if (line := self._find_unmatched_line(run.last_states)) is None:
+            return "it is false after the search; the run leads to a deepest state"
+        text = line.text if len(line.text) <= _MOST_CHARACTERS else line.text[:_MOST_CHARACTERS] + "…"
+        return f"after the longest run that matches the log, no step matches {line.file}:{line.number}: {text}"
+
+    def _find_unmatched_line(self, states: Sequence[State]) -> LogLine | None:
+        """Return the line that the steps from the last state read, if none of them is allowed.
+
+        A module can filter or sort its log, so the length of the run does not tell. Its steps may also look back.
+        """
+        if not self._host.may_read_logs:
+            return None
+        with suppress(Refusal), self._reference.limited(_WORK_OF_EXPLANATION):
+            self._try_steps(states[-1])  # this computes the constants, which can read all lines
+            lines, can_move = self._try_steps(states[-1])
+            earlier = self._try_steps(states[0])[0] if len(states) > 1 else set()
+            if not can_move:
+                return min(lines - earlier or lines, default=None)
+        return None
+
+    def _try_steps(self, state: State) -> tuple[set[LogLine], bool]:
+        """Return the lines that the steps from a state read, and whether one of them changes it."""
+        reference, config, lines = self._reference, self._model.config, set[LogLine]()
+        level = {} if (own := state.get(LEVEL)) is None else {LEVEL: int(own) + 1}  # type: ignore[arg-type]
+        self._host.lines_read = lines
+        try:
+            moves = [
+                after
+                for after in ({**values, **level} for values in reference.successors(state))
+                if after != state
+                and all(reference.holds(word.text, after) for word in config.constraints)
+                and all(reference.holds(word.text, state, after) for word in config.action_constraints)
+            ]
+        finally:
+            self._host.lines_read = None
+        return lines, bool(moves)

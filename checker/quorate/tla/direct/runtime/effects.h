@@ -1,0 +1,107 @@
+/* The operations that reach outside of the evaluator, and the text of JSON. */
+#ifndef TLA_EFFECTS_H
+#define TLA_EFFECTS_H
+
+#include "services.h"
+
+/* Gets a node with its values, in any thread, and must make no value. Returns whether it wants more. */
+typedef bool Printer(uint32_t node, Value shown, Value result);
+
+static Printer *printer;
+
+static Value call_printer(Machine *m UNUSED, uint32_t node, Value shown, Value result, Value c UNUSED)
+{
+    Printer *own = __atomic_load_n(&printer, __ATOMIC_RELAXED);
+    if (own && !own(node, shown, result)) __atomic_store_n(&printer, NULL, __ATOMIC_RELAXED);
+    return TRUE_VALUE;
+}
+
+/* The second part, which is also printed with a `detail`. The first one may be too large to list, but not undefined.
+ * The printer shows each line once, so it does not matter whether a memo skips this. */
+OPERATION(print)
+{
+    Value shown = attempt(m, evaluate_part, n->a);
+    if (!shown && m->failure == UNDEFINED) fail_with(m, UNDEFINED);
+    Value result = evaluate(m, n->b);
+    if (shown && __atomic_load_n(&printer, __ATOMIC_RELAXED))
+        recall_outcome(m, n->number, shown, n->detail ? result : NO_VALUE, 0, call_printer);
+    return result;
+}
+
+/* `TLCSet("exit", …)`. The search ends with the level that it is filling, so the result does not depend on threads. */
+OPERATION(exit)
+{
+    if (evaluate(m, n->a) != TRUE_VALUE) return TRUE_VALUE;
+#ifndef WALKS
+    if (limits.search && program.obeys_exit)
+        __atomic_store_n(&limits.search->options.max_depth, limits.search->depth + 1, __ATOMIC_RELAXED);
+#endif
+    return TRUE_VALUE;
+}
+
+/* --- JSON, as in json_values.py -------------------------------------------------------------------------------------- */
+
+typedef enum { ANY_JSON, JSON_ARRAY, JSON_OBJECT } JsonForm;
+
+static void push_json_string(Machine *m, Value string)
+{
+    static const char special[] = "\"\\\b\f\n\r\t", letters[] = "\"\\bfnrt";
+    Value text = as_sequence(m, string);
+    char escape[16];
+    push_characters(m, "\"");
+    FOR_EACH_ITEM(c, text) {
+        const char *listed = *c && *c < 128 ? strchr(special, (int)*c) : NULL;
+        if (!listed && *c >= ' ' && *c != 0x2028 && *c != 0x2029) {
+            push_words(m, c, 1);
+            continue;
+        }
+        if (listed) snprintf(escape, sizeof escape, "\\%c", letters[listed - special]);
+        else snprintf(escape, sizeof escape, "\\u%04x", (unsigned)*c);
+        push_characters(m, escape);
+    }
+    push_characters(m, "\"");
+}
+
+static void push_json_key(Machine *m, Value key, Value names)
+{
+    if (kind_of(key) != STRING_KIND) {
+        Value *first = m->top;
+        push_text(m, key, names);
+        key = pop_sequence(m, TEXT, first);
+    }
+    push_json_string(m, key);
+}
+
+static void push_json(Machine *m, Value v, Value names, JsonForm wanted)
+{
+    Form form = form_of(v);
+    check_depth(m);
+    spend(m, 1);
+    if (form != SET && form != SEQUENCE && form != FUNCTION) {
+        require(m, wanted == ANY_JSON);
+        if (kind_of(v) == BOOLEAN_KIND) push_characters(m, v == TRUE_VALUE ? "true" : "false");
+        else if (kind_of(v) == NUMBER_KIND) push_text(m, v, names);
+        else push_json_key(m, v, names);
+        return;
+    }
+    require(m, form != SET || wanted != JSON_OBJECT);
+    bool is_object = form == FUNCTION || wanted == JSON_OBJECT;
+    push_characters(m, is_object ? "{" : "[");
+    for (uint32_t i = 0; i < length_of(v); i++) {
+        push_characters(m, i ? "," : "");
+        if (is_object) push_json_key(m, form == FUNCTION ? items_of(domain_of(m, v))[i] : number(m, i), names);
+        push_characters(m, is_object ? ":" : "");
+        push_json(m, items_of(v)[i], names, ANY_JSON);
+    }
+    push_characters(m, is_object ? "}" : "]");
+}
+
+/* The `detail` is a JsonForm. */
+OPERATION(to_json)
+{
+    Value v = evaluate(m, n->a), names = evaluate(m, n->b), *first = m->top;
+    push_json(m, v, names, (JsonForm)n->detail);
+    return pop_sequence(m, TEXT, first);
+}
+
+#endif

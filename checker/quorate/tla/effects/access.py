@@ -1,0 +1,76 @@
+"""The files and environment variables that a module may use. SECURITY.md states these rules."""
+
+from __future__ import annotations
+
+import os
+import re
+from pathlib import Path
+
+from quorate.tla.errors import Forbidden, Undefined, Unsupported
+from quorate.tla.request import Request
+
+ALLOW = "QUORATE_ALLOW"
+"""The variable that lists further variables and directories. Unlike the settings, it is not part of a repository."""
+_JSON_SUFFIXES = (".json", ".ndjson", ".jsonl")
+
+
+class Access:
+    """Decides for the model of a request. `code` is the text of its modules and its configuration."""
+
+    def __init__(self, request: Request, code: str) -> None:
+        self._is_tlc, self._code, self._home = request.replaces_tlc, code, Path(request.path).parent
+        allowed = [entry.strip() for entry in os.environ.get(ALLOW, "").split(",")]
+        self._variables = {entry for entry in allowed if "/" not in entry}
+        self._directories = [Path(), self._home, *(Path(entry) for entry in allowed if "/" in entry)]
+
+    def read_environment(self) -> dict[str, str]:
+        """Return the variables that the module sees.
+
+        Raises Forbidden if it names another one that is set, because it would silently take its default.
+        """
+        if self._is_tlc:
+            return dict(os.environ)
+        named = {field or text for field, text in re.findall(r'(?<!\.)\.\s*(\w+)|"(\w+)(?=")', self._code)}
+        visible = {name: text for name, text in os.environ.items() if name in named or name in self._variables}
+        for name in sorted(visible.keys() - self._variables):
+            if not self._names_own_file(visible[name]):
+                message = f"a module may not read the environment variable `{name}`, which names no file of the project"
+                raise Forbidden(message, None, f"if it is no secret, allow it: `{ALLOW}={name}`")
+        return visible
+
+    def find_input(self, name: str) -> Path:
+        """Return the path of a file to read. Raises Forbidden, and Undefined if there is no such file."""
+        path = self._locate(name)
+        if not self._is_tlc and not self._is_in_project(path):
+            message = f"a module may not read `{name}`, which is hidden or outside of the project"
+            raise Forbidden(message, None, f"allow its directory: `{ALLOW}={os.path.dirname(name) or '.'}/`")
+        if not os.path.isfile(path):
+            raise Undefined(f"there is no file `{name}`", None, "check the path, and the working directory")
+        return path
+
+    def find_output(self, name: str) -> Path:
+        """Return the path of a file to write. Raises Unsupported and Forbidden."""
+        if not self._is_tlc:
+            raise Unsupported(f"only `quorate tlc` lets a module write `{name}`", None, "use that command")
+        if not self._is_in_project(Path(name)) or not os.path.realpath(name).endswith(_JSON_SUFFIXES):
+            hint = f"write a `.json` or `.ndjson` file in the project, or allow its directory with `{ALLOW}=DIR/`"
+            raise Forbidden(f"a module may not write `{name}`", None, hint)
+        return Path(name)
+
+    def _locate(self, name: str) -> Path:
+        """TLC looks only in the working directory. Other commands can run anywhere, so they also look at the module."""
+        is_beside = not self._is_tlc and not os.path.lexists(name) and os.path.lexists(self._home / name)
+        return self._home / name if is_beside else Path(name)
+
+    def _names_own_file(self, text: str) -> bool:
+        return os.path.isfile(path := self._locate(text)) and self._is_in_project(path)
+
+    def _is_in_project(self, path: Path) -> bool:
+        """Whether a path leads into an allowed directory, and to nothing hidden there, such as `.git`."""
+        if "\0" in str(path):
+            return False
+        target = Path(os.path.realpath(path))
+        return any(
+            target.is_relative_to(top) and not any(part.startswith(".") for part in target.relative_to(top).parts)
+            for top in map(os.path.realpath, self._directories)
+        )

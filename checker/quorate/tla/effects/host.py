@@ -1,0 +1,169 @@
+"""What a module sees outside of its states. Both evaluators of a check share one host, so they see the same."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager
+from functools import cached_property
+from random import Random
+from typing import NamedTuple
+
+from quorate.files import read_text
+from quorate.source import SpecError
+from quorate.tla.configuration import Configuration
+from quorate.tla.effects.access import Access
+from quorate.tla.effects.json_values import parse_json
+from quorate.tla.effects.operators import Effect
+from quorate.tla.effects.printing import Printer, on_print
+from quorate.tla.errors import Undefined, Unsupported, unknown_statistic
+from quorate.tla.modules import Modules
+from quorate.tla.request import Request
+from quorate.tla.values import Function, Value, function
+
+
+class LogLine(NamedTuple):
+    file: str
+    number: int
+    text: str
+
+
+class Host:
+    """Its methods raise a Refusal without a place.
+
+    `statistics` are those of a search that has ended. While `lines_read` is a set, the reference evaluator adds each
+    line of a log of which it reads a field. It has a `printer` only while it evaluates something in TLC's place.
+    """
+
+    def __init__(self, request: Request, modules: Modules, config: Configuration) -> None:
+        code = users_code(modules, config)
+        self._access, self._request = Access(request, code), request
+        self.may_draw, self.may_read_logs = "Random" in code, Effect.READ_LOG.value in code
+        mode = "simulate" if request.simulates else "bfs"
+        self.settings = Function(mode=mode, deadlock=config.check_deadlock, worker=1)
+        self.statistics: Function | None = None
+        self.registers: dict[int, Value] = {}
+        self.has_exited = self.has_drawn = False
+        self.lines_read: set[LogLine] | None = None
+        self.printer: Printer | None = None
+        self._chance = Random(request.seed)
+        self._files: dict[tuple[Effect, str], Value] = {}
+        self._lines: dict[int, LogLine] = {}  # by the identity of their values, which `_files` keeps
+
+    @property
+    def seed(self) -> int:
+        return self._request.seed
+
+    @contextmanager
+    def printing(self) -> Iterator[None]:
+        """A block in which the reference evaluator prints. A replay does not, because it has an order of its own."""
+        self.printer = on_print.get()
+        try:
+            yield
+        finally:
+            self.printer = None
+
+    @contextmanager
+    def keeping_registers(self) -> Iterator[None]:
+        """A block after which the registers have their values from before, for the next search."""
+        before = dict(self.registers)
+        try:
+            yield
+        finally:
+            self.registers = before
+
+    def take_chance(self) -> Random:
+        self.has_drawn = True
+        return self._chance
+
+    # --- files and variables ------------------------------------------------------------------------
+
+    @cached_property
+    def environment(self) -> Value:
+        return function(self._access.read_environment())
+
+    def read_file(self, effect: Effect, name: str) -> Value:
+        """Return the value of a JSON file or of a log. Each is read once."""
+        if (effect, name) not in self._files:
+            path = self._access.find_input(name)
+            try:
+                text = read_text(os.path.abspath(path))
+            except SpecError as error:
+                raise Undefined(error.diagnostics[0].message, None, error.diagnostics[0].hint) from None
+            is_log = effect is Effect.READ_LOG
+            self._files[effect, name] = self._parse_log(str(path), text) if is_log else _parse(text, f"`{path}`")
+        return self._files[effect, name]
+
+    def _parse_log(self, file: str, text: str) -> Value:
+        numbered = enumerate(map(str.strip, text.split("\n")), 1)
+        lines = [LogLine(file, number, line) for number, line in numbered if line]
+        values = tuple(_parse(line.text, f"line {line.number} of `{file}`") for line in lines)
+        for value, line in zip(values, lines, strict=True):
+            if value and isinstance(value, tuple | Function):
+                self._lines[id(value)] = line
+        return values
+
+    def note_access(self, table: object) -> None:
+        """Record that the module looks into a value, if that is a line of a log."""
+        if self.lines_read is not None and (line := self._lines.get(id(table))):
+            self.lines_read.add(line)
+
+    def write_file(self, name: str, text: str) -> None:
+        path = self._access.find_output(name)
+        if any(os.path.realpath(read) == os.path.realpath(name) for _, read in self._files):
+            raise Unsupported(f"the module writes `{name}` after it has read it", None, "write another file")
+        try:
+            path.parent.mkdir(parents=True, exist_ok=True)
+            path.write_text(text, encoding="utf-8", errors="replace")
+        except OSError as error:
+            raise Undefined(f"`{name}` cannot be written: {error.strerror}", None, "check the path") from None
+
+    # --- TLCGet and TLCSet --------------------------------------------------------------------------
+
+    def get(self, key: Value) -> Value:
+        statistics: Mapping[Value, Value] = self.statistics or {}
+        match key:
+            case int() if type(key) is int and key in self.registers:
+                return self.registers[key]
+            case "config":
+                return self.settings
+            case "all":  # each has the value of the only worker
+                return function({number: (value,) for number, value in self.registers.items()})
+            case "stats" if self.statistics:
+                return self.statistics
+            case "diameter" | "distinct" | "queue" if key in statistics:
+                return statistics[key]
+            case str():
+                raise unknown_statistic(f'TLCGet("{key}")', None)
+        raise Undefined("this register has no value", None, "give it one, as in `ASSUME TLCSet(1, 0)`")
+
+    def set(self, key: Value, value: Value) -> None:
+        if type(key) is int and key >= 0:
+            self.registers[key] = value
+        elif key == "exit":
+            self.has_exited |= value is True
+        else:
+            raise Unsupported("this `TLCSet` is not supported", None, 'set a register with a number, or `"exit"`')
+
+    def refusal_of_field(self, record: object, key: Value) -> Unsupported | None:
+        """Return the error for a missing field of the settings or the statistics, which TLC may have."""
+        name = "config" if record is self.settings else "stats" if record is self.statistics else None
+        return unknown_statistic(f'TLCGet("{name}").{key}', None) if name else None
+
+
+def users_code(modules: Modules, config: Configuration) -> str:
+    """Return the text of the user's modules and of the configuration, without comments."""
+    return "\n".join([*(module.text.code for module in modules.by_name.values() if not module.in_library), config.code])
+
+
+def may_read_inputs(modules: Modules, config: Configuration) -> bool:
+    """Whether a model can depend on a file or a variable. Only its evaluation shows on which."""
+    code = users_code(modules, config)
+    return any(effect.value in code for effect in (Effect.ENVIRONMENT, Effect.READ_JSON, Effect.READ_LOG))
+
+
+def _parse(text: str, subject: str) -> Value:
+    try:
+        return parse_json(text)
+    except ValueError as error:
+        raise Undefined(f"{subject} {error}", None, "correct the file") from None

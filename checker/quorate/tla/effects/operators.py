@@ -1,0 +1,38 @@
+"""The names of the operators that only a direct check has."""
+
+from __future__ import annotations
+
+from enum import Enum
+
+
+class Effect(Enum):
+    """Each value is the name of the operator."""
+
+    ENVIRONMENT = "IOEnv"
+    READ_JSON = "JsonDeserialize"
+    READ_LOG = "ndJsonDeserialize"
+    WRITE_JSON = "JsonSerialize"
+    WRITE_LOG = "ndJsonSerialize"
+    TO_JSON = "ToJson"
+    TO_JSON_ARRAY = "ToJsonArray"
+    TO_JSON_OBJECT = "ToJsonObject"
+    GET = "TLCGet"
+    SET = "TLCSet"
+    RANDOM_ELEMENT = "RandomElement"
+    RANDOM_SUBSET = "RandomSubset"
+    RANDOM_SUBSETS = "RandomSetOfSubsets"
+
+    @property
+    def arity(self) -> int:
+        return _ARITIES.get(self, 1)
+
+
+_ARITIES = {
+    Effect.ENVIRONMENT: 0, Effect.WRITE_JSON: 2, Effect.WRITE_LOG: 2, Effect.SET: 2, Effect.RANDOM_SUBSET: 2,
+    Effect.RANDOM_SUBSETS: 3,
+}  # fmt: skip
+
+EFFECTS = {effect.value: effect for effect in Effect}
+RANDOM = frozenset({Effect.RANDOM_ELEMENT, Effect.RANDOM_SUBSET, Effect.RANDOM_SUBSETS})
+CONVERSIONS = (Effect.TO_JSON, Effect.TO_JSON_ARRAY, Effect.TO_JSON_OBJECT)
+"""In the order of `JsonForm` in effects.h."""
