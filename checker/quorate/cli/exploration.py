@@ -92,11 +92,13 @@ class Exploration:
         single: str = "",
         timeout: float | None = None,
         memory: int | None = None,
+        seed: int = 0,
+        simulates: bool = False,
     ) -> Exit:
         """Explores all selected instances of specs and modules. All files are loaded first, and their errors reported.
 
         `single` is an option that requires a single instance: several are then an error (Q0713). `timeout` and `memory`
-        limit the loading of files and each exploration.
+        limit the loading of files and each exploration. A module can read the `seed`, and whether this `simulates`.
         """
         choice = ModuleChoice(
             self.configs,
@@ -106,6 +108,8 @@ class Exploration:
             self.overrides,
             self.invariants,
             retranslate=self.retranslate,
+            seed=seed,
+            simulates=simulates,
         )
         with ResourceGuard(timeout, memory):
             found = read_with_modules(self.files, choice, self.console, self.watches, takes_modules=not self.route)

@@ -15,6 +15,7 @@ from quorate.cli.errors import usage
 from quorate.cli.exit_codes import Exit
 from quorate.cli.options import memory_option, module_options, run_options, threads_option, time_limit_option
 from quorate.cli.output.graphs import Graphs
+from quorate.cli.output.prints import MOST_LINES, show_prints
 from quorate.cli.output.report_files import output_file, target
 from quorate.cli.skipping import check_without_liveness, without_liveness_of
 from quorate.cli.steering import steering_options
@@ -65,6 +66,9 @@ class _Explored(NamedTuple):
 @click.option("--liveness/--no-liveness", default=True, help="Check the liveness properties.")
 @click.option("--continue", "go_on", is_flag=True, help="Continue after a violation, to find one for each property.")
 @click.option("--coverage", is_flag=True, help="Show branches never taken, and which variables make the states grow.")
+@click.option(
+    "--seed", type=click.IntRange(0), default=0, metavar="N", help="Seed for the random values of a TLA+ module."
+)
 @module_options
 @steering_options
 @disk_options
@@ -84,6 +88,7 @@ def command(
     dump: str | None,
     timeout: float | None,
     memory: int | None,
+    seed: int,
     **options: Any,
 ) -> Exit:
     """Explore every reachable state of the instances of each FILE, by default of the specs in this directory.
@@ -159,7 +164,8 @@ def command(
     kept: list[Visited] = []
     kept_of_module: list[KeptStates] = []
     single = wanted.option or ("--disk" if storage else "--dump" if dump else "")
-    code = run.each(explore, explore_module, single=single, timeout=timeout, memory=memory)
+    with show_prints(run.console.note, MOST_LINES):
+        code = run.each(explore, explore_module, single=single, timeout=timeout, memory=memory, seed=seed)
     for verdict, graph_of, states in explored:
         if storage is not None:
             advise(run.console, verdict, storage)

@@ -169,7 +169,8 @@ def _nothing_found(verdict: Verdict) -> str:
     none = "no other violation" if _has_violating_run(verdict) else "no violation"
     match verdict.assurance:
         case Assurance.SAMPLED:
-            return f"{none} in the sample: {count(verdict.census.states, 'state')} seen on random walks"
+            how = "with random values" if verdict.seed is None else "on random walks"
+            return f"{none} in the sample: {count(verdict.census.states, 'state')} seen {how}"
         case Assurance.BOUNDED:
             return f"{none} to depth {verdict.depth_bound}: {_to_bound(verdict)}"
         case Assurance.EXHAUSTIVE:
@@ -503,6 +504,8 @@ def _extent(result: PropertyResult, verdict: Verdict) -> str:
     match scope, result.kind:
         case Assurance.PROVED | Assurance.INDUCTIVE, _:
             return OF_PROOFS[scope]
+        case _, "postcondition":
+            return " after the search"
         case Assurance.BOUNDED, "deadlock":  # the steps from the last states were not tried
             return f": no deadlock below depth {verdict.depth_bound}"
         case Assurance.BOUNDED, _:
