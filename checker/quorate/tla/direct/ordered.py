@@ -31,6 +31,7 @@ from quorate.tla.shown import shown
 from quorate.verdict import ActionCount, Census, PropertyResult, Status, Step, Trace, Verdict
 
 ENGINE = "interpreter"
+_NOTE = "the steps use registers, random values or files, so the search is slow: it has one thread and no symmetry"
 
 
 class _Visit(NamedTuple):
@@ -73,6 +74,7 @@ class OrderedSearch:
         has_exited = end is End.DEPTH and self._host.has_exited
         reach = up_to_error(extent(answer, replace(self._options, depth=None)), results)
         verdict = with_view(with_reach(verdict, results, reach, self._census(answer)), self._system)
+        verdict = replace(verdict, notes=(*verdict.notes, _NOTE))
         if self._visits and (end is End.COMPLETE or has_exited):
             post.evaluate(verdict.census, self._find_deepest_run, is_complete=not has_exited)
         return concluded(replace(with_exit(verdict) if has_exited else verdict, engine=ENGINE))

@@ -39,13 +39,13 @@ class Access:
         return visible
 
     def find_input(self, name: str) -> Path:
-        """Return the path of a file to read. Raises Forbidden, and Undefined if there is no such file."""
+        """Return the path of a file to read. Raises Forbidden, and Undefined for a pipe or a device."""
         path = self._locate(name)
         if not self._is_tlc and not self._is_in_project(path):
             message = f"a module may not read `{name}`, which is hidden or outside of the project"
             raise Forbidden(message, None, f"allow its directory: `{ALLOW}={os.path.dirname(name) or '.'}/`")
-        if not os.path.isfile(path):
-            raise Undefined(f"there is no file `{name}`", None, "check the path, and the working directory")
+        if os.path.exists(path) and not os.path.isfile(path):
+            raise Undefined(f"`{name}` is not a regular file", None, "save the log in a file")
         return path
 
     def find_output(self, name: str) -> Path:

@@ -9,7 +9,7 @@ from functools import cached_property
 from random import Random
 from typing import NamedTuple
 
-from quorate.files import read_text
+from quorate.files import STANDARD_INPUT, read_text
 from quorate.source import SpecError
 from quorate.tla.configuration import Configuration
 from quorate.tla.effects.access import Access
@@ -87,7 +87,7 @@ class Host:
         if (effect, name) not in self._files:
             path = self._access.find_input(name)
             try:
-                text = read_text(os.path.abspath(path))
+                text = read_text(os.path.abspath(path) if str(path) == STANDARD_INPUT else str(path))
             except SpecError as error:
                 raise Undefined(error.diagnostics[0].message, None, error.diagnostics[0].hint) from None
             is_log = effect is Effect.READ_LOG

@@ -55,7 +55,8 @@ class Behaviour(NamedTuple):
 class Model(Reader):
     """The variables, the `settings` of constants and of replaced definitions, and the formulas of a model.
 
-    `hiding` has the places of definitions that replace an operator of the library. `originals` has each setting with
+    `hiding` has the places of definitions that replace an operator of the library, and grows as expressions are read.
+    `originals` has each setting with
     what it replaces.
     """
 
@@ -185,6 +186,8 @@ class Model(Reader):
         found = scope.find(name) or name
         if isinstance(found, Alias):
             return self.meaning(found.name, found.scope)
+        if isinstance(found, Definition) and found.span and name in scope.holder(name).contested:
+            self.hiding[found.span] = None
         replaced = self._replaced.get(origin(found, name)) if isinstance(found, Definition | str) else None
         if replaced and is_copy and is_of_library(found):
             message = f"`{name}` of the library has a setting, and is also used as `…!{name}` of an instance"
@@ -312,7 +315,7 @@ class Model(Reader):
             match unit.type:
                 case "extends":
                     for base in (self.modules.by_name[text_of(each)] for each in children(unit)):
-                        self._note(scope, (inner := self._load(base, declare, loaded, mapped)).public)
+                        self._note(scope, (inner := self._load(base, declare, loaded, mapped)).public, is_base=True)
                         scope.include(inner)
                 case "constant_declaration" | "variable_declaration":
                     for item in children(unit):
@@ -353,11 +356,15 @@ class Model(Reader):
             _enter(scope, name, meaning)
             scope.private |= {name_of(name)} if private else set()
 
-    def _note(self, scope: Scope, added: Mapping[str, Meaning]) -> None:
+    def _note(self, scope: Scope, added: Mapping[str, Meaning], *, is_base: bool = False) -> None:
+        """Note the names that a scope already has. A base that lacks the library is not affected by its operators."""
         for name, meaning in added.items():
             if not (isinstance(meaning, Definition | Instance) and meaning.span and (old := scope.find(name))):
                 continue
-            if is_of_library(old):
+            is_operator = isinstance(old, Definition) and isinstance(meaning, Definition) and meaning.parameters
+            if is_of_library(old) and is_base and is_operator and name not in self.config.code:
+                scope.contested.add(name)
+            elif is_of_library(old):
                 self.hiding[meaning.span] = None
             elif isinstance(old, Instance) and isinstance(meaning, Instance):
                 if not old.span or old.span.text != meaning.span.text:

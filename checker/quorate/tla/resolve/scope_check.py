@@ -117,6 +117,9 @@ class _ScopeCheck:
                 self._exports[name] = _ModuleCheck(module, self).read_units()
         return self._exports[name]
 
+    def is_users(self, name: str) -> bool:
+        return not self._modules.by_name[name].in_library
+
     def _read_library(self, module: Module) -> _Exports:
         names = {**_BUILT_IN.get(module.name, {}), **dict.fromkeys(omitted(module.name), _ANY_ARITY)}
         for unit in children(module.node):
@@ -141,7 +144,9 @@ class _ModuleCheck:
         for unit in units:
             match unit.type:
                 case "extends":
-                    for base in (self._check.exports_of(text_of(name)) for name in children(unit)):
+                    # As in SANY, the first of the user's modules that defines a name gives it its meaning.
+                    for name in sorted(map(text_of, reversed(children(unit))), key=self._check.is_users):
+                        base = self._check.exports_of(name)
                         exports.definitions |= base.definitions
                         exports.parameters |= base.parameters
                 case "constant_declaration" | "variable_declaration":

@@ -45,7 +45,8 @@ class Scope:
 
     No other module sees the `private` names, and an instance does not export the `parameters`. In an instance, `mapped`
     has the definitions that its variables stand for. `copies` has the `INSTANCE` in which TLC may copy a definition.
-    `mixed` has the `LOCAL INSTANCE` of a name that is also public.
+    `mixed` has the `LOCAL INSTANCE` of a name that is also public. For the `contested` names, `EXTENDS` has brought
+    an operator of the library and then one of the user; TLC takes the first.
     """
 
     module: Module
@@ -56,6 +57,7 @@ class Scope:
     parameters: set[str] = field(default_factory=set)
     copies: dict[str, Span | None] = field(default_factory=dict)
     mixed: dict[str, Span | None] = field(default_factory=dict)
+    contested: set[str] = field(default_factory=set)
 
     def find(self, name: str) -> Meaning | None:
         return self.names.get(name) or (self.parent.find(name) if self.parent else None)
@@ -92,6 +94,7 @@ class Scope:
                     self.names[name] = meaning
                     is_copy = private or (other.parameters and not is_of_library(meaning))
                     self.copies[name] = self.span(instance) if instance and is_copy else other.copies.get(name)
+        self.contested |= other.contested
         self.parameters |= other.parameters if instance is None else set()
 
 

@@ -1,0 +1,327 @@
+"""Modules that read logs, print, use registers and draw random values."""
+
+import json
+import os
+import random
+import shlex
+from pathlib import Path
+
+import pytest
+from quorate import files
+from quorate.check.module_proofs import ModuleProof
+from quorate.cli import run
+from quorate.native.disk.storage import Storage
+from quorate.search.problem import Options
+from quorate.tla.direct import acceleration, orbits
+from quorate.tla.direct.check import DirectCheck
+from quorate.tla.errors import Forbidden, Refusal, Undefined, Unsupported
+from quorate.tla.loading import LoadedModule
+from quorate.tla.request import Request
+from quorate.verdict import Assurance, Status
+
+from tests.tla.direct.random_modules import random_module
+from tests.tla.importing import direct_verdict_of, written
+
+pytestmark = [pytest.mark.compiler, pytest.mark.slow]
+
+HEAD = "EXTENDS Integers, Sequences, FiniteSets, TLC, Json, IOUtils, Randomization\n"
+COUNTER = HEAD + "VARIABLE x\nInit == x = 0\nStep == x < 3 /\\ x' = x + 1\n"
+TANK = (
+    HEAD
+    + r"""ASSUME TLCGet("config").mode = "bfs"
+VARIABLES water, at
+Lines == ndJsonDeserialize(IF "TANK_LOG" \in DOMAIN IOEnv THEN IOEnv.TANK_LOG ELSE "tank.ndjson")
+Log == SelectSeq(Lines, LAMBDA line : "litres" \in DOMAIN line)
+Init == water \in {0, 1} /\ at = 1
+Next == at <= Len(Log) /\ at' = at + 1 /\ water' \in {water + 1, 0} /\ water' = Log[at].litres
+Accepted == TLCGet("stats").diameter = Len(Log) + 1
+-- POSTCONDITION Accepted
+"""
+)
+
+
+@pytest.fixture(autouse=True)
+def project(tmp_path, monkeypatch):
+    (tmp_path / "project").mkdir()
+    monkeypatch.chdir(tmp_path / "project")
+    monkeypatch.delenv("QUORATE_ALLOW", raising=False)
+
+
+@pytest.fixture
+def quorate(capsys):
+    def call(words, text=None):
+        if text:
+            written(Path(), text)
+        return run(shlex.split(words)), "".join(capsys.readouterr())
+
+    return call
+
+
+def write_log(*litres, name="tank.ndjson"):
+    """The first two lines are no events."""
+    Path(name).write_text('{"time": 1.5}\n\n' + "".join(f'{{"litres": {number}}}\n' for number in litres))
+
+
+def verdict_of(text, options=None, **request):
+    return direct_verdict_of(written(Path(), text), options, **request)
+
+
+def statuses(verdict):
+    return {result.name: result.status for result in verdict.properties}
+
+
+# --- postconditions ---------------------------------------------------------------------------------
+
+
+@pytest.mark.every_commit
+def test_a_log_is_accepted_or_its_first_unmatched_line_is_shown(quorate, monkeypatch):
+    write_log(2, 3, 0)
+    assert quorate("check Main.tla", TANK)[0] == 0
+    write_log(2, 3, 5, 0, name="bad.ndjson")
+    monkeypatch.setenv("TANK_LOG", "bad.ndjson")
+    (result,) = verdict_of(TANK, Options(threads=2)).failures
+    assert result.message.endswith('no step matches bad.ndjson:5: {"litres": 5}') and len(result.trace.steps) == 2
+    code, output = quorate("tlc Main")
+    assert code == 10 and "Error: Postcondition Accepted at Main.tla:9 is false." in output
+
+
+@pytest.mark.parametrize(
+    ("formula", "status", "code"),
+    [
+        ('TLCGet("stats").distinct = 4 /\\ TLCGet("diameter") = 4 /\\ TLCGet("queue") = 0', Status.HOLDS, 0),
+        ('TLCGet("distinct") = 5', Status.VIOLATED, 10),
+        ("<<TRUE>>[2]", Status.UNKNOWN, 10),
+        ('TLCGet("stats").generated = 4', Status.UNKNOWN, 255),  # TLC knows these two
+        ('TLCGet("duration") >= 0', Status.UNKNOWN, 255),
+    ],
+)
+def test_a_postcondition_has_only_the_statistics_that_are_those_of_tlc(formula, status, code, quorate):
+    text = f"{COUNTER}Next == Step\nPost == {formula}\n-- POSTCONDITION Post"
+    assert statuses(verdict_of(text)) == {"Post": status} and quorate("tlc Main")[0] == code
+
+
+@pytest.mark.every_commit
+@pytest.mark.parametrize("words", ["check --depth 1", "simulate", "tlc -simulate num=2"])
+def test_a_postcondition_is_open_unless_all_states_are_searched(words, quorate):
+    code, output = quorate(f"{words} Main.tla", f"{COUNTER}Next == Step\nPost == TRUE\n-- POSTCONDITION Post")
+    assert "needs a search of all states" in output and (code != 0 or words == "simulate")
+
+
+def test_a_violation_is_reported_whatever_the_postcondition_needs():
+    text = f"{COUNTER}Next == Step\nLow == x < 2\nPost == JavaTime > 0\n-- INVARIANT Low POSTCONDITION Post"
+    assert statuses(verdict_of(text)) == {"Low": Status.VIOLATED, "Post": Status.UNKNOWN}
+
+
+def test_a_postcondition_cannot_read_a_variable():
+    with pytest.raises(Refusal, match="reads a variable"):
+        verdict_of(f"{COUNTER}Next == Step\nPost == x = 3\n-- POSTCONDITION Post")
+
+
+@pytest.mark.every_commit
+@pytest.mark.parametrize("section", ["CONSTRAINT", "INVARIANT"])
+@pytest.mark.parametrize("register", ["TRUE", "TLCSet(1, x)"])
+@pytest.mark.parametrize("last", [0, 5])
+def test_a_module_that_ends_its_search_gets_a_bounded_verdict(section, register, last, quorate):
+    text = f'{COUNTER}Next == x\' = x + 1\nEnd == {register} /\\ TLCSet("exit", x = {last})\n'
+    text += f'Post == TLCGet("diameter") = {last + 1}\n-- {section} End POSTCONDITION Post'
+    verdict = verdict_of(text, Options(depth=9, threads=2))
+    assert (verdict.assurance, verdict.depth_bound) == (Assurance.BOUNDED, last)
+    assert statuses(verdict)["Post"] is Status.HOLDS and quorate("tlc Main")[0] == 0
+
+
+# --- registers and random values --------------------------------------------------------------------
+
+
+@pytest.mark.every_commit
+def test_registers_count_in_each_search_from_the_assumptions():
+    text = f"{COUNTER}ASSUME TLCSet(1, 10)\nNext == Step\nSum == TLCGet(1)\nAdd == TLCSet(1, Sum + x)\n"
+    text += 'Post == Sum = 16 /\\ TLCGet("all") = <<<<16>>>>\n-- CONSTRAINT Add POSTCONDITION Post'
+    check = DirectCheck(Request(written(Path(), text)))
+    for verdict in (check.verdict(Options()), check.verdict(Options())):
+        assert statuses(verdict) == {"Post": Status.HOLDS} and verdict.assumes_view
+
+
+@pytest.mark.every_commit
+def test_the_ordered_search_of_random_modules_agrees_with_the_usual_one():
+    found = set()
+    for seed in range(12):
+        options, text = Options(threads=1, stop_at_first=False, ends_early=False), random_module(seed)
+        usual, ordered = (verdict_of(text + more, options) for more in ("", "\nK == TLCSet(1, 0)\n-- CONSTRAINT K"))
+        lengths = [[x.trace and len(x.trace.steps) for x in verdict.properties] for verdict in (usual, ordered)]
+        assert ordered.engine == "interpreter" and statuses(usual) == statuses(ordered), seed
+        assert (usual.census.states, lengths[0]) == (ordered.census.states, lengths[1]), seed
+        found.add(usual.assurance)
+    assert found == {Assurance.EXHAUSTIVE, Assurance.VIOLATED}
+
+
+@pytest.mark.every_commit
+@pytest.mark.parametrize(
+    "steps",
+    [
+        "Next == x' = RandomElement(0..3)",
+        "Next == x' \\in RandomSubset(2, 0..3)",
+        "Next == \\E s \\in RandomSetOfSubsets(3, 1, 1..3) : x' = Cardinality(s)",
+        "Next == \\E f \\in RandomSubset(2, [1..40 -> 0..3]) : x' = f[7]",
+        "Top == [n \\in {1} |-> RandomElement(1..3)]\nASSUME Top[1] > 0\nNext == x < Top[1] /\\ x' = x + 1",
+    ],
+)
+def test_nothing_holds_for_random_values(steps, quorate):
+    verdict = verdict_of(f"{COUNTER}{steps}\nLow == x < 4\n-- INVARIANT Low")
+    assert verdict.assurance is Assurance.SAMPLED and statuses(verdict) == {"Low": Status.UNKNOWN}
+    code, output = quorate("tlc -seed 7 Main")
+    assert code == 0 and "only a sample" in output and "-seed 7" in output
+
+
+@pytest.mark.parametrize("start", ["Init == x = RandomElement(1..999)", "C == RandomElement(1..999)\nInit == x = C"])
+def test_the_seed_decides_the_counterexample(start):
+    text = f"{HEAD}VARIABLE x\n{start}\nNext == x' = 0\nPositive == x > 0\n-- INVARIANT Positive"
+    first, again, other = (verdict_of(text, seed=seed).failures[0].trace.states for seed in (1, 1, 2))
+    assert first == again != other and len(first) == 2
+
+
+@pytest.mark.parametrize(
+    ("steps", "words"),
+    [
+        ("Step /\\ TLCSet(1, x)", "hunt"),
+        ("x' = RandomElement({1})", "simulate"),
+        ("x' = RandomElement({1})", "check --coverage"),
+        ('Step /\\ TLCSet("exit", x = 1)', "simulate"),
+        ('Step /\\ TLCGet("queue") = 0', "check"),
+        ("Step /\\ TLCSet(1, x)\nLive == <>(x = 3)\n-- PROPERTY Live", "check"),
+        ('Step /\\ IOExec(<<"true">>).exitValue = 0', "tlc"),
+    ],
+)
+def test_what_a_command_cannot_do_is_refused(steps, words, quorate):
+    code, output = quorate(f"{words} Main.tla", f"{COUNTER}Low == x < 9\nNext == {steps}\n-- INVARIANT Low")
+    assert code in (2, 255) and "error[Q1103]" in output
+
+
+@pytest.mark.every_commit
+@pytest.mark.parametrize("value", ['Len(ndJsonDeserialize("tank.ndjson"))', "RandomElement(1..2)"])
+def test_proofs_and_searches_on_disk_refuse_inputs(value):
+    write_log(1)
+    text = f"{COUNTER}Top == {value}\nNext == x < Top /\\ x' = x + 1\nLow == x < 3\n-- INVARIANT Low"
+    request = Request(written(Path(), text))
+    with pytest.raises(Unsupported, match="not supported with `--disk`"):
+        DirectCheck(request).verdict(Options(), storage=Storage(Path("states")))
+    with pytest.raises(Unsupported, match="is not supported"):
+        ModuleProof(request)
+
+
+# --- output -----------------------------------------------------------------------------------------
+
+
+@pytest.mark.parametrize("timing", [acceleration.Timing.NEVER, acceleration.Timing.AT_ONCE])
+def test_each_place_prints_each_line_once(timing, quorate, monkeypatch):
+    monkeypatch.setattr(acceleration, "TIMING", timing)
+    Path("top.json").write_text('{"top": 2}')
+    text = f'{COUNTER}ASSUME PrintT(1) /\\ PrintT(1)\nTop == JsonDeserialize("top.json").top\n'
+    text += 'Next == x < Top /\\ PrintT(ToJson([a |-> x])) /\\ x\' = Print(x % 1, x + 1) /\\ TLCSet("exit", FALSE)'
+    lines = quorate("tlc -workers 1 Main", text)[1].split("\n")
+    assert lines[:6] == ["1", "1", r'"{\"a\":0}"', "0  1", r'"{\"a\":1}"', "0  2"] and "completed" in lines[6]
+
+
+def test_a_check_prints_a_limited_number_of_clean_lines_beside_its_json(capsys):
+    written(Path(), f'{COUNTER}Next == x < 2000 /\\ PrintT(<<"##[error]", x>>) /\\ x\' = x + 1\n-- INVARIANT Init')
+    run(["check", "Main.tla", "--json", "--continue", "--dump", "states.jsonl"])
+    output, errors = capsys.readouterr()
+    assert json.loads(output) and "more than 1,000 lines" in errors and ", 1500>>" not in errors
+    assert ", 999>>" in errors and "##[error]" not in errors
+
+
+def test_a_found_symmetry_hides_no_printed_line(quorate, monkeypatch):
+    monkeypatch.setattr(orbits, "LEAST_STATES", 0)
+    text = f'{HEAD}VARIABLE s\nInit == s = {{}}\nNext == PrintT(s) /\\ \\E n \\in {{"a", "b"}} : s\' = s \\cup {{n}}'
+    assert {'{"a"}', '{"b"}'} <= {*quorate("tlc Main", text)[1].split("\n")}
+
+
+def random_value(chance, depth):
+    if depth == 0:
+        return chance.choice(["-7", "TRUE", "m", r'"a\"\\\n"', '"é<"', "<<>>"])
+    a, b = (random_value(chance, chance.randrange(depth)) for _ in range(2))
+    return chance.choice(
+        [f"<<{a}, {b}>>", f"{{{a}}}", f"[k |-> {a}, j |-> {b}]", f"(0 :> {a} @@ 5 :> {b})", f"(m :> {a})"]
+    )
+
+
+def test_both_evaluators_write_the_same_json():
+    chance = random.Random(1)
+    values = ", ".join(random_value(chance, 3) for _ in range(30))
+    text = f"{HEAD}CONSTANT m\nVARIABLE x\nInit == x = <<>>\nV == <<{values}>>\nInv == x = <<>>\n"
+    text += "Next == x' = <<ToJson(V), ToJsonObject(V), ToJsonArray({2, 1})>>\n-- CONSTANT m = m INVARIANT Inv"
+    assert statuses(verdict_of(text)) == {"Inv": Status.VIOLATED}  # the reference has repeated the step
+    (state,) = LoadedModule(Request("Main.tla"), is_exact=True).reference.successors({"x": ()})
+    array, by_position, numbers = map(json.loads, state["x"])
+    assert by_position == {str(position): item for position, item in enumerate(array)} and numbers == [1, 2]
+
+
+# --- files and variables ----------------------------------------------------------------------------
+
+
+def value_of(expression, **request):
+    path = written(Path(), f"{COUNTER}Next == Step\nValue == {expression}")
+    return LoadedModule(Request(path, **request), is_exact=True).reference.value("Value", {})
+
+
+def test_json_has_the_values_that_tlc_gives_it():
+    Path("a.json").write_text('[{}, {"k": [true, "é"]}, -2.9, 4294967297, 1e3]')
+    assert value_of('JsonDeserialize("a.json")') == ((), {"k": (True, "é")}, -2, 1, 1000)
+
+
+@pytest.mark.parametrize("line", ["null", "hunter2", "NaN", "1e999999999", "[" * 100_000], ids=lambda line: line[:9])
+def test_a_bad_line_is_an_error_with_its_number_and_without_its_text(line):
+    Path("a.log").write_text(f"1\n{line}\n")
+    with pytest.raises(Undefined, match=r"line 2 of `a\.log`") as raised:
+        value_of('ndJsonDeserialize("a.log")')
+    assert "hunter2" not in raised.value.message
+
+
+@pytest.mark.every_commit
+@pytest.mark.parametrize("name", ["../outside.json", "link.json", ".git/key.json"])
+def test_a_module_reads_only_files_of_its_project(name, monkeypatch):
+    Path(".git").mkdir()
+    Path(".git/key.json").write_text("7")
+    Path("../outside.json").write_text("7")
+    Path("link.json").symlink_to("../outside.json")
+    reading = f'JsonDeserialize("{name}")'
+    with pytest.raises(Forbidden):
+        verdict_of(f"{COUNTER}Next == x' = {reading}")
+    assert value_of(reading, replaces_tlc=True) == 7
+    monkeypatch.setenv("QUORATE_ALLOW", "../, .git/")
+    assert value_of(reading) == 7
+
+
+@pytest.mark.every_commit
+def test_a_module_reads_only_allowed_variables(quorate, monkeypatch):
+    monkeypatch.setenv("DEPLOY_KEY", "hunter2")
+    assert value_of('"DEPLOY" \\o "_KEY" \\in DOMAIN IOEnv') is False
+    for use in ("ASSUME PrintT(IOEnv.DEPLOY_KEY)\nNext == Step", 'Next == x\' = IOEnv["DEPLOY_KEY"]'):
+        code, output = quorate("check Main.tla", COUNTER + use)
+        assert code == 2 and "QUORATE_ALLOW=DEPLOY_KEY" in output and "hunter2" not in output
+    assert value_of("IOEnv.DEPLOY_KEY", replaces_tlc=True) == "hunter2"
+    monkeypatch.setenv("QUORATE_ALLOW", "DEPLOY_KEY")
+    assert value_of("IOEnv") == {"DEPLOY_KEY": "hunter2"}
+
+
+@pytest.mark.every_commit
+def test_only_the_stand_in_for_tlc_writes_and_only_json_in_the_project():
+    with pytest.raises(Unsupported):
+        value_of('JsonSerialize("out.json", <<1>>)')
+    Path("link.json").symlink_to("../outside.json")
+    for name in ("run.sh", "../outside.json", "link.json", ".git/out.json"):
+        with pytest.raises(Forbidden):
+            value_of(f'JsonSerialize("{name}", <<1>>)', replaces_tlc=True)
+    assert sorted(os.listdir()) == ["Main.cfg", "Main.tla", "link.json"] and os.listdir("..") == ["project"]
+    assert value_of('ndJsonSerialize("new/out.ndjson", <<[a |-> {1}], "b">>)', replaces_tlc=True)
+    assert Path("new/out.ndjson").read_text() == '{"a":[1]}\n"b"\n'
+
+
+@pytest.mark.every_commit
+def test_ci_sees_a_changed_log_and_rerun_watches_it(quorate, monkeypatch):
+    write_log(2, 3)
+    assert quorate("ci --jobs 1", TANK)[0] == 0
+    write_log(2, 4)
+    assert quorate("ci --jobs 1")[0] == 1
+    monkeypatch.setattr(files, "observers", [(opened := []).append])
+    verdict_of(TANK)
+    assert "tank.ndjson" in opened
