@@ -192,10 +192,10 @@ def test_the_run_to_an_undefined_constraint_ends_where_it_is_undefined(section, 
 
 
 def test_a_refusal_has_the_first_reason(tmp_path):
-    text = f"{_COUNTER}P == ~(x = 1 ~> x = 0)\nAfter == TRUE\n-- PROPERTY P POSTCONDITION After"
-    with pytest.raises(Refusal, match="`POSTCONDITION` is not supported"):
-        checked(tmp_path, text)
-    module = ModuleInstance(Request(written(tmp_path, text), without=("After",)))
+    text = f"{_COUNTER}P == ~(x = 1 ~> x = 0)\n-- PROPERTY P\n"
+    with pytest.raises(Refusal, match="would not have TLC's value"):
+        checked(tmp_path, text + 'Idle == TLCGet("queue") = 0\n-- CONSTRAINT Idle')
+    module = ModuleInstance(Request(written(tmp_path, text)))
     assert result_of(module.check(Options(threads=1))) == "violated"
     with pytest.raises(Refusal, match="needs a translation, because it has a liveness property"):
         module.hunt(Hunt(rounds=1), Options(threads=1))

@@ -80,7 +80,7 @@ def as_random_sample(verdict: Verdict, seed: int) -> Verdict:
         replace(each, status=Status.UNKNOWN, message=_IN_SAMPLE) if each.status is Status.HOLDS else each
         for each in verdict.properties
     )
-    note = f"the module draws random values with the seed {seed}, so this is only a sample; `--seed N` draws others"
+    note = f"the module draws random values with the seed {seed}, so this is only a sample; try other seeds too"
     verdict = replace(verdict, properties=(*results,), error_free=None, notes=(*verdict.notes, note))
     if verdict.assurance not in COVERED:
         return verdict
