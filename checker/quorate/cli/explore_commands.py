@@ -63,6 +63,8 @@ class Setup:
         recorded = (each for each in requests if self.recorded and each.instance == self.recorded.instance)
         found = ModuleInstance(next(recorded, requests[0]))
         console.diagnose([*warnings, *found.warnings])
+        for word in found.module.model.config.postcondition:
+            console.note(f"the postcondition `{word.text}` is not evaluated here; `quorate check` does that")
         return found
 
     def selected(self, spec: Spec) -> InstanceDecl:
