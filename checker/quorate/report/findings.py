@@ -36,6 +36,7 @@ RULES = {
         Rule("violated-invariant", "A run leads to a state in which an invariant or a lemma is false."),
         Rule("violated-step", "A run has a step that a step property forbids."),
         Rule("violated-liveness", "A fair run never reaches a goal of a liveness property."),
+        Rule("violated-postcondition", "A postcondition of a TLA+ module is false, as for a log that no run matches."),
         Rule("unreachable", "No reachable state satisfies a `reachable` property."),
         Rule("deadlock", "A run leads to a state in which no step is enabled, except for faults."),
         Rule("undefined-operation", "A run applies an operation to a value for which it is undefined."),
@@ -69,6 +70,7 @@ RULES = {
 _BY_KIND = {
     "step": "violated-step",
     "liveness": "violated-liveness",
+    "postcondition": "violated-postcondition",
     "deadlock": "deadlock",
     "undefined": "undefined-operation",
     "range": "out-of-range",
