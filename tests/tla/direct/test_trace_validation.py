@@ -10,6 +10,7 @@ import pytest
 from quorate import files
 from quorate.check.module_proofs import ModuleProof
 from quorate.cli import run
+from quorate.hunt.rounds import Hunt
 from quorate.native.disk.storage import Storage
 from quorate.search.problem import Options
 from quorate.tla.direct import acceleration, orbits
@@ -107,6 +108,11 @@ def test_a_postcondition_is_open_unless_all_states_are_searched(words, quorate):
     assert "needs a search of all states" in output and (code != 0 or words == "simulate")
 
 
+def test_a_hunt_leaves_a_postcondition_open():
+    check = DirectCheck(Request(written(Path(), f"{COUNTER}Next == Step\nPost == TRUE\n-- POSTCONDITION Post")))
+    assert statuses(check.hunt(Hunt(0, 1, 10), Options(threads=1))) == {"Post": Status.UNKNOWN}
+
+
 def test_a_violation_is_reported_whatever_the_postcondition_needs():
     text = f"{COUNTER}Next == Step\nLow == x < 2\nPost == JavaTime > 0\n-- INVARIANT Low POSTCONDITION Post"
     assert statuses(verdict_of(text)) == {"Low": Status.VIOLATED, "Post": Status.UNKNOWN}
@@ -127,6 +133,14 @@ def test_a_module_that_ends_its_search_gets_a_bounded_verdict(section, register,
     verdict = verdict_of(text, Options(depth=9, threads=2))
     assert (verdict.assurance, verdict.depth_bound) == (Assurance.BOUNDED, last)
     assert statuses(verdict)["Post"] is Status.HOLDS and quorate("tlc Main")[0] == 0
+
+
+def test_a_name_that_two_bases_define_matters_only_if_the_module_uses_it(quorate):
+    text = "EXTENDS SequencesExt, First, Second\nVARIABLE x\nInit == x = Both(1, 2)\nNext == x' = {}\n"
+    text += "++ First\nRemove(a, b) == a\nBoth(a, b) == Remove(a, b)\n++ Second\nBoth(a) == a"
+    assert quorate("tlc Main", text.format("x"))[0] == 0
+    code, output = quorate("tlc Main", text.format("Remove(x, 2)"))
+    assert code == 255 and "Q1110" in output
 
 
 # --- registers and random values --------------------------------------------------------------------

@@ -36,7 +36,7 @@ class Host:
     """
 
     def __init__(self, request: Request, modules: Modules, config: Configuration) -> None:
-        code = users_code(modules, config)
+        code = "\n".join([_users_code(modules, config), *request.invariants])
         self._access, self._request = Access(request, code), request
         self.may_draw, self.may_read_logs = "Random" in code, Effect.READ_LOG.value in code
         mode = "simulate" if request.simulates else "bfs"
@@ -151,14 +151,14 @@ class Host:
         return unknown_statistic(f'TLCGet("{name}").{key}', None) if name else None
 
 
-def users_code(modules: Modules, config: Configuration) -> str:
+def _users_code(modules: Modules, config: Configuration) -> str:
     """Return the text of the user's modules and of the configuration, without comments."""
     return "\n".join([*(module.text.code for module in modules.by_name.values() if not module.in_library), config.code])
 
 
 def may_read_inputs(modules: Modules, config: Configuration) -> bool:
     """Whether a model can depend on a file or a variable. Only its evaluation shows on which."""
-    code = users_code(modules, config)
+    code = _users_code(modules, config)
     return any(effect.value in code for effect in (Effect.ENVIRONMENT, Effect.READ_JSON, Effect.READ_LOG))
 
 
