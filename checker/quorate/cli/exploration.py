@@ -94,11 +94,14 @@ class Exploration:
         timeout: float | None = None,
         memory: int | None = None,
         afterwards: Callable[[list[Result]], list[Result]] | None = None,
+        seed: int = 0,
+        simulates: bool = False,
     ) -> Exit:
         """Explores all selected instances of specs and modules. All files are loaded first, and their errors reported.
 
         `single` is an option that requires a single instance: several are then an error (Q0713). `timeout` and `memory`
         limit the loading of files and each exploration. `afterwards` can change the results once they are printed.
+        A module can read the `seed`, and whether this `simulates`.
         """
         choice = ModuleChoice(
             self.configs,
@@ -108,6 +111,8 @@ class Exploration:
             self.overrides,
             self.invariants,
             retranslate=self.retranslate,
+            seed=seed,
+            simulates=simulates,
         )
         with ResourceGuard(timeout, memory):
             found = read_with_modules(self.files, choice, self.console, self.watches, takes_modules=not self.route)

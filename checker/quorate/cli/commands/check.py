@@ -17,6 +17,7 @@ from quorate.cli.load_specs import refuse_for_modules
 from quorate.cli.looking import Looks
 from quorate.cli.options import duration, memory_option, module_options, run_options, threads_option, time_limit_option
 from quorate.cli.output.graphs import Graphs
+from quorate.cli.output.prints import MOST_LINES, show_prints
 from quorate.cli.output.report_files import output_file, target
 from quorate.cli.skipping import check_without_liveness, without_liveness_of
 from quorate.cli.steering import steering_options
@@ -79,6 +80,9 @@ class _Explored(NamedTuple):
     envvar="QUORATE_LOOK",
     help="After the verdicts, look briefly for a run with higher bounds. QUORATE_LOOK=0 turns this off too.",
 )
+@click.option(
+    "--seed", type=click.IntRange(0), default=0, metavar="N", help="Seed for the random values of a TLA+ module."
+)
 @module_options
 @steering_options
 @disk_options
@@ -100,6 +104,7 @@ def command(
     dump: str | None,
     timeout: float | None,
     memory: int | None,
+    seed: int,
     **options: Any,
 ) -> Exit:
     """Explore every reachable state of the instances of each FILE, by default of the specs in this directory.
@@ -183,7 +188,10 @@ def command(
     kept_of_module: list[KeptStates] = []
     single = wanted.option or ("--disk" if storage else "--dump" if dump else "")
     afterwards = None if looks is None else looks.take
-    code = run.each(explore, explore_module, single=single, timeout=timeout, memory=memory, afterwards=afterwards)
+    with show_prints(run.console.note, MOST_LINES):
+        code = run.each(
+            explore, explore_module, single=single, timeout=timeout, memory=memory, afterwards=afterwards, seed=seed
+        )
     for verdict, graph_of, states in explored:
         if storage is not None:
             advise(run.console, verdict, storage)

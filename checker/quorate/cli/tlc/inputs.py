@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 import os
+from dataclasses import replace
 from pathlib import Path
 
 from quorate.check.modules import ModuleInstance
 from quorate.cli.tlc.arguments import TlcArguments, with_suffix
 from quorate.cli.tlc.class_path import refuse_unread_files
+from quorate.search.interpreted.simulate import fresh_seed
 from quorate.source import is_module
 from quorate.tla.embedded import is_own_configuration
 from quorate.tla.errors import BadConfiguration, BadModule
@@ -29,7 +31,8 @@ def load_model(arguments: TlcArguments) -> ModuleInstance:
         message = f"there is no configuration `{Path(path).with_suffix('.cfg')}`"
         raise BadConfiguration(message, None, f"add `-config {Path(path).name}` to use the one in the module's file")
     request = Request(path, config, libraries, invariants=arguments.invariants, deadlock=arguments.checks_deadlock)
-    model = ModuleInstance(request)
+    seed = fresh_seed() if arguments.seed is None else arguments.seed
+    model = ModuleInstance(replace(request, seed=seed, simulates=arguments.simulates, replaces_tlc=True))
     if model.name != (name := Path(path).stem):
         raise BadModule(f"`{path}` has the module `{model.name}`, so TLC refuses it", None, f"name it `{name}`")
     read_files = [source.name for source in model.module.sources]

@@ -19,15 +19,30 @@ from quorate.verdict.trace import Variable
 _MOST_NAMED = 3
 
 
-class Traces:
-    """The runtime must have a model of the system loaded."""
+class Wording:
+    """States and reasons, which need no evaluator."""
 
-    def __init__(self, system: System, runtime: Runtime) -> None:
-        self._system, self._runtime, self._order = system, runtime, system.model.order
-        self._labels = [*system.actions.labels]
+    def __init__(self, system: System) -> None:
+        self._system, self._order = system, system.model.order
 
     def _shown(self, value: Value) -> ShownValue:
         return shown(value, self._order)
+
+    def trace_with(self, run: Sequence[Row], steps: Sequence[Step], loop_from: int | None = None) -> Trace:
+        names = self._system.model.variables
+        states = tuple(tuple(map(self._shown, row[: len(names)])) for row in run)
+        return Trace(tuple(map(Variable, names)), states, tuple(steps), loop_from=loop_from)
+
+    def clause(self, reason: Reason, *, is_of_step: bool) -> Clause:
+        return shown_reason(reason, self._system.model, is_of_step=is_of_step)
+
+
+class Traces(Wording):
+    """The runtime must have a model of the system loaded."""
+
+    def __init__(self, system: System, runtime: Runtime) -> None:
+        super().__init__(system)
+        self._runtime, self._labels = runtime, [*system.actions.labels]
 
     def trace(self, run: Sequence[Row], loop_from: int | None = None) -> Trace:
         return self.trace_of(run, self.steps_of(run), loop_from)
@@ -36,9 +51,7 @@ class Traces:
         return self._runtime.steps_along(run)
 
     def trace_of(self, run: Sequence[Row], taken: Sequence[Successor], loop_from: int | None = None) -> Trace:
-        names = self._system.model.variables
-        states = tuple(tuple(map(self._shown, row[: len(names)])) for row in run)
-        return Trace(tuple(map(Variable, names)), states, tuple(map(self.step, taken)), loop_from=loop_from)
+        return self.trace_with(run, [*map(self.step, taken)], loop_from)
 
     def step(self, taken: Successor) -> Step:
         name, span, parameters = self._labels[taken.label]
@@ -65,9 +78,6 @@ class Traces:
         if not always:
             return f"{subject} again and again, but not always"
         return f"{subject} in the {'last state' if len(loop) == 1 else 'loop'}, but not fair"
-
-    def clause(self, reason: Reason, *, is_of_step: bool) -> Clause:
-        return shown_reason(reason, self._system.model, is_of_step=is_of_step)
 
 
 def _call_text(step: Step) -> str:
