@@ -409,6 +409,21 @@ def test_a_tail_call_must_not_lose_the_parameters_of_a_waiting_call(recursion, i
     assert ("would lose the parameters" in forms_or_error(main("m: call P(1)", procedures))) == is_refused
 
 
+@pytest.mark.every_commit
+@pytest.mark.parametrize(
+    ("text", "message"),
+    [
+        (r"process (A \in 1..2) variables a = self, b \in 1..a; { l: skip }", "of another process"),
+        (r"process (A \in 1..2) variables a \in 1..2, b \in {[f |-> (a)]}; { l: skip }", "of another process"),
+        ("procedure P() { p: x := t; return } OWNERS", "several other processes"),
+        ("procedure P() { p: t := 0; return } OWNERS", "several other processes"),
+    ],
+)
+def test_no_process_silently_uses_the_variable_of_another(text, message):
+    owners = "process (A = 1) variable t = 1; { a: call P() } process (B = 2) variable t = 2; { b: skip }"
+    assert message in forms_or_error(f"--algorithm M {{ variables x = 0; {text.replace('OWNERS', owners)} }}")
+
+
 def test_a_goto_after_a_call_can_end_an_endless_loop():
     algorithm = main("a: while (TRUE) { call P(); goto Done }", "procedure P() { p: return }")
     assert '"Done"' in forms(module(algorithm))["Next"]

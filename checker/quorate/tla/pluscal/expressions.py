@@ -61,6 +61,14 @@ class Expression:
                 return True
         return False
 
+    def names(self) -> Iterator[Token]:
+        """Yield each name that is not a field of a record."""
+        for item, is_name in self._items_with_names():
+            if isinstance(item, Group):
+                yield from item.inner.names()
+            elif is_name:
+                yield item
+
     def substitute(self, replace_name: Callable[[Token], Token | Group]) -> Expression:
         """Replace each name that is not a field of a record."""
         items = list[Token | Group]()

@@ -108,6 +108,8 @@ class _Renamer:
         self._declared = {symbol.name: name for symbol, name in new_names.items() if symbol.kind is not _Kind.LABEL}
         self._variables = {binding.name.text: self._declared[binding.name] for binding in routine.declarations}
         self._assignable = {name for symbol, name in new_names.items() if _is_variable(symbol)}
+        declarations = Counter(symbol.name.text for symbol in new_names if _is_variable(symbol))
+        self._ambiguous = {name for name in self._assignable if declarations[name] > 1}
         self._assignable.update(["stack"] if algorithm.procedures else [])
         self._procedures = {each.name.text: self._declared[each.name] for each in algorithm.procedures}
         labels = {label.name for label in routine.labels}
@@ -124,7 +126,12 @@ class _Renamer:
         return routine
 
     def _variable(self, name: Token) -> Token:
-        return Token(self._variables[name.text], name.span) if name.text in self._variables else name
+        if name.text in self._variables:
+            return Token(self._variables[name.text], name.span)
+        if name.text in self._ambiguous:
+            message = f"several other processes or procedures declare `{name.text}`"
+            raise BadAlgorithm(message, name.span, "rename all but one, or pass it as a parameter")
+        return name
 
     def _expression(self, expression: Expression) -> Expression:
         return expression.substitute(self._variable)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
+from quorate.tla.errors import BadAlgorithm
 from quorate.tla.pluscal import syntax as s
 from quorate.tla.pluscal.actions import ActionWriter, Scope, first_label, quoted
 from quorate.tla.pluscal.calls import refuse_lost_parameters
@@ -153,10 +154,18 @@ class _Translator:
                 name, " \\in " if binding.is_choice else " = ", self._scope(None).write_initial_value(binding)
             )
         if binding.is_choice:
+            self._refuse_choice_by_process(binding)
             any_process = beside("CHOOSE self \\in ", domain, " : TRUE")
             return beside(name, " \\in [", domain, " -> ", self._scope(any_process).write_initial_value(binding), "]")
         value = self._scope(word("self")).write_initial_value(binding)
         return beside(name, " = [self \\in ", domain, " |-> ", value, "]")
+
+    def _refuse_choice_by_process(self, binding: s.Binding) -> None:
+        """Raise BadAlgorithm if the set of initial values can differ by process, since all choose from the same."""
+        for name in binding.value.names() if binding.value else ():
+            if name.text in self._per_process:
+                message = f"`pcal` would choose `{binding.name.text}` by the `{name.text}` of another process"
+                raise BadAlgorithm(message, name.span, "choose the value in the first step, with `with`")
 
     # --- the next-state relation --------------------------------------------------------------------
 
