@@ -1,5 +1,9 @@
 """The operators that TLC's library has, and `library/` lacks. They cannot be used, but can clash with other names."""
 
+import re
+from functools import cache
+from importlib.resources import files
+
 _NAMES = {
     "Apalache": "Gen Guess",
     "BagsExt": "MapThenFoldBag",
@@ -38,5 +42,10 @@ _NAMES = {
 }
 
 
-def omitted(module: str) -> list[str]:
-    return _NAMES.get(module, "").split()
+@cache
+def omitted(module: str) -> tuple[str, ...]:
+    """Return the operators of one of TLC's modules that `library/` does not define."""
+    file = files("quorate.tla") / "library" / f"{module}.tla"
+    text = file.read_text(encoding="utf-8") if file.is_file() else ""
+    defined = re.findall(r"^(\w+)(?:\(.*\))? ==", text, re.MULTILINE)
+    return tuple(name for name in _NAMES.get(module, "").split() if name not in defined)
