@@ -98,7 +98,7 @@ class ModuleProof:
         if not (assumptions or lemmas):
             return self
         request = replace(self.request, lemmas=(*self.request.lemmas, *lemmas), keeps_limits=False)
-        return ModuleProof(replace(request, assumptions=(*request.assumptions, *assumptions)))
+        return ModuleProof(replace(request, assumptions=(*request.assumptions, *assumptions)), self._watches)
 
     @property
     def has_identifier_sorts(self) -> bool:
