@@ -29,7 +29,7 @@ from quorate.tla.direct.check import DirectCheck
 from quorate.tla.request import Request
 check = DirectCheck(Request(sys.argv[1]))
 cpu, memory = time.process_time(), memory_used()
-verdict = check.verdict(Options(states=int(sys.argv[2]), threads=int(sys.argv[3])))
+verdict = check.check(Options(states=int(sys.argv[2]), threads=int(sys.argv[3])))
 print(verdict.census.states, cpu, verdict.seconds, memory)"""
 _FILE = click.Path(exists=True, dir_okay=False, resolve_path=True, path_type=Path)
 

@@ -176,7 +176,7 @@ def ray_searches_a_module(home: Path, patch: pytest.MonkeyPatch) -> None:
     loopback.start_loopback()
     patch.setattr(disk, "BRIEF_STATES", 1)
     storage = Storage(home / "states", cluster="local", shards=2)
-    verdict = DirectCheck(Request(written(home, LOGS))).verdict(Options(threads=2), storage=storage)
+    verdict = DirectCheck(Request(written(home, LOGS))).check(Options(threads=2), storage=storage)
     assert result_of(verdict) == str(15**3) and "on 2 shards" in verdict.notes[-1], verdict
     assert loopback.attempts_to_leave() == 0
 

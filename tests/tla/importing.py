@@ -45,7 +45,7 @@ def verdict_of(path: str, engine: str = "auto", **request: object) -> Verdict:
 
 def direct_verdict_of(path: str, options: Options | None = None, **request: object) -> Verdict:
     """The verdict without a translation."""
-    return DirectCheck(Request(path, **request)).verdict(options or Options(threads=1))
+    return DirectCheck(Request(path, **request)).check(options or Options(threads=1))
 
 
 def result_of(verdict: Verdict) -> str:

@@ -32,7 +32,7 @@ each_model = pytest.mark.parametrize("model", MODELS, ids=lambda model: model.na
 def check_directly(path, **request):
     """The verdict, and the lines with a warning about the order."""
     check = DirectCheck(Request(path, **request))
-    verdict = check.verdict(Options(threads=1))
+    verdict = check.check(Options(threads=1))
     return verdict, {each.span.line for each in check.warnings if each.code == "Q1108"}
 
 

@@ -31,7 +31,7 @@ def assert_same(spec, decl, verdict, directory):
     config = str(directory / next(iter(module.configurations)))
     request = Request(str(directory / f"{module.name}.tla"), config)
     imported = Import(request).checked(lambda spec, decl: check(spec, decl, _ALL))
-    return min(same_results(verdict, each) for each in (imported, DirectCheck(request).verdict(_ALL)))
+    return min(same_results(verdict, each) for each in (imported, DirectCheck(request).check(_ALL)))
 
 
 def same_results(verdict, again):

@@ -95,7 +95,7 @@ def test_checkpoints_have_the_states_that_collections_have_kept(tmp_path, monkey
     path = written(tmp_path, _CUT.replace("INVARIANT Inv PROPERTY Step", "").replace("< 3", "< 4"))
     for depth in (2, None):
         storage = Storage(tmp_path / "states", resume=True, interval=0.0)
-        verdict = DirectCheck(Request(path)).verdict(Options(threads=2, depth=depth), storage=storage)
+        verdict = DirectCheck(Request(path)).check(Options(threads=2, depth=depth), storage=storage)
     assert result_of(verdict) == "140" and any("resumed" in each for each in verdict.notes)
 
 

@@ -62,7 +62,7 @@ def test_an_endless_search_without_the_view_recommends_a_constraint(tmp_path):
             raise KeyboardInterrupt
 
     path = written(tmp_path, f"CONSTANT Days\n{_CLOCK}-- CONSTANT Days = 1000000000 PROPERTY Noon VIEW Hour")
-    verdict = DirectCheck(Request(path)).verdict(Options(threads=1), interrupt)
+    verdict = DirectCheck(Request(path)).check(Options(threads=1), interrupt)
     assert "was stopped after" in verdict.notes[-1] and "`CONSTRAINT`" in verdict.notes[-1]
 
 
@@ -147,7 +147,7 @@ def test_a_long_assumption_ends_at_the_time_limit(tmp_path):
     text = f"{_SETS}ASSUME ({_HUGE}) \\subseteq ({_HUGE})\nInit == x = 0\nNext == x' = x"
     check = DirectCheck(Request(written(tmp_path, text)))
     with pytest.raises(Stopped):
-        check.verdict(Options(budget=Budget(0.5)))
+        check.check(Options(budget=Budget(0.5)))
 
 
 def _peak_of_check(path, *options, before=""):

@@ -107,7 +107,7 @@ def verdict_until(directory, is_enough, threads=1):
         if sum(reports) == 2:
             raise KeyboardInterrupt
 
-    return DirectCheck(Request(written(directory, _ENDLESS))).verdict(Options(threads=threads), progress)
+    return DirectCheck(Request(written(directory, _ENDLESS))).check(Options(threads=threads), progress)
 
 
 def verdict_after_swap(directory, threads=1):
@@ -120,7 +120,7 @@ def test_it_has_the_verdict_and_the_warnings_of_the_evaluator(name, tmp_path, mo
     def outcome(timing):
         monkeypatch.setattr(acceleration, "TIMING", timing)
         check = DirectCheck(Request(written(tmp_path, _CASES[name])))
-        return replace(check.verdict(Options(threads=1)), seconds=0), [each.message for each in check.warnings]
+        return replace(check.check(Options(threads=1)), seconds=0), [each.message for each in check.warnings]
 
     assert outcome(Timing.AT_ONCE) == outcome(Timing.NEVER)
 
@@ -191,8 +191,8 @@ def test_a_search_on_disk_keeps_it_when_the_heap_is_emptied(tmp_path, monkeypatc
     monkeypatch.setattr(flat.FlatEvaluator, "run", run_and_empty)
     check = DirectCheck(Request(written(tmp_path, MAILBOXES)))
     storage = Storage(tmp_path / "states", resume=True, interval=0.0)
-    check.verdict(Options(threads=1, depth=2), storage=storage)  # a resumed search is on disk
-    assert result_of(check.verdict(Options(threads=1), storage=storage)) == MAILBOX_STATES
+    check.check(Options(threads=1, depth=2), storage=storage)  # a resumed search is on disk
+    assert result_of(check.check(Options(threads=1), storage=storage)) == MAILBOX_STATES
     assert len(used) > 2 and all(used)
 
 

@@ -1,6 +1,7 @@
 """A hunt in a module needs no translation, finds what a check finds, and never says that a property holds."""
 
 import pytest
+from quorate.check.modules import ModuleInstance
 from quorate.hunt.rounds import Hunt
 from quorate.search.engine import Unavailable
 from quorate.search.problem import Options
@@ -96,9 +97,9 @@ def test_a_value_with_too_many_parts_is_refused(tmp_path):
         hunted(written(tmp_path, text))
 
 
-def test_a_hunt_for_fair_runs_is_left_to_the_translation(tmp_path):
+def test_a_sample_of_fair_runs_is_left_to_the_translation(tmp_path):
     with pytest.raises(Unavailable):
-        hunted(written(tmp_path, _COUNTER + "P == <>(x = 1)\n-- PROPERTY P"))
+        DirectCheck(Request(written(tmp_path, _COUNTER + "P == <>(x = 1)\n-- PROPERTY P"))).sample(1, Options())
 
 
 def test_it_agrees_with_the_check_of_random_modules(tmp_path):
@@ -114,3 +115,27 @@ def test_it_agrees_with_the_check_of_random_modules(tmp_path):
         assert checked.violations or not hunted(path, Hunt(seed, 2, 300, Hunt().portfolio[1:])).violations, seed
         violated.add(bool(found.violations))
     assert violated == {True, False}
+
+
+_RELAY = """VARIABLE x
+Init == x = 0
+Next == x' = (x + 1) % 7
+Spec == Init /\\ [][Next]_x /\\ WF_x(Next)
+Low == x < LIMIT
+Live == FORMULA
+-- SPECIFICATION Spec INVARIANT Low PROPERTY Live
+"""
+_UNTRANSLATABLE = "[](x = 1 => <>(x = 3 /\\ <>(x = 4 \\/ [](x > 0))))"
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("limit", "formula", "violated"),
+    [(5, _UNTRANSLATABLE, ["Low"]), (9, _UNTRANSLATABLE, []), (9, "<>(x = 9)", ["Live"])],
+)
+def test_only_a_hunt_for_fair_runs_needs_the_translation(tmp_path, limit, formula, violated):
+    path = written(tmp_path, _RELAY.replace("LIMIT", str(limit)).replace("FORMULA", formula))
+    verdict = ModuleInstance(Request(path)).hunt(Hunt(1, 4, 3000), Options(threads=1))
+    assert [result.name for result in verdict.violations] == violated
+    assert {result.status for result in verdict.properties if result.name not in violated} == {Status.UNKNOWN}
+    assert any("liveness was not hunted" in note for note in verdict.notes) == (not violated)

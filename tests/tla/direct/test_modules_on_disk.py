@@ -57,7 +57,7 @@ def from_memory(monkeypatch, tmp_path):
     def check(text, options=None, directory="states", **storage):
         path = written(tmp_path, text)
         options = options or Options(threads=2)
-        return DirectCheck(Request(path)).verdict(options, storage=Storage(tmp_path / directory, **storage))
+        return DirectCheck(Request(path)).check(options, storage=Storage(tmp_path / directory, **storage))
 
     return check
 
@@ -120,7 +120,7 @@ def test_another_model_is_not_resumed(old, new, on_disk):
 def test_another_added_invariant_is_not_resumed(on_disk, tmp_path):
     def check(invariant):
         request = Request(written(tmp_path, LOGS), invariants=[invariant])
-        return DirectCheck(request).verdict(Options(depth=2), storage=Storage(tmp_path / "states", resume=True))
+        return DirectCheck(request).check(Options(depth=2), storage=Storage(tmp_path / "states", resume=True))
 
     assert check("count < 0").assurance is check("count < 0").assurance is Assurance.BOUNDED
     with pytest.raises(SpecError, match="cannot be resumed"):
@@ -193,7 +193,7 @@ def test_an_interrupt_saves_the_search_in_memory(from_memory, tmp_path):
 
     text = LOGS.replace("Most = 3", "Most = 50")
     check = DirectCheck(Request(written(tmp_path, text)))
-    verdict = check.verdict(Options(threads=1), interrupt, storage=Storage(tmp_path / "states"))
+    verdict = check.check(Options(threads=1), interrupt, storage=Storage(tmp_path / "states"))
     assert verdict.cut == "interrupted"
     assert from_memory(text, Options(budget=Budget(0.5)), resume=True).notes[0].startswith("resumed")
 
@@ -279,6 +279,6 @@ def test_a_checkpoint_does_not_finish_the_step_that_a_limit_has_cut(tmp_path):
 Init == n = 0
 Next == n' = n + 1 /\ (n < 3 \/ \A a, b, c \in 1..9000 : a + b + c + n > 0)"""
     check = DirectCheck(Request(written(tmp_path, text)))
-    check.verdict(Options(threads=1, depth=1))  # it compiles the evaluator
-    verdict = check.verdict(Options(threads=1, budget=Budget(seconds=2)), storage=Storage(tmp_path / "states"))
+    check.check(Options(threads=1, depth=1))  # it compiles the evaluator
+    verdict = check.check(Options(threads=1, budget=Budget(seconds=2)), storage=Storage(tmp_path / "states"))
     assert verdict.cut == "time"

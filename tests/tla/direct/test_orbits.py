@@ -45,7 +45,7 @@ def summary(verdict):
 
 def compared(path, options=_ALL):
     check, plain_check = DirectCheck(Request(path)), DirectCheck(Request(path))
-    verdict, plain = check.verdict(options), plain_check.verdict(replace(options, symmetry=False))
+    verdict, plain = check.check(options), plain_check.check(replace(options, symmetry=False))
     assert [each.code for each in check.warnings] == [each.code for each in plain_check.warnings]
     assert summary(verdict) == summary(plain) and not note_of(plain) and not verdict.assumes_view
     return verdict
@@ -152,7 +152,7 @@ def test_a_limit_counts_the_states_that_are_not_stored(tmp_path):
 
 def test_all_states_are_stored_for_a_dump(tmp_path):
     kept = []
-    verdict = DirectCheck(Request(counters(tmp_path))).verdict(Options(threads=1), keep=kept.append)
+    verdict = DirectCheck(Request(counters(tmp_path))).check(Options(threads=1), keep=kept.append)
     assert not note_of(verdict) and len({*kept[0].rows}) == 27
 
 

@@ -61,7 +61,7 @@ if sys.argv[2:]:
     merging.SMALLEST_TASK, checkpoints._MOST_BATCH = 16, 1 << 14
     for options in Options(threads=3, depth=7), Options(threads=3):  # checkpoints from memory, and then the disk
         storage = Storage(Path(sys.argv[2]), resume=True, interval=0.0 if options.depth else 600.0)
-        verdict = DirectCheck(Request(sys.argv[1])).verdict(options, storage=storage)
+        verdict = DirectCheck(Request(sys.argv[1])).check(options, storage=storage)
     assert verdict.census.states == 31 * 32 * 33 // 6 and verdict.notes
 else:
     acceleration.repays = lambda *_: True

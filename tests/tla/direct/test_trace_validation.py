@@ -151,7 +151,7 @@ def test_registers_count_in_each_search_from_the_assumptions():
     text = f"{COUNTER}ASSUME TLCSet(1, 10)\nNext == Step\nSum == TLCGet(1)\nAdd == TLCSet(1, Sum + x)\n"
     text += 'Post == Sum = 16 /\\ TLCGet("all") = <<<<16>>>>\n-- CONSTRAINT Add POSTCONDITION Post'
     check = DirectCheck(Request(written(Path(), text)))
-    for verdict in (check.verdict(Options()), check.verdict(Options())):
+    for verdict in (check.check(Options()), check.check(Options())):
         assert statuses(verdict) == {"Post": Status.HOLDS} and verdict.assumes_view
 
 
@@ -217,7 +217,7 @@ def test_proofs_and_searches_on_disk_refuse_inputs(value):
     text = f"{COUNTER}Top == {value}\nNext == x < Top /\\ x' = x + 1\nLow == x < 3\n-- INVARIANT Low"
     request = Request(written(Path(), text))
     with pytest.raises(Unsupported, match="not supported with `--disk`"):
-        DirectCheck(request).verdict(Options(), storage=Storage(Path("states")))
+        DirectCheck(request).check(Options(), storage=Storage(Path("states")))
     with pytest.raises(Unsupported, match="is not supported"):
         ModuleProof(request)
 

@@ -84,7 +84,7 @@ def test_a_view_is_an_assumption_and_hides_no_fair_run(tmp_path):
 def test_a_tie_in_a_temporal_formula_is_a_warning(formula, tmp_path):
     text = f'VARIABLE x\nSpec == x = "a" /\\ [][x\' = "b"]_x\nP == {formula}\n-- SPECIFICATION Spec PROPERTY P'
     check = DirectCheck(Request(written(tmp_path, text)))
-    check.verdict(Options(threads=1))
+    check.check(Options(threads=1))
     assert [each.code for each in check.warnings] == ["Q1108"]
 
 
@@ -174,7 +174,7 @@ def test_the_reference_notices_a_wrong_operator(guard, checked, message, tmp_pat
 )
 def test_unchanged_warns_about_values_of_different_kinds(text, tmp_path):
     check = DirectCheck(Request(written(tmp_path, f"VARIABLE x\nInit == x = 0\n{text}")))
-    check.verdict(Options(threads=1))
+    check.check(Options(threads=1))
     assert {each.code for each in check.warnings} == {"Q1113"}
 
 
@@ -197,7 +197,7 @@ def test_an_undefined_subscript_is_an_error_also_in_a_step_that_changes_nothing(
 def test_a_function_of_another_form_than_a_set_gets_a_warning(value, among, warns, tmp_path):
     text = f"VARIABLE x\nInit == x = ({value})\nNext == x' = x\nInv == x \\notin {among}\n-- INVARIANT Inv"
     check = DirectCheck(Request(written(tmp_path, text)))
-    assert not check.verdict(Options(threads=1)).violations and bool(check.warnings) == warns
+    assert not check.check(Options(threads=1)).violations and bool(check.warnings) == warns
 
 
 def test_an_ignored_deadlock_is_not_read(tmp_path, monkeypatch):

@@ -35,6 +35,7 @@ from quorate.verdict.agenda import NO_DEADLOCK, NO_ERRORS, Item, Topic
 
 if TYPE_CHECKING:
     from quorate.hunt.rounds import Hunt
+    from quorate.language.ir import EngineChoice
     from quorate.native.disk.storage import Storage
     from quorate.search.interpreted.simulate import Walks
     from quorate.tla.direct.kept import KeptStates
@@ -44,7 +45,7 @@ _USE_CHECK = "search all states, as `quorate check` does"
 
 
 class DirectCheck:
-    """Raises a Refusal, and Unavailable if only a translation can do what is requested."""
+    """Checks a module with the evaluator. Raises a Refusal, and Unavailable if only a translation can do the work."""
 
     def __init__(self, request: Request) -> None:
         if request.spec_invariants:
@@ -79,23 +80,29 @@ class DirectCheck:
         of_runs = map(open_result, self._system.liveness * liveness)
         return [*map(open_result, self._system.safety), *deadlock, *of_runs, *self._postconditions.results]
 
-    def agenda(self, options: Options, *, liveness: bool = True) -> tuple[Item, ...]:
+    def agenda(self) -> tuple[Item, ...]:
+        return self._agenda_for(Options(), liveness=True)
+
+    def _agenda_for(self, options: Options, *, liveness: bool) -> tuple[Item, ...]:
         items = (
             NO_DEADLOCK if each is DEADLOCK_RESULT else Item(Topic.PROPERTY, each.name, each.place)
             for each in self.open_results(options, liveness=liveness)
         )
         return *items, NO_ERRORS
 
-    def verdict(
+    def check(
         self,
         options: Options,
         progress: OnProgress = None,
         *,
+        engine: EngineChoice = "auto",
         liveness: bool = True,
         storage: Storage | None = None,
         keep: Callable[[KeptStates], None] | None = None,
     ) -> Verdict:
         """Raises a Refusal, Unavailable, and each of `STOPS` if it comes before the search. See `Searches`."""
+        if engine not in ("auto", "plain", "native") or options.hash_compact:
+            raise Unavailable(f"`{'--hash-compact' if options.hash_compact else f'--engine {engine}'}` is set")
         if options.symmetry and not self._model.config.symmetry:
             raise Unavailable("it has no `SYMMETRY`")
         effects, post = self._effects, copy(self._postconditions)
@@ -115,20 +122,30 @@ class DirectCheck:
         return self._decided(options, liveness, search, storage, keep, post)
 
     def hunt(self, plan: Hunt, options: Options, progress: OnProgress = None) -> Verdict:
-        """Raises as `verdict`. A hunt for fair runs needs the translation."""
+        """Hunt for a violation of safety, and leave liveness undecided. Raises as `check`."""
         refuse_uses([*self._effects.ordered, *self._effects.exits], "in a hunt", _USE_CHECK)
-        if self._system is None or self._system.liveness:
-            raise Unavailable("it has a liveness property" if self._system else "it has no behaviour")
-        return self._decided(options, False, lambda searches, open_: searches.hunt(open_, plan, options, progress))
+        if self._system is None:
+            raise Unavailable("it has no behaviour")
+        return self._decided(options, True, lambda searches, open_: searches.hunt(open_, plan, options, progress))
+
+    def sample(self, rounds: int, options: Options, progress: OnProgress = None) -> Verdict:
+        """Hunt for so many rounds, and pass as a sample if that finds nothing new. Raises as `check`."""
+        from quorate.hunt.rounds import Hunt
+        from quorate.hunt.sampled import as_sample
+
+        if self._system is not None and self._system.liveness:
+            raise Unavailable("it has a liveness property")
+        verdict = self.hunt(Hunt(rounds=rounds), replace(options, ends_early=False), progress)
+        return as_sample(verdict, rounds, options.known)
 
     def simulate(self, walks: Walks, options: Options, progress: OnProgress = None) -> Verdict:
-        """Raises as `verdict`."""
+        """Raises as `check`."""
         refuse_uses([*self._effects.ordered, *self._effects.exits], "in a simulation", _USE_CHECK)
         return self._decided(options, True, lambda searches, open_: searches.simulate(open_, walks, options, progress))
 
     @contextmanager
     def stepping(self, options: Options) -> Iterator[Stepper]:
-        """Raises as `verdict`."""
+        """Raises as `check`."""
         self._model.behaviour()
         refuse_uses(self._effects.ordered, "in single steps or in a graph", _USE_CHECK)
         assert self._system is not None
@@ -153,7 +170,9 @@ class DirectCheck:
         verdict = Verdict(
             self.name, self._request.instance, _ENGINE, Assurance.INCONCLUSIVE, (*results,), self._model.sizes()
         )
-        verdict = replace(verdict, notes=(*notes, *compiler_notes()), agenda=self.agenda(options, liveness=liveness))
+        verdict = replace(
+            verdict, notes=(*notes, *compiler_notes()), agenda=self._agenda_for(options, liveness=liveness)
+        )
         try:
             with deep_calls(self._request.path):
                 if self.module.unchecked:

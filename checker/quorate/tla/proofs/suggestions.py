@@ -33,7 +33,7 @@ def drop_false_suggestions(verdict: Verdict, request: Request) -> Verdict:
 def _is_refuted(formula: str, request: Request) -> bool:
     try:
         check = DirectCheck(replace(request, for_proof=False, invariants=[formula], deadlock=False))
-        verdict = check.verdict(Options(states=_MAX_STATES, threads=1, stop_at_first=False), liveness=False)
+        verdict = check.check(Options(states=_MAX_STATES, threads=1, stop_at_first=False), liveness=False)
     except Unavailable:
         return False
     except SpecError as error:
