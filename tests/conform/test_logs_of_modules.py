@@ -275,6 +275,102 @@ def test_a_doubt_gives_no_verdict(of_x, body, more, reason):
     assert code == UNKNOWN and reason in printed
 
 
+PICK = r"(\E v \in 1..2 : x' = v)"
+RECORD = "Next == x' = [a |-> [p |-> 1, q |-> 2]]"
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("body", "v", "code"),
+    [
+        (rf"Next == (\E v \in 1..9 : v > x) /\ {PICK}", 7, INVALID),
+        (f"Room == \\E v \\in 1..9 : v > x\nNext == {PICK} /\\ Room", 7, INVALID),
+        (rf"Next == (LET v == 7 IN v > x) /\ {PICK}", 7, INVALID),
+        (
+            "Any(A(_)) == \\E v \\in 1..9 : A(v)\nNext == Any(LAMBDA k : k > x) /\\ Any(LAMBDA k : x' = 1 /\\ k = 1)",
+            7,
+            INVALID,
+        ),
+        (rf"Next == (\E v \in 1..9 : v > x) /\ ({PICK} \cdot (x' = x))", 7, INVALID),
+        (rf"Next == ~(\E v \in 1..9 : v < x) /\ {PICK}", 7, DEVIATES),
+        (r"Next == (\E v \in 1..9 : v > x) /\ x' = 1", 7, CONFORMS),
+        (rf"Next == {PICK} \/ LET v == x + 7 IN x' = v", 7, CONFORMS),
+        (rf"Next == {PICK} \/ LET v == x + 7 IN x' = v", 8, DEVIATES),
+        (r"Next == LET u == 1 \div x  v == 7 IN x' = v", 7, CONFORMS),
+        (rf"Next == {PICK} \/ ((\E v \in {{7}} : x' = v) \cdot (x' = x))", 7, UNKNOWN),
+    ],
+)
+def test_an_argument_is_the_value_that_the_step_picks(of_x, body, v, code):
+    assert of_x(body, [step("Next", v=v)])[0] == code
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("guard", "code"),
+    [
+        (r"Assert(x > 0, 0) \/ x = 0", CONFORMS),
+        (r"\E v \in 1..2 : Assert(v = 2, 0)", CONFORMS),
+        (r"\A u \in 1..40 : \E v \in 1..3 : Assert(v > 1, 0)", CONFORMS),
+        (r"\E v \in 1..2 : Assert(v = 3, 0)", DEVIATES),
+        (r"IF x = 0 THEN Assert(x = 1 \/ x = 2, 0) ELSE TRUE", DEVIATES),
+        (r"TRUE = \E v \in 1..2 : Assert(v = 2, 0)", UNKNOWN),
+    ],
+)
+def test_a_false_assertion_ends_only_its_branch(of_x, guard, code):
+    for body in (rf"Next == ({guard}) /\ x' = 1", f"Guard == {guard}\nNext == x' = 1 /\\ Guard"):
+        assert of_x(body, [step("Next")])[0] == code
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("other", "code"),
+    [
+        (r"Up(1) \cdot Up(0)", UNKNOWN),
+        (r"x' = 1 /\ IF Up(1) THEN TRUE ELSE FALSE", UNKNOWN),
+        (r"x' = 1 /\ ~~Up(1)", UNKNOWN),
+        (r"LET F[k \in 1..2] == Up(k) IN F[1]", UNKNOWN),
+        (r"LET If(A, B) == B /\ A = TRUE IN If(Up(1), x' = 1)", UNKNOWN),
+        (r"LET If(k, A) == x = k /\ A IN If(0, Up(2))", DEVIATES),
+        (r"x' = 3 /\ ENABLED Up(1)", DEVIATES),
+    ],
+)
+def test_an_action_within_an_expression_is_a_doubt(of_x, other, code):
+    assert of_x(rf"{UP}Next == Up(5) \/ ({other})", [step("Up", k=1)])[0] == code
+
+
+@pytest.mark.slow
+def test_the_first_true_arm_of_a_case_counts(of_x):
+    body = "Next == CASE x < 1 -> x' = 1 [] x < 2 -> x' = 2"
+    assert [of_x(body, [step("Next", {"x": x})])[0] for x in (1, 2)] == [CONFORMS, DEVIATES]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("changed", "map_file", "code"),
+    [
+        ({'x["a"].p': 1, "x.a[q]": 2}, None, CONFORMS),
+        ({'x["a"]': {"p": 1, "q": 2}, "x.a.q": 2}, None, CONFORMS),
+        ({'x["a"].p': 1, "x.a.q": 3}, None, DEVIATES),
+        ({'x["a"].p': 1, "x.a.p": 1}, None, DEVIATES),
+        ({"x.a.p": "one", "x.a.q": 2}, "values.x.one = 1", CONFORMS),
+        ({"x.a": {"p": "one", "q": 2}}, "values.p.one = 1", CONFORMS),
+        ({"x.a.p": "one", "x.a.q": 2}, "values.p.one = 1", INVALID),
+        ({"x.a": {"p": "one", "q": 2}}, "values.x.one = 1", INVALID),
+        ({"x.a": {"p": 1, "q": 9}}, "unlogged = ['q']", UNKNOWN),
+        ({"x.a.p": 1, "x.a.q": 9}, "unlogged = ['q']", UNKNOWN),
+        ({"x.a.p": 1, "x.a.q": 9}, "unlogged = ['r']", DEVIATES),
+    ],
+)
+def test_parts_of_a_variable_in_other_words(of_x, changed, map_file, code):
+    assert of_x(RECORD, [step("Next", changed)], map_file=map_file)[0] == code
+
+
+@pytest.mark.slow
+def test_an_unlogged_argument_is_a_doubt(of_x):
+    code, printed = of_x(f"{UP}Next == Up(1)", [step("Up", k=2)], map_file="unlogged = ['k']")
+    assert code == UNKNOWN and "applies only to whole variables" in printed
+
+
 @pytest.mark.slow
 def test_the_limit_counts_the_states_that_fit(of_x):
     body = "Next == IF x = 0 THEN x' \\in 1..300 ELSE x' = -x"
@@ -314,6 +410,8 @@ A, B = ModelValue("a"), ModelValue("b")
         (Function({(A, 1): 2}), [{"a,1": 2}, {"<<a, 1>>": 2}, [{"key": ["a", 1], "value": 2}]], [{"a": 2}]),
         (Function({frozenset({A, B}): 2}), [{"{b, a}": 2}], [{"{a}": 2}, {"{a, b": 2}]),
         (Function({Function({"at": Function({A: -1})}): 2}), [{"[at |-> (a :> -1)]": 2}], [{"[at |-> (a :> 1)]": 2}]),
+        (Function({"a": 1}), [{"a": 1}], [{" a ": 1}, {'"a" ': 1}]),
+        (Function({"": 1, A: 2}), [{"": 1, "a": 2}], [{'"': 1, "a": 2}, {"": 1, "a ": 2}]),
         (Function({"1": 1, "x y": 2, "": 3}), [{"1": 1, '"x y"': 2, "": 3}], [{"01": 1, "x y": 2, "": 3}]),
         (frozenset({Function({frozenset({A}): 2})}), [[[{"key": ["a"], "value": 2}]]], [[[]]]),
     ],

@@ -23,6 +23,7 @@ _RELATIONS = [
     r"\E p \in 0..1 : A0(p) \/ A1(p) \/ A2(p)",
     r"A0(0) \/ (\E p \in 0..1 : Both(A1(p), A2(1 - p))) \/ A0(1)",
     r"n < 9 /\ (Each(A0) \/ Each(LAMBDA q : A1(q) \/ A2(q)))",
+    r"(\E q \in 0..1 : Assert(q = 1, 0)) /\ \E q \in 0..1 : LET r == 1 - q IN A0(r) \/ A1(q) \/ A2(r)",
 ]
 _WRAPPERS = "Both(A, B) == A \\/ B\nEach(A(_)) == \\E q \\in 0..1 : A(q)\n"
 

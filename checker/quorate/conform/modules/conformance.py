@@ -53,7 +53,7 @@ def _conform(
     model, reference, budget = module.model, module.reference, Budget(options.timeout)
     _require_initial_state(module)
     trace, steps = _open(files, renaming, options, model.modules.root.name), reference.named_steps()
-    events = ModuleEvents(trace, renaming, steps.actions, reference.variables)
+    events = ModuleEvents(trace, renaming, steps, reference.variables)
     hidden = renaming.hidden, renaming.most_hidden
     search = Search(steps, reference.variables, reference.initial_states, *hidden, options.most_states, budget)
     passes = list[Pass]()
@@ -184,6 +184,8 @@ def _doubt(last: Pass, module: LoadedModule) -> str:
         return f"more than {last.width:,} states fit the events; log more, {bound}or raise `--max-states`"
     if last.error is not None and (error := last.error.error):
         return f"a step cannot be evaluated at {(error.span or last.error.term.span).place}: {error.message}"
+    if last.doubt:
+        return last.doubt
     for name in module.model.outside_subscript():
         return f"an event is rejected, but the subscript of `[][Next]_vars` seems to lack `{name}`, which is then free"
     for span in module.reference.ties:

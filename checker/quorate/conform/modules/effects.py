@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterator, Mapping
+from collections import defaultdict
+from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 from quorate.conform.modules.values import describes, is_equal, keys_for
@@ -74,8 +75,11 @@ class Effects(NamedTuple):
             yield from _differences(Difference(name, (), after[name], logged), is_complete=False)
 
 
-def _differences(part: Difference, *, is_complete: bool) -> Iterator[Difference]:
-    """Yield the differences within a part. If the log `is_complete`, the entries that it omits must not change."""
+def _differences(part: Difference, spellings: Sequence[Json] = (), *, is_complete: bool) -> Iterator[Difference]:
+    """Yield the differences within a part. If the log `is_complete`, the entries that it omits must not change.
+
+    `spellings` has what the log says about the part under each way to write its key.
+    """
     variable, path, value, logged, old, _ = part
     if not isinstance(logged, Entries):
         yield from [part] * (value is None or not describes(logged, value))
@@ -86,12 +90,15 @@ def _differences(part: Difference, *, is_complete: bool) -> Iterator[Difference]
         yield part._replace(logged=None, absent=next(iter(logged), None))
         return
     table, earlier = entries(value), entries(old) if isinstance(old, tuple | Function) else {}
-    named = set[Value]()
+    items = [item for each in spellings or [logged] if isinstance(each, Entries) for item in each.items()]
+    keys, named = {text: keys_for(text, table) for text, _ in items}, defaultdict[Value, list[Json]](list)
+    for text, inner in items:
+        for key in keys[text]:
+            named[key].append(inner)
+    is_complete = is_complete and all(isinstance(each, Entries) for each in spellings)
     for text, inner in logged.items():
-        keys = keys_for(text, table)
-        named.update(keys)
-        parts = [Difference(variable, (*path, key), table[key], inner, earlier.get(key)) for key in keys]
-        found = [[*_differences(each, is_complete=is_complete)] for each in parts]
+        parts = [Difference(variable, (*path, key), table[key], inner, earlier.get(key)) for key in keys[text]]
+        found = [[*_differences(each, named[each.keys[-1]], is_complete=is_complete)] for each in parts]
         yield from min(found, key=len, default=[part._replace(absent=text)])
     if not is_complete:
         return

@@ -8,13 +8,14 @@ from functools import partial
 from typing import NamedTuple
 
 from quorate.conform.modules.effects import Effects, Entries
+from quorate.conform.modules.map_entries import doubt_about_unlogged, require_translated
 from quorate.conform.modules.values import describes, foreign_part
 from quorate.conform.read.events import Event, Header, Json, TraceFiles, TraceLine
 from quorate.conform.read.text_logs import TextFormat
 from quorate.conform.resolve.map_file import Renaming
 from quorate.conform.stepping.trace_values import InvalidValue, parts
 from quorate.source import Diagnostic, SpecError, did_you_mean
-from quorate.tla.reference.named_steps import Wanted
+from quorate.tla.reference.named_steps import NamedSteps, Wanted
 
 _MOST_LISTED = 12
 _AS_VARIABLE = "log the variable that has the messages, in `set`"
@@ -31,24 +32,25 @@ _HINTS = {
 
 
 class ModuleEvent(NamedTuple):
+    """An event with a `doubt` may claim more than the user means."""
+
     event: Event
     wanted: Wanted
     effects: Effects
+    doubt: str
 
 
 class ModuleEvents:
-    """`actions` has the names of the arguments of each action. The constructor and `read` raise SpecError."""
+    """The constructor and `read` raise SpecError."""
 
-    def __init__(
-        self, trace: TraceFiles, renaming: Renaming, actions: Mapping[str, Collection[str]], variables: Collection[str]
-    ) -> None:
-        self._trace, self._renaming, self._actions, self._variables = trace, renaming, actions, variables
+    def __init__(self, trace: TraceFiles, renaming: Renaming, steps: NamedSteps, variables: Collection[str]) -> None:
+        self._trace, self._renaming, self._steps, self._variables = trace, renaming, steps, variables
         header = trace.header
         _refuse_other_members(header, Header(), _OF_HEADERS, header.where)
         for name in sorted(header.complete):
             _require(name, variables, "the module has no variable", header.where)
         for name in renaming.hidden:
-            _require(name, actions, "`hidden` in the map file: the next-state relation has no action", None)
+            _require(name, steps.actions, "`hidden` in the map file: the next-state relation has no action", None)
 
     def read(self) -> Iterator[ModuleEvent | None]:
         """Yield the events from the first one. None means that a followed log has no new line yet."""
@@ -63,6 +65,7 @@ class ModuleEvents:
             known = _OF_EVENTS if self._renaming.text is None else (*_OF_EVENTS, "node")  # the name of the file
             _refuse_other_members(event, Event(event.where), known, event.where)
             if (renamed := self._renaming.event(event)) is not None:
+                require_translated(event, self._renaming)
                 yield self._resolve(renamed)
         for where in self._trace.starts:
             raise _meaningless("start", where)
@@ -70,11 +73,15 @@ class ModuleEvents:
     def _resolve(self, event: Event) -> ModuleEvent:
         where, action = event.where, event.action
         if action is not None:
-            _require(action, self._actions, "the next-state relation has no action", where)
+            _require(action, self._steps.actions, "the next-state relation has no action", where)
         elif event.args:
             raise where.error("Q1033", "for a module, `args` needs an `action`", "add the name of the action")
         for name in event.args:
-            _require(name, self._actions[action or ""], f"`{action}` has no parameter or picked value", where)
+            _require(name, self._steps.actions[action or ""], f"`{action}` has no parameter or picked value", where)
+            if rivals := self._steps.rivals(action or "", name):
+                places = ", ".join(dict.fromkeys(each.span.place for each in rivals))
+                message = f"`{name}` is ambiguous in `{action}`, because a guard may bind it too: see {places}"
+                raise where.error("Q1033", message, "give the picked value a name of its own, or do not log it")
         for name, logged in (*event.args.items(), *event.set.items(), *event.present.items()):
             if part := foreign_part(logged):
                 hint = 'write the name of a model value, such as `"Nil"`' if part == "null" else "write an integer"
@@ -82,7 +89,7 @@ class ModuleEvents:
         unchanged = {name: Entries() for name in sorted(self._trace.header.complete)}
         effects = Effects(unchanged | self._by_variable(event.set, where), self._by_variable(event.present, where))
         tests = {name: partial(describes, logged) for name, logged in event.args.items()}
-        return ModuleEvent(event, Wanted(action, tests), effects)
+        return ModuleEvent(event, Wanted(action, tests), effects, doubt_about_unlogged(event, self._renaming))
 
     def _by_variable(self, places: Mapping[str, Json], where: TraceLine) -> Entries:
         found = Entries()

@@ -20,7 +20,7 @@ def key_as_json(text: str) -> Json:
         items = _items(tokens, "<<")
     except (IndexError, ValueError, RecursionError):
         return text
-    return text if tokens or not items else items if len(items) > 1 else items[0]
+    return text if tokens or not items or text != text.strip() else items if len(items) > 1 else items[0]
 
 
 def _value(tokens: list[str]) -> Json:

@@ -47,7 +47,8 @@ class Pass:
     """One pass over the events, which keeps at most `width` runs, and adds as many by hidden steps.
 
     `runs` fit the `accepted` events. If it `is_narrowed`, it has left out some that fit. If it has an `error`, that can
-    hide some. It ends at a `rejected` event, or if it is narrowed and `needs_all` runs.
+    hide some, as can the first `doubt` of its events. It ends at a `rejected` event, or if it is narrowed and
+    `needs_all` runs.
     """
 
     def __init__(self, search: Search, width: int, *, needs_all: bool = False) -> None:
@@ -56,6 +57,7 @@ class Pass:
         self.accepted, self.actions = 0, Counter[str]()
         self.rejected: ModuleEvent | None = None
         self.error: Stop | None = None
+        self.doubt = ""
         self.is_narrowed = self.is_finished = False
 
     def follow(self, events: Iterable[ModuleEvent | None], progress: Callable[[int], None]) -> None:
@@ -68,6 +70,7 @@ class Pass:
                 continue
             if self.is_narrowed and self._needs_all:
                 return
+            self.doubt = self.doubt or event.doubt
             following = (after for run in self.starts() for after in self._after(run, event))
             if not (runs := [*self._at_most(self.width, _distinct(following, self._known()))]):
                 self.rejected = event

@@ -88,7 +88,11 @@ def _atoms_of_json(logged: Json) -> frozenset[object]:
 def keys_for(text: str, keys: Iterable[Value]) -> list[Value]:
     """Return the keys that the name of a member, or the text between brackets, can stand for."""
     logged = key_as_json(text)
-    return [key for key in keys if key == text or describes(logged, key)]
+    return [key for key in keys if (_spells(text, key) if isinstance(key, str) else describes(logged, key))]
+
+
+def _spells(text: str, key: str) -> bool:
+    return text == key or (text.startswith('"') and text in (f'"{key}"', json.dumps(key, ensure_ascii=False)))
 
 
 def is_equal(first: Value, second: Value) -> bool:

@@ -12,16 +12,16 @@ from functools import cache, partial
 from typing import NamedTuple
 
 from quorate.source import Span
-from quorate.tla.errors import FalseAssertion, IncompleteAction, Refusal
+from quorate.tla.errors import FalseAssertion, IncompleteAction, Refusal, Unsupported
 from quorate.tla.reference.calls import entry, too_deep
 from quorate.tla.reference.expressions import branch
 from quorate.tla.reference.machine import Machine, placed
-from quorate.tla.reference.outline import OPEN, Mark, Outline, Pick, branches, is_call, names_of
+from quorate.tla.reference.outline import OPEN, Mark, Outline, Pick, branches, is_call, names_of, picks_of
 from quorate.tla.reference.reasons import Reason, reason_for
 from quorate.tla.reference.sets import bindings
 from quorate.tla.reference.steps import step
 from quorate.tla.reference.temporal import Witnesses, bound_values
-from quorate.tla.reference.terms import Frame, Term
+from quorate.tla.reference.terms import Frame, Term, use
 from quorate.tla.values import State, Value
 
 _Marks = frozenset[Mark]
@@ -66,7 +66,7 @@ class NamedSteps:
     def __init__(self, m: Machine, relation: Term, frame: Frame, variables: Sequence[str]) -> None:
         self._machine, self._relation, self._frame, self._variables = m, relation, frame, variables
         self._outline = Outline(m, relation)
-        self.actions = self._outline.actions
+        self.actions, self.rivals = self._outline.actions, cache(self._outline.rivals)
         self._names, self._entry, self._bindings = (
             cache(names_of),
             cache(partial(entry, m)),
@@ -79,6 +79,10 @@ class NamedSteps:
     def ways(self, state: State, wanted: Wanted, report: Callable[[Stop], None]) -> Iterator[Way]:
         """Yield the complete ways from a state, and `report` the others. A new state can occur several times."""
         start = Way({}, _NONE if wanted.action is None else frozenset({wanted.action}))
+        for name, mark in ((wanted.action, wanted.action), *((each, Pick(each)) for each in wanted.arguments)):
+            if mark is not None and (place := self._outline.unseen.get(mark)):
+                doubt = Unsupported(f"`{name}` is within an expression, where its steps are not followed", place.span)
+                report(Stop(start, self._relation, self._frame, doubt, is_certain=False))
         found = self._walk(self._relation, self._frame, start, _NONE)
         while True:
             self._enter(state, {})
@@ -136,17 +140,28 @@ class NamedSteps:
             return
         is_sought = bool(marks & OPEN or marks & way.missing)
         can_choose = len(way.after) < len(self._variables) and self._outline.is_action(t)
-        is_leaf = not ((is_sought or can_choose) and (branches(t) or is_call(t) or t.kind == "parameter"))
+        is_leaf = not ((is_sought or can_choose) and _has_parts(t))
         try:
             self._machine.after = way.after
-            for each in self._leaf(t, frame, way) if is_leaf else self._parts(t, frame, way, later):
+            for each in self._whole(t, frame, way, later) if is_leaf else self._parts(t, frame, way, later):
                 if _covers(_NONE, each.missing, later):
                     yield each
         except Refusal as error:
-            is_certain = is_leaf and isinstance(error, FalseAssertion) and (not can_choose or t.kind == "\\eq")
+            is_certain = isinstance(error, FalseAssertion) and _is_assertion(t)
             self._report(Stop(way, t, frame, placed(error, t), is_certain=is_certain))
         except RecursionError:
             self._report(Stop(way, t, frame, placed(too_deep(), t), is_certain=False))
+
+    def _whole(self, t: Term, frame: Frame, way: Way, later: _Marks) -> Iterator[Way]:
+        """Evaluate a term at once. If it has parts, it is a guard, and a false `Assert` ends only one branch of it."""
+        try:
+            yield from self._leaf(t, frame, way)
+        except FalseAssertion:
+            if not _has_parts(t):
+                raise
+            self._machine.after = way.after
+            if next(self._parts(t, frame, way, later), None):
+                yield way
 
     def _leaf(self, t: Term, frame: Frame, way: Way) -> Iterator[Way]:
         is_false = True
@@ -160,12 +175,12 @@ class NamedSteps:
         match t.kind:
             case "definition":
                 yield from self._call(t, frame, way, later)
-            case "parameter" | "let_in":
+            case "parameter":
                 yield from self._walk(*self._entry(t)(frame), way, later)
             case "\\lor":
                 for each in t.parts:
                     yield from self._walk(each, frame, way, later)
-            case "exists":
+            case "exists" | "let_in":
                 yield from self._pick(t, frame, way, later)
             case "\\land":
                 yield from self._all([(each, frame) for each in t.parts], way, later)
@@ -199,8 +214,8 @@ class NamedSteps:
 
     def _pick(self, t: Term, frame: Frame, way: Way, later: _Marks) -> Iterator[Way]:
         body, is_empty = t.parts[-1], True
-        for inner in self._bindings(t)(frame):
-            is_empty, bound = False, bound_values(body, inner)
+        for inner, bound in self._choices(t, frame, way):
+            is_empty = False
             sought = [(name, value) for name, value in bound if Pick(name) in way.missing]
             found = {Pick(name) for name, value in sought if self._wanted.arguments[name](value)}
             if len(found) < len(sought):
@@ -211,6 +226,16 @@ class NamedSteps:
             self._machine.after = way.after
         if is_empty:
             self._report(Stop(way, t, frame))
+
+    def _choices(self, t: Term, frame: Frame, way: Way) -> Iterator[tuple[Frame, Witnesses]]:
+        """Yield each frame for the body of a term, with its picks. Those of a `LET` are evaluated only if sought."""
+        m, body = self._machine, t.parts[-1]
+        if t.kind == "exists":
+            yield from ((inner, bound_values(body, inner)) for inner in self._bindings(t)(frame))
+        else:
+            _, inner = self._entry(t)(frame)
+            names = [each.name for each in picks_of(t) if each in way.missing]
+            yield inner, tuple((name, m.code(use([(name, ())], t.node, body.scope))(inner)) for name in names)
 
     def _all(self, conjuncts: Sequence[tuple[Term, Frame]], way: Way, later: _Marks) -> Iterator[Way]:
         laters = [later]
@@ -225,6 +250,14 @@ class NamedSteps:
                 yield found
             else:
                 stack.append(self._walk(*conjuncts[len(stack) - 1], found, laters[-len(stack)]))
+
+
+def _has_parts(t: Term) -> bool:
+    return bool(branches(t)) or is_call(t) or t.kind == "parameter"
+
+
+def _is_assertion(t: Term) -> bool:
+    return t.path is not None and t.path[-1][0] == "Assert" and not _has_parts(t)
 
 
 def _covers(marks: _Marks, missing: Iterable[Mark], later: _Marks) -> bool:

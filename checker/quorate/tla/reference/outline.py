@@ -9,14 +9,14 @@ from functools import cache
 from typing import NamedTuple, TypeAlias
 
 from quorate.tla.reference.machine import Machine
-from quorate.tla.reference.scopes import Mapped, is_from_library, name_of
+from quorate.tla.reference.scopes import Definition, Mapped, is_from_library, name_of
 from quorate.tla.reference.terms import Term
 
 _CHANGING = frozenset({"\\prime", "\\unchanged", "step_expr_or_stutter", "step_expr_no_stutter"})
 
 
 class Pick(NamedTuple):
-    """A name that `\\E` binds."""
+    """A name that `\\E` binds, or that `LET` defines without parameters."""
 
     name: str
 
@@ -28,8 +28,8 @@ class Open(Enum):
     RECURSION = auto()
 
 
-Mark: TypeAlias = str | Pick | Open
-"""A string is the name of a definition."""
+Mark: TypeAlias = str | Pick | Open | Term
+"""A string is the name of a definition. A term is one that has picks."""
 
 OPEN: frozenset[Mark] = frozenset(Open)
 
@@ -40,7 +40,10 @@ class Outline:
         self._marks: dict[Term, frozenset[Mark]] = {}
         self._calls: dict[str, list[Term]] = defaultdict(list)
         self.is_action = cache(lambda t: self._has_prime(t, set()))
-        self.marks(relation)
+        self._whole = self.marks(relation)
+        self.unseen: dict[Mark, Term] = {}
+        """The definitions and picks that a step can also pass where no branch leads, each with such a place."""
+        self._find_unseen()
 
     @property
     def actions(self) -> dict[str, list[str]]:
@@ -54,6 +57,18 @@ class Outline:
     def _arguments(self, call: Term) -> list[str]:
         picks = sorted(each.name for each in self.marks(call) if isinstance(each, Pick))
         return [*(call.detail.parameters or ()), *picks]
+
+    def rivals(self, action: str, name: str) -> list[Term]:
+        """Return the terms that pick a name within an action, if one of them may be a mere guard beside another."""
+        marks = frozenset[Mark]().union(
+            *(self.marks(call) for call in self._calls[action] if name not in (call.detail.parameters or ()))
+        )
+        marks = self._whole if marks & OPEN else marks
+        found = [each for each in marks if isinstance(each, Term) and Pick(name) in picks_of(each)]
+        found += filter(None, [self.unseen.get(Pick(name))])
+        guards = [each for each in found if not self.is_action(each.parts[-1])]
+        is_unclear = any(len(found) > 1 or Open.PARAMETER in self.marks(each) for each in guards)
+        return sorted(found, key=lambda each: each.node.start_byte) if is_unclear else []
 
     def marks(self, t: Term) -> frozenset[Mark]:
         """Return all that a step of a term can pass."""
@@ -75,10 +90,38 @@ class Outline:
             yield Open.PARAMETER
             parts = [*map(self._applied, t.parts)]
         else:
-            yield from map(Pick, t.parts[-1].scope.entries) if t.kind == "exists" else ()
+            if picks := picks_of(t):
+                yield t
+                yield from picks
             parts = [*branches(t)]
         for each in parts:
             yield from self.marks(each)
+
+    def _find_unseen(self) -> None:
+        """Look through all that is evaluated as a value. An argument is, if its parameter is."""
+        visited, slots = set[Term](), set[object]()
+        while pending := [part for t in self._marks for part in self._operands(t, slots) if part not in visited]:
+            for t in pending:
+                if t in visited:
+                    continue
+                visited.add(t)
+                if t.kind == "parameter":
+                    slots.add(t.detail)
+                if is_call(t) or (picks_of(t) and self.is_action(t)):
+                    for mark in names_of(t) if is_call(t) else picks_of(t):
+                        self.unseen.setdefault(mark, t)
+                if t.kind != "\\enabled":
+                    bodies = [self._machine.body(t.detail, len(t.parts))] if is_call(t) else []
+                    pending += (*map(self._applied, t.parts), *_instance_arguments(t), *bodies)
+
+    def _operands(self, t: Term, slots: set[object]) -> list[Term]:
+        """Return the parts of a term that are evaluated as values, given the `slots` of the parameters that are."""
+        followed = t.parts if t.kind == "\\enabled" else branches(t)
+        if is_call(t):
+            scope = self._machine.body(t.detail, len(t.parts)).scope
+            given = zip(t.detail.parameters or (), t.parts, strict=False)
+            followed = [part for name, part in given if scope.entries.get(name) not in slots]
+        return [*(self._applied(each) for each in t.parts if each not in followed), *_instance_arguments(t)]
 
     def _applied(self, argument: Term) -> Term:
         """Return the body of an argument that is an operator, and any other argument as it is."""
@@ -108,6 +151,18 @@ def names_of(call: Term) -> tuple[str, ...]:
     unit = call.detail.node.parent
     own = [name_of(unit.child_by_field_name("name"))] if unit.type == "operator_definition" else []
     return (*dict.fromkeys(["!".join(path), *(name for name in path[-1:] if name.isidentifier()), *own]),)
+
+
+def picks_of(t: Term) -> list[Pick]:
+    """Return the names to which a term gives a value. PlusCal's `with` becomes `\\E` or `LET`."""
+    if t.kind not in ("exists", "let_in"):
+        return []
+    entries = t.parts[-1].scope.entries.items()
+    return [Pick(name) for name, x in entries if t.kind == "exists" or (isinstance(x, Definition) and not x.parameters)]
+
+
+def _instance_arguments(t: Term) -> list[Term]:
+    return [each for _, arguments in t.instances for each in arguments]
 
 
 def branches(t: Term) -> Sequence[Term]:
