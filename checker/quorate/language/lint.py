@@ -210,7 +210,8 @@ def _idle_crashes(spec: ir.Spec) -> Iterator[Diagnostic]:
         fields = (field.span for field in spec.variables if field.role == crash.role and field.kind == "durable")
         span = next((span for span in (crash.span, *fields) if span.source is spec.source), crash.span)
         message = f"a crash of `{crash.role}` loses nothing: it has no `volatile` fields, and restarts at once"
-        hint = "if that is intended, delete `fault crash` and any `on restart`; if it stays down, write `fault stop`"
+        hint = "if that is intended and you generate no scenarios, delete `fault crash` and any `on restart`; "
+        hint += "if it stays down, write `fault stop`"
         yield _warning("Q0819", message, span, hint)
 
 
