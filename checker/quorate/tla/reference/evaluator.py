@@ -63,7 +63,7 @@ class Evaluator:
         With a `last_number`, it lists `Nat` and `Int` as far as that, except in assumptions. Membership is exact.
         Only with a `host`, it has the operators of `effects`.
         """
-        self._root = Names(modules, config.settings).root
+        self._root = Names(modules, config.settings, _RULES).root
         self._frame: Frame = ({},)
         self._terms: dict[str, Term] = {}
         self._conjuncts: dict[tuple[Value, ...], list[temporal.Conjunct]] = {}
