@@ -338,3 +338,15 @@ def test_a_translated_module_names_only_the_liveness_that_is_skipped(option, quo
     code, out, _ = quorate(f"check ring/Ring.tla --engine interpreter {option}")
     notes = [line.strip() for line in out.splitlines() if "--no-liveness" in line]
     assert code == 0 and notes == ["not checked, because of `--no-liveness`: Live_2"] * bool(option)
+
+
+def test_changed_follows_a_deleted_configuration_that_hid_the_inner_one(quorate):
+    write("quorate.toml", '[[module]]\npath = "Cup.tla"\n')
+    write("Cup.tla", "---- MODULE Cup ----\nCONSTANT N\nASSUME N = 1\n====\n---- CONFIG Cup ----\nCONSTANT N = 2\n")
+    write("Cup.cfg", "CONSTANT N = 1\n")
+    commit = "-c user.name=t -c user.email=t@example.org -c commit.gpgsign=false commit -qm t"
+    for words in ("init -q", "add .", commit):
+        subprocess.run(["git", *words.split()], check=True)
+    Path("Cup.cfg").unlink()
+    code, out, err = quorate("ci --changed HEAD")
+    assert code != 0 and "assumption is false" in out + err

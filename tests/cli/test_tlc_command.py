@@ -325,6 +325,33 @@ def test_the_class_path_of_a_manifest_is_followed(entries: str, named: str, tlc:
     assert code == (0 if named == SUCCESS else 150) and named in output
 
 
+@pytest.mark.parametrize("member", ["Variants.tla", "tla2sany/StandardModules/Variants.tla", "Stairs.class"])
+def test_a_jar_of_the_tools_is_trusted_only_for_what_they_ship(member: str, tlc: Tlc) -> None:
+    Path("Stairs.tla").write_text(STAIRS.replace("Naturals,", "Naturals, Variants,"))
+    with ZipFile("all.jar", "w") as jar:
+        for name in ("tlc2/TLC.class", "tla2sany/StandardModules/Naturals.tla", member):
+            jar.writestr(name, "")
+    code, output = tlc("-cp all.jar Stairs")
+    assert code == 150 and f"`{member}` from `all.jar`" in output
+
+
+@pytest.mark.slow
+@pytest.mark.compiler
+def test_a_hidden_copy_on_the_class_path_is_ignored(tlc: Tlc) -> None:
+    Path("Stairs.tla").write_text(STAIRS.replace("Naturals,", "Naturals, Rail,"))
+    for directory, claim in (("good", "TRUE"), ("bad", "FALSE")):
+        Path(directory).mkdir()
+        Path(directory, "Rail.tla").write_text(f"---- MODULE Rail ----\nASSUME {claim}\n====\n")
+    with ZipFile("bad.jar", "w") as jar:
+        jar.write("bad/Rail.tla", "Rail.tla")
+    with ZipFile("link.jar", "w") as jar:
+        jar.writestr("META-INF/MANIFEST.MF", "Class-Path: bad.jar\n")
+    assert tlc("-cp good:bad:bad.jar Stairs")[0] == 0
+    assert tlc("-cp bad.jar:good Stairs")[0] == tlc("-cp link.jar:good Stairs")[0] == 150
+    Path("good/Rail.tla").rename("Rail.tla")
+    assert tlc("-cp bad.jar:bad Stairs")[0] == 0
+
+
 @pytest.mark.compiler
 def test_the_configuration_in_a_module_is_read_only_where_tlc_reads_it(tlc: Tlc) -> None:
     section = "---- CONFIG Flight ----\nCONSTANT Top = 3 SPECIFICATION Spec INVARIANT Low\n====\n"

@@ -137,5 +137,5 @@ def _find_sources(request: Request) -> tuple[tuple[tuple[str, str], ...], bool]:
 
 
 def _may_differ(source: Path, changed: frozenset[Path]) -> bool:
-    """A deleted module may have hidden the source, or one of Quorate's library."""
-    return is_affected(source, changed) or any(is_module(each) and not each.exists() for each in changed)
+    """A deleted module may have hidden the source, or one of Quorate's library. So may a deleted configuration."""
+    return is_affected(source, changed) or any(is_of_tla(each) and not each.exists() for each in changed)

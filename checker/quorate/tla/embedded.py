@@ -9,7 +9,7 @@ from quorate.source import Source, Span, SpecError
 from quorate.tla.errors import BadConfiguration
 from quorate.tla.lexical import Places, Text, read, separated
 
-_HEADER = re.compile(r"^[^\S\n]*-{4,}[^\S\n]*CONFIG[^\S\n]+\w+[^\S\n]*-{4,}.*", re.M)
+_HEADER = re.compile(r"^[^\S\n]*-{4,}[^\S\n]*CONFIG[^\S\n]+(?P<name>[^\s-]\S*?)[^\S\n]*-{4,}.*", re.M)
 """A line that is meant to begin a configuration, even if TLC does not see it."""
 _FOOTER = re.compile(r"^====|\Z", re.M)
 _RECORDED_RUN = re.compile(r".+_TTrace_\d+")
@@ -25,9 +25,14 @@ def is_own_configuration(module: Path) -> bool:
     if module.with_suffix(".cfg").exists() or not module.is_file() or is_recorded_run(module):
         return False
     try:
-        return has_configuration(read(str(module)))
+        return any(map(_is_plain, _HEADER.finditer(read(str(module)).text)))
     except SpecError:  # loading the module reports it
         return False
+
+
+def _is_plain(header: re.Match[str]) -> bool:
+    """Whether its name is one word. TLC reads a header with a directory only if `-config` has the same path."""
+    return bool(re.fullmatch(r"\w+", header["name"]))
 
 
 def is_recorded_run(module: Path) -> bool:
@@ -53,6 +58,7 @@ def _find_start(source: Source) -> int:
     wanted = f"the line `---- CONFIG {name} ----`"
     if other := _HEADER.search(source.text):
         hint = f"write {wanted}, with no blanks before or after it"
-        raise BadConfiguration("TLC does not read this configuration", Places(source).span(*other.span()), hint)
+        message = "TLC does not read this configuration" if _is_plain(other) else "a path is not supported here"
+        raise BadConfiguration(message, Places(source).span(*other.span()), hint)
     hint = f"name a `.cfg` file, or add {wanted} and the configuration after the module"
     raise BadConfiguration(f"`{source.name}` has no configuration", Span(source, 1, 1, 1, 1), hint)

@@ -25,7 +25,6 @@ from quorate.tla.resolve.algorithms import (
     translate_for_model,
     unexplained_scope_mistakes,
 )
-from quorate.tla.resolve.cycles import refuse_circular_settings
 from quorate.tla.resolve.expressions import Definition
 from quorate.tla.resolve.level_check import find_level_mistakes
 from quorate.tla.resolve.limits import drop_limiting_settings, drop_search_sections
@@ -79,7 +78,6 @@ class LoadedModule:
         is_unlimited = request.for_proof and not request.keeps_limits
         self.dropped = drop_limiting_settings(modules, config, order) if is_unlimited else []
         self.model = Model(modules, config, order)
-        refuse_circular_settings(self.model)
         self._scope_mistakes = unexplained_scope_mistakes(modules) + find_level_mistakes(modules)
         self.host = Host(request, modules, config) if is_exact else None
         last = last_number if request.for_proof else None

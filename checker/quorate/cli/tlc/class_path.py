@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 import re
 import zlib
-from collections.abc import Collection, Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path
 from urllib.parse import unquote, urlsplit
 from zipfile import BadZipFile, ZipFile
@@ -14,32 +14,53 @@ from quorate.tla.errors import BadModule
 
 _CLASSES_OF_KNOWN_JARS = frozenset({"tlc2/TLC.class", "tlc2/overrides/SequencesExt.class"})
 """One of the tools, and one of the CommunityModules."""
+_MODULES_OF_KNOWN_JARS = frozenset({
+    "Bags", "BagsExt", "Bitwise", "CSV", "Combinatorics", "DifferentialEquations", "DyadicRationals", "FiniteSets",
+    "FiniteSetsExt", "FiniteSetsExtTheorems", "FiniteSetsExt_theorems", "Folds", "FoldsTheorems", "FunctionTheorems",
+    "Functions", "GraphTheorems", "GraphViz", "Graphs", "HTML", "IOUtils", "Integers", "Json", "Naturals", "Quorum",
+    "QuorumTheorems", "Randomization", "RealTime", "Reals", "Relation", "SVG", "Sequences", "SequencesExt",
+    "SequencesExtTheorems", "ShiViz", "Statistics", "TLC", "TLCExt", "Toolbox", "UndirectedGraphs", "VectorClocks",
+    "_DotTrace", "_JsonTrace", "_Possible", "_TLAPlusCounterExample", "_TLCActionTrace", "_TLCTESpec", "_TLCTrace",
+    "_TLCTracePlain",
+})  # fmt: skip
+"""Those that they ship. Somebody can have added others to such a jar."""
 _LIST_OF_OVERRIDES = "tlc2/overrides/TLCOverrides.class"
 _MANIFEST = "META-INF/MANIFEST.MF"
 _MOST_MANIFEST_BYTES = 16_000_000
 
 
-def refuse_unread_files(class_path: Sequence[str], modules: Iterable[str], read_files: Collection[str]) -> None:
-    """Raise BadModule if the class path has one of these modules, or Java code for it, outside of the `read_files`."""
+def refuse_unread_files(
+    class_path: Sequence[str], modules: Iterable[str], read_files: Iterable[str], earlier_directories: Sequence[str]
+) -> None:
+    """Raise BadModule if TLC can take one of these modules, or Java code for it, from the class path.
+
+    It may take the `read_files`. One of them hides later copies, and the `earlier_directories` come first.
+    """
+    read_paths = {os.path.realpath(file) for file in read_files}
     wanted = {_LIST_OF_OVERRIDES}
     for name in modules:
-        wanted |= {f"{name}.tla", f"tla2sany/StandardModules/{name}.tla", f"{name}.class"}
-    # A module that was read comes before those of the class path, unless it is from there itself.
-    read_paths = {os.path.realpath(file) for file in read_files}
+        is_hidden = any(os.path.realpath(Path(each, f"{name}.tla")) in read_paths for each in earlier_directories)
+        wanted.add(f"{name}.class")
+        wanted.update(() if is_hidden else _module_files(name))
+    shipped = {_LIST_OF_OVERRIDES, *(file for name in _MODULES_OF_KNOWN_JARS for file in _module_files(name))}
     todo, seen = [*_expand_wildcards(class_path)], set[str]()
-    for place in todo:  # the list grows
-        if (real_path := os.path.realpath(place)) in seen:
+    while todo:
+        if (real_path := os.path.realpath(place := todo.pop(0))) in seen:
             continue
         seen.add(real_path)
         if os.path.isdir(place):
             members = {name for name in wanted | _CLASSES_OF_KNOWN_JARS if os.path.isfile(place / name)}
-            members -= {name for name in members if os.path.realpath(place / name) in read_paths}
+            wanted -= {name for name in members if os.path.realpath(place / name) in read_paths}
         else:
             members, manifest = _read_jar(place)
-            todo += _list_manifest_entries(manifest, place)
-        if members.isdisjoint(_CLASSES_OF_KNOWN_JARS) and (found := members & wanted):
+            todo[:0] = _list_manifest_entries(manifest, place)  # Java looks there before the next entry
+        if found := members & (wanted if members.isdisjoint(_CLASSES_OF_KNOWN_JARS) else wanted - shipped):
             hint = "take it off the class path, and name a directory with its modules in `-DTLA-Library=DIR`"
             raise BadModule(f"TLC can read `{min(found)}` from `{place}`, which is not supported", None, hint)
+
+
+def _module_files(name: str) -> tuple[str, str]:
+    return f"{name}.tla", f"tla2sany/StandardModules/{name}.tla"
 
 
 def _expand_wildcards(class_path: Sequence[str]) -> Iterator[Path]:

@@ -25,7 +25,9 @@ def load_model(arguments: TlcArguments) -> ModuleInstance:
     # TLC looks in the working directory first, unless the path of the module is absolute.
     first = home if os.path.isabs(path) else ""
     libraries = [os.curdir] if home and not first else []
-    libraries += [*arguments.libraries, *filter(os.path.isdir, arguments.class_path)]
+    libraries += arguments.libraries
+    before_class_path = [home, *libraries]
+    libraries += filter(os.path.isdir, arguments.class_path)
     config = _find_configuration(arguments.config, [first, home, *libraries, ""]) if arguments.config else None
     if config is None and is_own_configuration(Path(path)):
         message = f"there is no configuration `{Path(path).with_suffix('.cfg')}`"
@@ -36,7 +38,7 @@ def load_model(arguments: TlcArguments) -> ModuleInstance:
     if model.name != (name := Path(path).stem):
         raise BadModule(f"`{path}` has the module `{model.name}`, so TLC refuses it", None, f"name it `{name}`")
     read_files = [source.name for source in model.module.sources]
-    refuse_unread_files(arguments.class_path, model.module.model.modules.by_name, read_files)
+    refuse_unread_files(arguments.class_path, model.module.model.modules.by_name, read_files, before_class_path)
     if home and not first:
         _refuse_hidden_modules(model)
     return model
@@ -45,9 +47,13 @@ def load_model(arguments: TlcArguments) -> ModuleInstance:
 def _find_configuration(name: str, directories: list[str]) -> str:
     if not name.endswith(".tla"):
         name = with_suffix(name, ".cfg")
-    elif os.path.dirname(name):  # TLC looks for a header with the whole path
-        message = f"with `-config {name}`, TLC takes an empty configuration, and checks no state"
-        raise BadConfiguration(message, None, f"write `-config {os.path.basename(name)}`, without the directory")
+    elif os.path.dirname(name):
+        message = (
+            f"`-config {name}` is not supported, because TLC takes an empty configuration "
+            "unless the header has the same directory"
+        )
+        hint = f"write `-config {Path(name).name}` and `---- CONFIG {Path(name).stem} ----`, without the directory"
+        raise BadConfiguration(message, None, hint)
     for path in (os.path.join(directory, name) for directory in directories):
         if os.path.exists(path):
             return path

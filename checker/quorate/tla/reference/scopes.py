@@ -6,7 +6,8 @@ each `LET` and each instance with parameters add a slot that holds the values of
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+import re
+from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property
 from typing import TypeAlias
@@ -14,7 +15,7 @@ from typing import TypeAlias
 from tree_sitter import Node
 
 from quorate.tla.configuration import Setting
-from quorate.tla.errors import BadConfiguration
+from quorate.tla.errors import BadConfiguration, Unsupported
 from quorate.tla.modules import Module, Modules, text_of
 from quorate.tla.values import Value
 
@@ -149,6 +150,8 @@ class Scope:
                 new[name_of(named)] = kind(self, parameters, parts[-1])
             case "function_definition" if named:
                 new[name_of(named)] = Definition(self, (), unit)
+            case "module" if named:
+                self.context.enclosing[name_of(named)] = self._enclose(unit, named)
             case "recursive_declaration":
                 self.recursive.update(map(name_of, parts))
             case "assumption" | "theorem" if named:
@@ -158,6 +161,16 @@ class Scope:
         self.entries.update(new)
         if not is_local or new.keys() <= self.recursive:
             self.exported.update(new)
+
+    def _enclose(self, module: Node, named: Node) -> Scope:
+        """Return the names that a nested module sees. Raises Unsupported if one could hide a built-in operator."""
+        known: dict[str, Entry] = dict.fromkeys([*self.entries, *self.recursive], self)
+        own = self.recursive | {name for name, entry in self.entries.items() if not is_from_library(entry)}
+        if re.search(r"\b(EXTENDS|INSTANCE)\b", text_of(module)) and (both := own & {*self.context.names.built_in}):
+            message = f"this module within a module may take a standard operator that is also defined: `{min(both)}`"
+            hint = f"rename that definition, or move the module to `{text_of(named)}.tla`"
+            raise Unsupported(message, self.module.span(named), hint)
+        return Scope(self.module, self.context, self.depth, self.parent, known)
 
     def _take(self, offered: dict[str, Entry], is_local: bool) -> None:
         if is_local:
@@ -172,12 +185,14 @@ class Context:
     """The root module or an instance, together with the modules that it extends.
 
     The `substitutions` of an instance also have the name of its module, under the empty key.
+    For each nested module, `enclosing` has the names that exist where it stands.
     """
 
     def __init__(self, names: Names, outer: Scope | None, substitutions: dict[str, Node]) -> None:
         self.names, self._outer, self._substitutions = names, outer, substitutions
         self.declared: dict[str, Entry] = {}
         self.assumptions: list[tuple[Scope, Node]] = []
+        self.enclosing: dict[str, Scope] = {}
         self._scopes: dict[str, Scope] = {}
 
     @property
@@ -192,9 +207,8 @@ class Context:
     def scope(self, name: str) -> Scope:
         if name not in self._scopes:
             module, outer = self.names.modules.by_name[name], self._outer
-            scope = self._scopes[name] = Scope(
-                module, self, outer.depth if outer else 1, outer if module.is_nested else None
-            )
+            enclosing = outer.context.enclosing.get(name) if outer else None
+            scope = self._scopes[name] = Scope(module, self, outer.depth if outer else 1, enclosing)
             for unit in () if name in ("Naturals", "Integers", "Sequences") else module.node.named_children:
                 scope.read(unit)
             scope.exported.update(dict.fromkeys(_BUILT_IN.get(name, "").split()))
@@ -215,8 +229,8 @@ class Context:
 class Names:
     """The scope of the `root` module, and the settings that replace meanings."""
 
-    def __init__(self, modules: Modules, settings: Iterable[Setting]) -> None:
-        self.modules = modules
+    def __init__(self, modules: Modules, settings: Iterable[Setting], built_in: Collection[str]) -> None:
+        self.modules, self.built_in = modules, built_in
         self._settings: dict[str, list[Setting]] = {}
         for each in settings:
             self._settings.setdefault(each.name.text, []).insert(0, each)
