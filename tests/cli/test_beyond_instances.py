@@ -108,7 +108,8 @@ def test_a_check_shows_the_run_after_its_verdict_and_the_command_repeats_it(comm
     code, printed = command(BOOTS, "check a.spec --set Epoch=3 --watch Server.boots+7")
     assert code == 0 and printed.index("holds: all") < printed.index("FewBoots is violated after 3 steps")
     assert "with crashes=3, Epoch=4, FewBoots is violated" in printed and "watch Server.boots+7: 10" in printed
-    line = printed.rpartition("quorate ")[2]
+    line = printed.rpartition("quorate ")[2].splitlines()[0]
+    assert "fault crash where" in printed
     code, printed = command(BOOTS, line)
     assert line.count("Epoch=") == 1 and code == 1 and "violated: FewBoots after 3 steps" in printed
 
@@ -211,8 +212,10 @@ def test_ci_looks_only_on_request_and_a_new_project_requests_it(command, monkeyp
         code, printed = command(BOOTS, "ci --sarif a.sarif")
         assert code == 0 and "FewBoots is violated after 3 steps" in printed
         assert '"ruleId": "larger-instance"' in Path("a.sarif").read_text()
-    Path("quorate.toml").write_text('look = true\nbaseline = ["a.spec:small:FewBoots"]\n')
-    assert "FewBoots is violated" not in command(BOOTS, "ci")[1]
+    Path("quorate.toml").write_text('look = true\ndeny-warnings = true\nbaseline = ["a.spec:small:FewBoots"]\n')
+    printed = command(BOOTS, "ci")[1]
+    assert "FewBoots is violated" not in printed and "`baseline`" not in printed
+    assert "`baseline`" in command(CORRECT, "ci")[1]
 
 
 # --- no false alarms --------------------------------------------------------------------------------
@@ -231,7 +234,40 @@ instance small
     crashes <= 1
 """
 ENDS = replaced(CORRECT, ("Server.boots <= 3", "exists e in Epoch: e > Server.epoch"), ("Epoch = 2", "Epoch = 3"))
+COUNTS = replaced(
+    VOTES,
+    ("quorum Quorum of Node\n", ""),
+    ("exists q in Quorum: q subset yes", "size(yes) >= 2"),
+    ("exists q in Quorum: q subset no_votes", "size(no_votes) >= 2"),
+)
+POOL = """spec Pool
+sort Ticket
+single role Guest
+    fault crash
+    durable spent: Set[Ticket] = {}
+    volatile inside: Bool = false
+    action enter(t in Ticket)
+        fair
+        require not inside and t not in spent
+        spent := spent union {t}
+        inside := true
+    action stay
+        require inside
+        inside := true
+instance small
+    Ticket = 2
+    crashes <= 1
+"""
+ENTERS = "liveness Enters\n    assuming no Guest.crash\n    eventually always Guest.inside\ninstance"
 NO_NEWS = {
+    "an order is counted": replaced(COUNTS, ("sort Node", "order Node")),
+    "the size is used elsewhere": replaced(
+        COUNTS, ("instance", "invariant Fits\n    size(yes) <= size(Node)\ninstance")
+    ),
+    "a property counts": replaced(VOTES, ("not (accepted and refused)", "size(yes) < 2 or size(no_votes) < 2")),
+    "a pool is used up": POOL,
+    "a pool stops a fair run": replaced(POOL, ("instance", ENTERS)) + "    allow deadlock\n",
+    "a pool cannot grow": replaced(POOL, ("single role", "assume size(Ticket) <= 2\nsingle role")),
     "a majority stops": STOPS,
     "a role has one node": replaced(PAIR, ("state inside", "role Client\n    durable idle: Bool = true\nstate inside")),
     "an order ends": ENDS,
@@ -272,6 +308,26 @@ def test_an_expected_violation_of_another_design_is_still_news():
         BOOTS, ("single role", "constant fixed: Bool\nsingle role"), ("Epoch = 2", "Epoch = 2\n    fixed = true")
     )
     assert look_of(text + "instance bug\n    Epoch = 4\n    fixed = false\n    expect violated FewBoots\n").run
+
+
+def test_a_property_that_is_left_out_is_named_and_does_not_stop_the_command(monkeypatch):
+    monkeypatch.setattr(search, "has_compiler", lambda: False)
+    text = replaced(BOOTS, ("instance", "invariant Fewer\n    Server.boots < 2\ninstance"))
+    text += "instance bug\n    Epoch = 4\n    expect violated Fewer\n"
+    look = quorate.loads(text).check("small", grow=600).look
+    assert "--continue" in look.run.command and "Fewer was left out, because instance bug" in look.notes[0]
+
+
+def test_an_expected_violation_with_other_quorums_is_still_news():
+    text = replaced(BOOTS, ("single role", "sort N\nquorum Q of N\nsingle role"), ("Epoch = 2", "Epoch = 2\n    N = 3"))
+    assert look_of(text + "instance weak\n    Epoch = 4\n    N = 3\n    Q = 1 of N\n    expect violated FewBoots\n").run
+
+
+def test_only_grow_lengthens_an_order_whose_end_a_step_sees_and_it_names_the_way_out(monkeypatch):
+    monkeypatch.setattr(search, "has_compiler", lambda: False)
+    text = replaced(BOOTS, ("up := true", "up := forall e in Epoch: e <= epoch"))
+    assert look_of(text).run is None
+    assert "`assume size(Epoch) == 2`" in " ".join(quorate.loads(text).check(grow=600).look.run.notes)
 
 
 def test_an_instance_with_an_expected_violation_gets_no_look():

@@ -3,7 +3,10 @@
 from __future__ import annotations
 
 import pytest
+from quorate.search.liveness import diagnosis
 from quorate.search.liveness.proving import wider
+from quorate.support.budget import Stopped
+from quorate.support.work import TooCostly
 from quorate.verdict import Outcome, Status, Verdict
 
 from tests.edits import replaced
@@ -302,3 +305,28 @@ def test_a_stuck_run_names_the_handler_that_refuses_a_message(network: str) -> N
     edits = ("lossy, duplicating, reordering", network), ("done := done or", "require patient\n            done :=")
     found = result(verdict_of(replaced(IMPATIENT, *edits)), "L")
     assert found.message.endswith("; `Answer` was sent, but `Client.on Answer` is not enabled for it")
+
+
+@pytest.mark.parametrize("failure", [TooCostly(), Stopped("time"), MemoryError(), ValueError()], ids=repr)
+def test_a_diagnosis_that_fails_keeps_the_result(monkeypatch: pytest.MonkeyPatch, failure: BaseException) -> None:
+    text = """
+        single role S
+            fault crash
+            durable boots: 0..2 = 0
+            on restart
+                boots := min(boots + 1, 2)
+        liveness L
+            S.boots == 2 leads to S.boots == 0
+        instance i
+            crashes <= 1
+            allow deadlock
+        """
+    meters = []
+
+    def fail(_: object, meter: object) -> None:
+        meters.append(meter)
+        raise failure
+
+    expected = result(verdict_of(text), "L")
+    monkeypatch.setattr(diagnosis, "MeteredInterpreter", fail)
+    assert result(verdict_of(text), "L") == expected and expected.status is Status.HOLDS and meters

@@ -9,6 +9,7 @@ import glob
 from collections.abc import Collection, Iterable, Iterator
 from dataclasses import replace
 
+from quorate.check.beyond.known import may_have_known_run
 from quorate.ci.checked import Checked
 from quorate.ci.job_events import Crash, Interrupted, JobAnswer, Overrun
 from quorate.ci.jobs import Job
@@ -174,7 +175,7 @@ def stale(
 
 def _rules_out(result: Result, path: str, entry: str) -> bool:
     """Whether the violations that an entry of the baseline matches are absent from a job, or not about it."""
-    if result.outcome not in _FINISHED:
+    if result.outcome not in _FINISHED or (result.verdict is not None and may_have_known_run(result.verdict)):
         return not _concerns(entry, path, result.name)
     return not any(matches(entry, path, result.name, name) for name in _undecided(result))
 

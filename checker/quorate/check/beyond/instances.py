@@ -2,20 +2,20 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import replace
 from typing import TypeAlias
 
+from quorate.check.beyond.dependence import has_fixed_count, observed_types
 from quorate.hunt.growing import AllowedSizes
 from quorate.interpret.overrides import with_overrides
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.endless import counted_types, in_use, node_orders
+from quorate.language.analyses.endless import endless_orders, node_orders
 from quorate.language.analyses.sizes import all_sizes
 from quorate.language.analyses.unbounded import given_bounds
 from quorate.language.canonical import canonical_form
 from quorate.language.passes.limits import LIMITED, counts_action
-from quorate.language.traverse import reached
 from quorate.search.agenda import open_results
 from quorate.support.frozen import frozen
 
@@ -56,25 +56,36 @@ class LargerSettings:
         decl = replace(with_overrides(self.spec, self.decl, as_texts(settings)), expected=(), engine=None, view=None)
         return decl if only is None else replace(decl, only=tuple(only))
 
-    def higher_bounds(self) -> Settings:
-        """Return longer orders and higher limits, and no limit on restarts. A limit of 0 excludes its steps."""
+    def higher_bounds(self, *, keep_observed: bool = False) -> Settings:
+        """Return longer orders and higher limits, and no limit on restarts. A limit of 0 excludes its steps.
+
+        With `keep_observed`, an order whose end the steps can see keeps its length.
+        """
         limits = {name: most + MORE for name, most in self.decl.limits if most and self._has_effect(name)}
         settings: dict[str, int | None] = {name: most for name, most in limits.items() if name != "crashes"}
         if "crashes" in limits and not self._has_stops:
             settings["crashes"] = None
-        return self.longer_orders(settings)
+        kept = observed_types(self.spec, self.spec.actions) if keep_observed else set()
+        return self._longer(settings, filter(self._may_grow, self._orders - kept))
 
-    def longer_orders(self, settings: Settings) -> Settings:
+    def with_room(self, settings: Settings, sorts: Collection[str] = ()) -> Settings:
+        """Return settings in which a run no longer meets the end of an order, of a number or of these `sorts`.
+
+        They only serve to test a run, so they need not keep the claims of the design.
+        """
+        return self._grown(self._longer(settings, self._orders), dict.fromkeys({*sorts} - self._orders, 1))
+
+    def _longer(self, settings: Settings, orders: Iterable[str]) -> Settings:
         """Return the settings with longer orders and higher bounds of numbers, where the spec allows them."""
         for bound in given_bounds(self.spec, self.instance(settings)):
             if self.allowed.is_allowed(self.instance(higher := {**settings, bound.name: bound.most + MORE})):
                 settings = higher
-        return self._grown(settings, dict.fromkeys(self._orders, MORE))
+        return self._grown(settings, dict.fromkeys(orders, MORE))
 
     def more_elements(self, settings: Settings) -> Settings:
         """Return the settings with one more element of each sort, where the spec allows it."""
         sorts = all_sizes(self.spec, self.decl).keys() - self._orders - self._lone_roles
-        return self._grown(settings, dict.fromkeys(sorts, 1))
+        return self._grown(settings, dict.fromkeys(filter(self._may_grow, sorts), 1))
 
     def notes(self, settings: Settings) -> Iterator[str]:
         """Yield the reasons why the largest of the settings leave something as it is."""
@@ -85,11 +96,11 @@ class LargerSettings:
             yield f"a role with one node may be meant to have only one; to try two, add `--set {lone[0]}=2`"
         kept = [name for name in sizes if name not in lone]
         if kept:
-            yield f"the size of {', '.join(kept)} was kept, because a quorum, constant or assumption depends on it"
+            yield f"the size of {', '.join(kept)} was kept: a quorum, count, constant or assumption depends on it"
 
     def _grown(self, settings: Settings, more: Mapping[str, int]) -> Settings:
         before = self.instance(settings)
-        after = self.allowed.grown(before, {name: n for name, n in more.items() if self._may_grow(name)})
+        after = self.allowed.grown(before, {name: n for name, n in more.items() if name not in self.spec.fixed_sizes})
         sizes = all_sizes(self.spec, before)
         return {**settings, **{name: n for name, n in all_sizes(self.spec, after).items() if n != sizes[name]}}
 
@@ -115,34 +126,32 @@ class LargerSettings:
     def _may_grow(self, name: str) -> bool:
         """Whether the quorums of a sort follow its size. Two of three are a majority, but two of four are not.
 
-        A step that counts elements has a fixed quorum too, unless the spec also uses the size of the whole sort.
+        A count of elements can be a fixed quorum too.
         """
         spec, types = self.spec, (ty.Sort(name), ty.Order(name))
         given = dict(self.decl.quorums)
         families = (given.get(quorum.name, ir.Majorities()) for quorum in spec.quorums if quorum.of in types)
-        if name in spec.fixed_sizes or not all(isinstance(each, ir.Majorities) for each in families):
+        if not all(isinstance(each, ir.Majorities) for each in families):
             return False
-        if name in self._orders or not counted_types(spec, in_use(spec)).isdisjoint(types):
-            return True
-        steps = list(reached(spec, spec.actions))
-        sets = [part.operand.type for part in steps if isinstance(part, ir.Size)]
-        counted = [each.item for each in sets if isinstance(each, ty.Set)]
-        counted += [part.binders[0].type for part in steps if isinstance(part, ir.Fold) and part.kind == "sum"]
-        return set(counted).isdisjoint(types)
+        return name in endless_orders(spec) or not has_fixed_count(spec, name)
 
 
-def open_claims(spec: ir.Spec, decl: ir.InstanceDecl, known: Collection[str], *, deadlock: bool) -> dict[str, str]:
-    """Return the kind of each property whose violation in a larger instance would be news.
+def left_out_claims(spec: ir.Spec, decl: ir.InstanceDecl, known: Collection[str]) -> dict[str, str]:
+    """Return the properties whose violation in a larger instance would be no news, each with the reason."""
+    alike = [*(each for each in spec.instances if _design(spec, each) == _design(spec, decl)), decl]
+    reasons = {
+        name: f"instance {each.name} expects its violation" for each in alike for name in each.expected_violations
+    }
+    return dict.fromkeys(known, "its violation is known") | reasons
 
-    That excludes the `known` ones, and those that an instance with the same constants expects to be violated.
-    """
-    alike = (each for each in spec.instances if _design(spec, each) == _design(spec, decl))
-    expected = {*known, *decl.expected_violations, *(name for each in alike for name in each.expected_violations)}
-    claims = open_results(spec, decl, deadlock=deadlock)
-    return {p.name: p.kind for p in claims if p.kind != "reachable" and p.name not in expected}
+
+def refutable_claims(spec: ir.Spec, decl: ir.InstanceDecl, *, deadlock: bool) -> dict[str, str]:
+    """Return the kind of each property of an instance that a run can violate."""
+    return {p.name: p.kind for p in open_results(spec, decl, deadlock=deadlock) if p.kind != "reachable"}
 
 
 def _design(spec: ir.Spec, decl: ir.InstanceDecl) -> object:
-    """The constants of an instance that are neither sizes nor bounds."""
+    """The quorums of an instance, and its constants that are neither sizes nor bounds."""
     sizes = {*all_sizes(spec, decl), *(each.name for each in given_bounds(spec, decl))}
-    return {name: canonical_form(value) for name, value in decl.constants if name not in sizes}
+    quorums = [(name, family) for name, family in decl.quorums if not isinstance(family, ir.Majorities)]
+    return {name: canonical_form(value) for name, value in (*decl.constants, *quorums) if name not in sizes}

@@ -2,16 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
 
+from quorate.check.beyond.dependence import observed_types, pools
 from quorate.check.beyond.instances import MORE, LargerSettings, Settings, as_words
 from quorate.check.steering.saved_runs import SavedRun, repeat, run_of
 from quorate.hunt.growing import second_element_advice
 from quorate.hunt.hunt import question_of
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.instance import instantiate
+from quorate.interpret.interpreter import CutStep, Taken
+from quorate.language.analyses.endless import node_orders
 from quorate.search.agenda import checked_claims
 from quorate.search.answer import DEADLOCK, ERROR, End, Found
 from quorate.search.check import Extent, to_verdict
@@ -23,18 +26,39 @@ from quorate.source import SpecError
 from quorate.verdict import Assurance, PropertyResult, Trace
 from quorate.verdict.agenda import NO_DEADLOCK
 from quorate.verdict.check import LargerRun
+from quorate.verdict.notes import Note, NoteKind, note_text
 
 
-def confirm_run(
-    larger: LargerSettings, settings: Settings, violation: PropertyResult, options: Options
-) -> LargerRun | None:
-    """Return the run for a violation with these settings, or None if longer orders do not have it.
+def find_objection(larger: LargerSettings, settings: Settings, violation: PropertyResult, options: Options) -> str:
+    """Return why a run may be due only to the end of an order or of a pool of ids, or else an empty text.
 
-    The search for fair runs makes this test itself. Settings are lowered only as long as the budget lasts.
+    For endless orders, the search for fair runs makes this test itself.
     """
     assert violation.trace is not None
-    if violation.kind != "liveness" and not _replay(larger, larger.longer_orders(settings), violation, options):
-        return None
+    if violation.kind == "liveness" and violation.trace.repeats is not None:
+        return ""
+    used = sorted(pools(larger.spec)) if violation.kind in ("deadlock", "liveness") else []
+    roomy = larger.with_room(settings, used)
+    if kept := [name for name in used if roomy.get(name) == settings.get(name)]:
+        return f"{violation.name} fails, but perhaps only because {', '.join(kept)} is used up, which cannot grow"
+    if violation.kind == "liveness":
+        if not used:
+            return ""
+        before, after = (_last_actions(larger, each, violation.trace, options) for each in (settings, roomy))
+        is_real = before is not None and after is not None and after <= before
+    else:
+        is_real = _replay(larger, roomy, violation, options) is not None
+    return "" if is_real else f"{violation.name} fails only at the end of an order or a sort"
+
+
+def reduce_run(
+    larger: LargerSettings, settings: Settings, violation: PropertyResult, options: Options, *, go_on: bool
+) -> LargerRun:
+    """Return the run for a violation, with settings that are lowered as long as the budget lasts.
+
+    With `go_on`, its command continues after other violations.
+    """
+    assert violation.trace is not None
     for name in settings if violation.trace.repeats is None else ():
         others = {each: value for each, value in settings.items() if each != name}
         declared = larger.declared[name]
@@ -48,9 +72,40 @@ def confirm_run(
     arguments = _with_settings(options.arguments, words)
     if violation.kind == "liveness" and NO_DEADLOCK in checked_claims(spec, larger.decl, deadlock=options.deadlock):
         arguments.append("--no-deadlock")  # a run that stops can also be a deadlock, which would end the check first
+    if go_on and "--continue" not in arguments:
+        arguments.append("--continue")
     command = command_line("check", spec, larger.decl.name, arguments)
-    advice = second_element_advice(spec, [(name, value or 0) for name, value in settings.items()])
-    return LargerRun(violation, instantiate(spec, larger.instance(settings)).sizes, words, command, tuple(advice))
+    sizes = instantiate(spec, larger.instance(settings)).sizes
+    return LargerRun(violation, sizes, words, command, tuple(_ways_out(larger, settings)))
+
+
+def _ways_out(larger: LargerSettings, settings: Settings) -> Iterator[str]:
+    """Yield how the spec can say that a raised setting is a claim of the design."""
+    spec = larger.spec
+    if second := [*second_element_advice(spec, [(name, value or 0) for name, value in settings.items()])]:
+        yield from second
+        return
+    observed = observed_types(spec, (spec.actions, spec.properties, spec.liveness)) | node_orders(spec)
+    for name in settings:
+        if name == "crashes":
+            advice = "if the design need not tolerate these crashes, say which it does with `fault crash where ...`"
+            yield note_text(Note(NoteKind.OTHER, "", advice))
+        elif name in observed or any(sort.name == name for sort in spec.sorts):
+            formula = f"size({name}) == {larger.declared[name]}"
+            advice = f"if the design is for exactly {larger.declared[name]}, write `assume {formula}`"
+            yield note_text(Note(NoteKind.OTHER, "", advice, formula))
+
+
+def _last_actions(larger: LargerSettings, settings: Settings, trace: Trace, options: Options) -> set[str] | None:
+    """The actions that have a step at the end of a run with these settings, or None if they do not have the run."""
+    saved = run_of(trace).for_spec(larger.spec)
+    with suppress(SpecError, EvaluationError):
+        interpreter = question_of(larger.spec, larger.instance(settings), options).interpreter
+        run = repeat(interpreter, saved)
+        if len(run.steps) == len(saved.steps):
+            steps = (each for each in interpreter.steps(run.states[-1]) if isinstance(each, Taken | CutStep))
+            return {interpreter.spec.actions[step.action].qualified for step in steps}
+    return None
 
 
 def _lower_values(declared: int, raised: int | None, trace: Trace) -> range:

@@ -8,7 +8,8 @@ from dataclasses import dataclass, field, replace
 from functools import cached_property
 
 from quorate.check.beyond import work
-from quorate.check.beyond.instances import LargerSettings, Settings, as_words, open_claims
+from quorate.check.beyond.instances import LargerSettings, Settings, as_words, left_out_claims, refutable_claims
+from quorate.check.beyond.known import KNOWN_RUN
 from quorate.check.engines import has_compiler
 from quorate.hunt.growing import AllowedSizes
 from quorate.language import ir
@@ -87,6 +88,7 @@ class SearchBeyond:
         if can_look_beyond(verdict):
             with self._briefly() as budget:
                 self._look(verdict, budget, in_stage(progress, _STAGE))
+                self._look_for_known(verdict, budget, in_stage(progress, _STAGE))
         return verdict if self._result == Look() else replace(verdict, look=self._result)
 
     def grow(self, verdict: Verdict, seconds: float, progress: OnProgress = None) -> Verdict:
@@ -94,6 +96,7 @@ class SearchBeyond:
         if not can_look_beyond(verdict):
             return verdict if self._run is None else replace(verdict, look=self._result)
         budget = Budget(seconds, self.options.budget.memory)
+        self._notes += (f"{name} was left out, because {why}" for name, why in self._left_out.items())
         try:
             self._look(verdict, budget, in_stage(progress, _STAGE))
             larger = replace(self._larger, allowed=AllowedSizes(self.spec, listing_work=PER_SECOND))
@@ -103,6 +106,7 @@ class SearchBeyond:
             for number, settings in enumerate(planned):
                 turn = budget.turn((budget.seconds_left or 0) / (len(planned) - number))
                 self._search_for_long(settings, verdict, turn, in_stage(progress, ", ".join(as_words(settings))))
+            self._drop_needless_sorts(largest, [name for name in largest if name not in bounds], verdict, budget)
         except STOPS as stop:
             self._cut = "" if cause_of(stop) == "time" else cause_of(stop)
         verdict = replace(verdict, look=self._result)
@@ -120,11 +124,18 @@ class SearchBeyond:
 
     @cached_property
     def _bounds(self) -> Settings:
-        return self._larger.higher_bounds()
+        return self._larger.higher_bounds(keep_observed=True)
 
     @cached_property
     def _claims(self) -> dict[str, str]:
-        return open_claims(self.spec, self.decl, self.options.known, deadlock=self.options.deadlock)
+        claims = refutable_claims(self.spec, self.decl, deadlock=self.options.deadlock)
+        return {name: kind for name, kind in claims.items() if name not in self._left_out}
+
+    @cached_property
+    def _left_out(self) -> dict[str, str]:
+        claims = refutable_claims(self.spec, self.decl, deadlock=self.options.deadlock)
+        reasons = left_out_claims(self.spec, self.decl, self.options.known)
+        return {name: reasons[name] for name in claims if name in reasons}
 
     @cached_property
     def _size(self) -> int:
@@ -165,6 +176,13 @@ class SearchBeyond:
             self._hunt(self._bounds, safety, self._options(budget), work.limit_slow_steps(progress), _ROUNDS)
         for name in liveness:
             self._hunt_fair_runs(name, budget, progress)
+
+    def _look_for_known(self, verdict: Verdict, budget: Budget, progress: OnProgress) -> None:
+        """Look again as if no violation were known, to tell whether a baseline has an effect."""
+        if self.options.known and self._run is None:
+            plain = SearchBeyond(self.spec, self.decl, replace(self.options, known=frozenset()))
+            plain._look(verdict, budget, progress)
+            self._notes += [KNOWN_RUN] if plain._run else []
 
     def _can_afford_hunt(self, models: int) -> bool:
         """Whether a short hunt with the work of so many models is still useful and possible. It is then counted."""
@@ -210,6 +228,18 @@ class SearchBeyond:
                 return
             names = [name for name in names if name not in ended_by]
 
+    def _drop_needless_sorts(
+        self, settings: Settings, sorts: Collection[str], verdict: Verdict, budget: Budget
+    ) -> None:
+        """Search again without the new element of each sort, since a run may use it in place of an old one."""
+        for name in sorts:
+            if (run := self._run) and len(run.settings) > 1 and f"{name}={settings[name]}" in run.settings:
+                lower = {each: value for each, value in settings.items() if each != name}
+                again = SearchBeyond(self.spec, self.decl, self.options)
+                again._search_for_long(lower, verdict, budget.turn(PATIENCE / 5), None)
+                if again._run:
+                    settings, self._run = lower, again._run
+
     # --- single searches ----------------------------------------------------------------------------
 
     def _explore(
@@ -252,15 +282,16 @@ class SearchBeyond:
         """Keep the first violation that can be shown, or else the reason why one is not."""
         self._record(settings, steps)
         for each in (p for p in violations if p.trace is not None and p.name not in self.options.known):
-            from quorate.check.beyond.runs import confirm_run
+            from quorate.check.beyond.runs import find_objection, reduce_run
 
+            options = self._options(Budget(PATIENCE / 2, budget.memory))
             if each.kind == "range":
                 self._record(settings, 0, f"a range is too small for these settings: {each.message}")
-            elif run := confirm_run(self._larger, settings, each, self._options(Budget(PATIENCE / 2, budget.memory))):
-                self._run = run
-                return
+            elif objection := find_objection(self._larger, settings, each, options):
+                self._record(settings, 0, objection)
             else:
-                self._record(settings, 0, f"{each.name} fails only at the end of an order")
+                self._run = reduce_run(self._larger, settings, each, options, go_on=bool(self._left_out))
+                return
 
     def _record(self, settings: Settings, steps: int, remark: str = "") -> None:
         words = as_words(settings)

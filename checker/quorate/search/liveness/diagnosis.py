@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
-from contextlib import closing
+from contextlib import closing, contextmanager
 from random import Random
 
 from quorate.bounds import EQUAL_LIES, Bound, Constraint, EndOf, Limit
-from quorate.interpret.interpreter import CutStep, State, Taken
+from quorate.interpret.interpreter import CutStep, Interpreter, State, Taken
+from quorate.interpret.metered import MeteredInterpreter
 from quorate.interpret.replay import text
 from quorate.language import ir
 from quorate.language import types as ty
@@ -30,9 +31,23 @@ from quorate.search.liveness.replay import loop_from_state, unserved
 from quorate.search.liveness.vacuity import has_no_element, vacuity
 from quorate.support.budget import Stopped
 from quorate.support.frozen import frozen
+from quorate.support.work import PER_SECOND, Meter
 
 _SAMPLES, _MAX_STEPS = 8, 300  # the searches for disabled steps, and the steps that each may evaluate
+_SAMPLING_WORK = PER_SECOND // 4  # for all of these searches
 _LARGE = 200  # the least constant that may be the reason why a search beyond the bounds is too large
+
+
+@contextmanager
+def _dispensable() -> Iterator[None]:
+    """A block that a limit or an error ends silently, because the result that it explains is known already."""
+    try:
+        yield
+    except Stopped as stop:
+        if stop.limit == "superseded":
+            raise
+    except Exception:  # also TooCostly and MemoryError
+        return
 
 
 @frozen
@@ -47,26 +62,31 @@ class Diagnosis:
         steps = self.confirmation.steps
         actions = steps.interpreter.spec.actions
         excluded = {number for number, action in enumerate(actions) if action.qualified in property_.excluded}
-        loop = loop_from_state(steps, labelled(steps, found.states, found.loop_from, excluded), found.loop_from)
-        due = unserved(steps, loop)
-        cuts = [cut for state in loop.states for cut in self._cuts(state) if steps.is_in(state, cut, due)]
-        return UsedUp(self._stops(cuts), any(is_slow(actions[cut.action]) for cut in cuts))
+        with _dispensable():
+            loop = loop_from_state(steps, labelled(steps, found.states, found.loop_from, excluded), found.loop_from)
+            due = unserved(steps, loop)
+            cuts = [cut for state in loop.states for cut in self._cuts(state) if steps.is_in(state, cut, due)]
+            return UsedUp(self._stops(cuts), any(is_slow(actions[cut.action]) for cut in cuts))
+        return UsedUp((), has_slow_step=False)
 
     def find_vacuous(self, property_: ir.Liveness, runs: FairRuns) -> Vacuous | None:
         """Return the bounds that may be the reason why a property says nothing about these runs."""
-        stops = () if has_no_element(runs, property_) else self._sample_stops()
-        try:
+        stops: tuple[Stop, ...] = ()
+        with _dispensable():
+            stops = () if has_no_element(runs, property_) else self._sample_stops()
             for stop in stops:
                 is_cause = self._is_cause(stop, property_, runs.states)
                 if is_cause is not None:
                     return Vacuous((stop,), is_cause=True) if is_cause else None
-        except Stopped as stopped:
-            if stopped.limit != "time":  # the result itself is known already
-                raise
         return Vacuous(stops, is_cause=False) if stops else None
 
     def find_unproved(self, property_: ir.Liveness, failure: Failure) -> LargeConstant | Unproved | None:
         """Return the obstacle of a property that holds in the instance, and that no abstraction has shown."""
+        with _dispensable():
+            return self._unproved(property_, failure)
+        return None
+
+    def _unproved(self, property_: ir.Liveness, failure: Failure) -> LargeConstant | Unproved | None:
         bounds = self.confirmation.bounds
         constant = max(self._constants(property_), key=lambda each: (each.value, each.is_open), default=None)
         was_cut = bounds.has_distant_constant or self.wider.was_too_large(property_.name)
@@ -105,11 +125,15 @@ class Diagnosis:
 
     def _sample_stops(self) -> tuple[Stop, ...]:
         """Return the bounds that the instance meets, with the steps that a few short searches see disabled."""
-        return self._stops([cut for seed in range(_SAMPLES) for cut in self._sample_cuts(Random(seed))], self.wider.met)
+        cuts: list[CutStep] = []
+        with _dispensable():
+            interpreter = MeteredInterpreter(self.confirmation.steps.interpreter, Meter(_SAMPLING_WORK))
+            for seed in range(_SAMPLES):
+                cuts.extend(self._sample_cuts(interpreter, Random(seed)))
+        return self._stops(cuts, self.wider.met)
 
-    def _sample_cuts(self, chance: Random) -> Iterator[CutStep]:
+    def _sample_cuts(self, interpreter: Interpreter, chance: Random) -> Iterator[CutStep]:
         """Yield the cut steps of a depth-first search, which tries the steps in random order."""
-        interpreter = self.confirmation.steps.interpreter
         todo, seen, work = interpreter.some_initial(1, chance), set[State](), 0
         while todo and work < _MAX_STEPS:
             if (state := todo.pop()) not in seen:
