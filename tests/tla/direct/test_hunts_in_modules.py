@@ -1,14 +1,16 @@
 """A hunt in a module needs no translation, finds what a check finds, and never says that a property holds."""
 
 import pytest
+from quorate.check import translated_modules
 from quorate.check.modules import ModuleInstance
 from quorate.hunt.rounds import Hunt
 from quorate.search.engine import Unavailable
 from quorate.search.problem import Options
+from quorate.support.budget import Stopped
 from quorate.tla.direct import hunting
 from quorate.tla.direct.check import DirectCheck
 from quorate.tla.direct.runtime import Runtime
-from quorate.tla.errors import TooLarge
+from quorate.tla.errors import TooLarge, Undefined
 from quorate.tla.request import Request
 from quorate.verdict import Status
 
@@ -139,3 +141,15 @@ def test_only_a_hunt_for_fair_runs_needs_the_translation(tmp_path, limit, formul
     assert [result.name for result in verdict.violations] == violated
     assert {result.status for result in verdict.properties if result.name not in violated} == {Status.UNKNOWN}
     assert any("liveness was not hunted" in note for note in verdict.notes) == (not violated)
+
+
+@pytest.mark.parametrize("error", [Stopped("time"), MemoryError(), KeyboardInterrupt(), Undefined("no state", None)])
+def test_a_failed_translation_loses_no_violation_of_safety(tmp_path, monkeypatch, error):
+    def fail(*_):
+        raise error
+
+    monkeypatch.setattr(translated_modules, "import_instead", fail)
+    path = written(tmp_path, _RELAY.replace("LIMIT", "5").replace("FORMULA", "<>(x = 9)"))
+    verdict = ModuleInstance(Request(path)).hunt(Hunt(1, 4, 3000), Options(threads=1, stop_at_first=False))
+    assert [result.name for result in verdict.violations] == ["Low"]
+    assert any("liveness was not hunted" in note for note in verdict.notes)
