@@ -110,9 +110,11 @@ def _why_not_excused(result: Result) -> str:
 
 
 def _lack(limits: JobLimits, verdict: Verdict, unchecked: Iterable[Entry]) -> str:
-    """How the settings themselves have weakened the search, or an empty text. Any other gap is a warning."""
+    """How the settings or a module have weakened the search, or an empty text. Any other gap is a warning."""
     if limits.hunt:
         return "sampled by a hunt"
+    if verdict.assurance is Assurance.SAMPLED and verdict.seed is None:  # walks have a seed
+        return "sampled with the random values of the module"
     is_bounded = verdict.depth_bound is not None or any(each.assurance is Assurance.BOUNDED for each in unchecked)
     depth = limits.depth if verdict.depth_bound is None else verdict.depth_bound
     return f"bounded to depth {depth}" if is_bounded and limits.assurance != "bounded" else ""
