@@ -126,8 +126,6 @@ class Proposal:
             yield f"# expect-violated = {_toml(expected)}"
         elif _FAULTY.search(path.stem) and names:
             yield f"# expect-violated = {_toml(names)}  # keep those that it must violate"
-        if config.postcondition:
-            yield f"# without = {_toml([each.text for each in config.postcondition])}  # not supported"
 
     def _relative(self, path: str | Path) -> str:
         return Path(os.path.relpath(path, self._directory)).as_posix()

@@ -135,6 +135,13 @@ def test_a_module_that_ends_its_search_gets_a_bounded_verdict(section, register,
     assert statuses(verdict)["Post"] is Status.HOLDS and quorate("tlc Main")[0] == 0
 
 
+@pytest.mark.parametrize("register", ["TRUE", "TLCSet(1, x)"])
+def test_a_postcondition_is_open_if_tlc_may_exit_at_a_smaller_depth(register):
+    text = f'{COUNTER}Next == {register} /\\ TLCSet("exit", x = 1) /\\ x \\in {{0, 2}} /\\ x\' \\in {{x + 1, x + 2}}\n'
+    text += 'Post == TLCGet("diameter") = 3\n-- POSTCONDITION Post'
+    assert statuses(verdict_of(text)) == {"Post": Status.UNKNOWN}
+
+
 def test_a_name_that_two_bases_define_matters_only_if_the_module_uses_it(quorate):
     text = "EXTENDS SequencesExt, First, Second\nVARIABLE x\nInit == x = Both(1, 2)\nNext == x' = {}\n"
     text += "++ First\nRemove(a, b) == a\nBoth(a, b) == Remove(a, b)\n++ Second\nBoth(a) == a"
@@ -184,6 +191,20 @@ def test_nothing_holds_for_random_values(steps, quorate):
     assert verdict.assurance is Assurance.SAMPLED and statuses(verdict) == {"Low": Status.UNKNOWN}
     code, output = quorate("tlc -seed 7 Main")
     assert code == 0 and "only a sample" in output and "-seed 7" in output
+
+
+@pytest.mark.parametrize("form", ["LET old == TLCGet(1) IN {}", "LET Test(old) == {} IN Test(TLCGet(1) + 0)"])
+def test_a_name_for_a_register_is_refused_after_that_has_changed(form):
+    text = "TLCSet(1, 0) /\\ " + form.format("old = 0 /\\ TLCSet({}) /\\ old = 0")
+    assert value_of(text.format("2, 5")) is True and value_of(text.format("1, 0")) is True
+    with pytest.raises(Unsupported, match="has changed its register"):
+        value_of(text.format("1, 5"))
+
+
+def test_ci_accepts_random_values_only_as_a_sample(quorate):
+    code, output = quorate("ci --jobs 1", f"{COUNTER}Next == x' = RandomElement(1..3)\nLow == x < 4\n-- INVARIANT Low")
+    assert code != 0 and "sampled with the random values" in " ".join(output.split()) and "smaller" not in output
+    assert quorate("ci --jobs 1 --assurance sampled")[0] == 0
 
 
 @pytest.mark.parametrize("start", ["Init == x = RandomElement(1..999)", "C == RandomElement(1..999)\nInit == x = C"])
@@ -308,13 +329,32 @@ def test_a_module_reads_only_files_of_its_project(name, monkeypatch):
 @pytest.mark.every_commit
 def test_a_module_reads_only_allowed_variables(quorate, monkeypatch):
     monkeypatch.setenv("DEPLOY_KEY", "hunter2")
-    assert value_of('"DEPLOY" \\o "_KEY" \\in DOMAIN IOEnv') is False
-    for use in ("ASSUME PrintT(IOEnv.DEPLOY_KEY)\nNext == Step", 'Next == x\' = IOEnv["DEPLOY_KEY"]'):
+    for use in ("ASSUME IOEnv.DEPLOY_KEY # <<>>\nNext == Step", 'Next == x\' = IOEnv["DEPLOY_KEY"]'):
         code, output = quorate("check Main.tla", COUNTER + use)
         assert code == 2 and "QUORATE_ALLOW=DEPLOY_KEY" in output and "hunter2" not in output
     assert value_of("IOEnv.DEPLOY_KEY", replaces_tlc=True) == "hunter2"
     monkeypatch.setenv("QUORATE_ALLOW", "DEPLOY_KEY")
-    assert value_of("IOEnv") == {"DEPLOY_KEY": "hunter2"}
+    assert value_of('IF "DEPLOY_KEY" \\in DOMAIN IOEnv THEN IOEnv["DEPLOY_KEY"] ELSE ""') == "hunter2"
+
+
+@pytest.mark.parametrize(
+    "use", ['"MAX" \\o "N" \\in DOMAIN IOEnv', 'IOEnv["MAX" \\o "N"]', "DOMAIN IOEnv", "LET e == IOEnv IN e.MAXN"]
+)
+def test_a_hidden_variable_is_never_silently_absent(use, monkeypatch):
+    monkeypatch.setenv("MAXN", "9")
+    with pytest.raises(Forbidden, match="compute the name"):
+        value_of(use)
+    assert value_of(use, replaces_tlc=True)
+
+
+@pytest.mark.parametrize("value", ["IOEnv.DEPLOY_KEY", "IOEnv", 'JsonDeserialize("../outside.json")'])
+def test_a_forbidden_value_is_not_printed(value, quorate, monkeypatch):
+    monkeypatch.setenv("DEPLOY_KEY", "hunter2")
+    Path("../outside.json").write_text('"hunter2"')
+    code, output = quorate(
+        "check Main.tla", f"{COUNTER}Next == Step /\\ PrintT(<<x, {value}>>)\nLow == x < 4\n-- INVARIANT Low"
+    )
+    assert code == 0 and "is not printed" in output and "hunter2" not in output
 
 
 @pytest.mark.every_commit
@@ -327,6 +367,8 @@ def test_only_the_stand_in_for_tlc_writes_and_only_json_in_the_project():
             value_of(f'JsonSerialize("{name}", <<1>>)', replaces_tlc=True)
     assert sorted(os.listdir()) == ["Main.cfg", "Main.tla", "link.json"] and os.listdir("..") == ["project"]
     assert value_of('ndJsonSerialize("new/out.ndjson", <<[a |-> {1}], "b">>)', replaces_tlc=True)
+    assert value_of('JsonSerialize("../other/../project/out.json", <<1>>)', replaces_tlc=True)
+    assert os.listdir("..") == ["project"]
     assert Path("new/out.ndjson").read_text() == '{"a":[1]}\n"b"\n'
 
 

@@ -86,6 +86,21 @@ class Effects:
         except (Undefined, Forbidden):
             return g.node(Code.UNDEFINED)
 
+    def find_forbidden(self, call: Expr) -> Forbidden | None:
+        """Return the error for a call that reads what the module may not."""
+        try:
+            if call.data.effect is Effect.ENVIRONMENT:
+                _ = self._host.environment
+            elif call.data.effect in _READS and not call.args[0].facts.free:
+                name = self._constants.value(Closure(call.args[0], {}))
+                if isinstance(name, str):
+                    self._host.read_file(call.data.effect, name)
+        except Forbidden as error:
+            return error
+        except Undefined:
+            pass  # it counts only if the search needs the value
+        return None
+
     def drawn_value(self, definition: Definition) -> Value | None:
         """Return the value of a random constant of the root module. Like TLC, the reference draws it only once."""
         if not self._host.may_draw or self._model.root.find(definition.name) is not definition:
@@ -106,7 +121,7 @@ def refuse_uses(uses: Sequence[Use], where: str, hint: str) -> None:
         raise Unsupported(f"this `{use.effect.value}` is not supported {where}", use.span, hint)
 
 
-def find_unprintable(shown: Sequence[Expr | Definition]) -> Refusal | None:
+def find_unprintable(shown: Sequence[Expr | Definition], effects: Effects | None) -> Refusal | None:
     """Return the error for a part of a printed value that a search lacks. The level would change the search."""
     for part in _unsupported_parts(shown):
         if not isinstance(part.data, UntranslatedEffect):
@@ -114,6 +129,8 @@ def find_unprintable(shown: Sequence[Expr | Definition]) -> Refusal | None:
         key = part.args[0].data if part.data.effect is Effect.GET else None
         if isinstance(key, str) and key not in ("config", _OF_REGISTERS):
             return unknown_statistic(f'TLCGet("{key}")', part.span)
+        if effects and (error := effects.find_forbidden(part)):
+            return error
     return None
 
 

@@ -75,8 +75,8 @@ class OrderedSearch:
         reach = up_to_error(extent(answer, replace(self._options, depth=None)), results)
         verdict = with_view(with_reach(verdict, results, reach, self._census(answer)), self._system)
         verdict = replace(verdict, notes=(*verdict.notes, _NOTE))
-        if self._visits and (end is End.COMPLETE or has_exited):
-            post.evaluate(verdict.census, self._find_deepest_run, is_complete=not has_exited)
+        if self._visits and (has_exited or (end is End.COMPLETE and not self._host.has_exited)):
+            post.evaluate(verdict.census, self._find_deepest_run, may_exit=has_exited)
         return concluded(replace(with_exit(verdict) if has_exited else verdict, engine=ENGINE))
 
     def _search(self, progress: OnProgress, *, has_deadlock: bool) -> End:

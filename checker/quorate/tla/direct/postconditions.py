@@ -18,6 +18,7 @@ from quorate.verdict import Census, PropertyResult, Status, Trace
 
 KIND = "postcondition"
 _NOT_CHECKED = "not checked: it needs a search of all states"
+_AFTER_EXIT = 'not checked: TLC may stop in another state; remove `TLCSet("exit", …)` to search all states'
 _MOST_CHARACTERS = 400
 _WORK_OF_EXPLANATION = 5_000_000
 
@@ -46,12 +47,18 @@ class Postconditions:
         span = formula.expr.data.span if isinstance(formula.expr.data, Definition) else None
         return PropertyResult(word.text, KIND, Status.UNKNOWN, place(span or word.span), message=_NOT_CHECKED)
 
-    def evaluate(self, census: Census, find_deepest: Callable[[], DeepestRun], *, is_complete: bool) -> None:
-        """Decide them after a search. If that is not complete, the module has ended it."""
+    def evaluate(self, census: Census, find_deepest: Callable[[], DeepestRun], *, may_exit: bool = False) -> None:
+        """Decide them after a search of all states, or one that the module has ended, if it `may_exit`.
+
+        TLC then stops after the steps from one state, but this search after those from all states of its depth.
+        """
+        if census.frontier and census.states - census.frontier != census.depth:
+            self.results = [replace(result, message=_AFTER_EXIT) for result in self.results]
+            return
         statistics = Function(diameter=census.depth + 1, worker=0)  # only those that are known to have TLC's value
-        if is_complete:
+        if not may_exit:
             statistics["queue"] = 0
-        if is_complete and not self._model.config.symmetry:
+        if not census.frontier and not self._model.config.symmetry:
             statistics["distinct"] = census.states
         self._host.statistics = statistics
         results = [*map(self._evaluate, self.results)]

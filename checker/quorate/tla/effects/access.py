@@ -12,6 +12,16 @@ from quorate.tla.request import Request
 ALLOW = "QUORATE_ALLOW"
 """The variable that lists further variables and directories. Unlike the settings, it is not part of a repository."""
 _JSON_SUFFIXES = (".json", ".ndjson", ".jsonl")
+_USE_OF_ENVIRONMENT = re.compile(
+    r"""
+      \bIOEnv \s* (?: \. \s* (\w+) | \[ \s* "([^"\\]+)" \s* \] | ==(?!=) | <- )
+    | (?: \b(?:IF|THEN|ELSE|CASE|IN|ASSUME) | /\\ | \\/ | == | => | -> | \[\] | << | [(,:~∧\u2228¬≜] )  # weak operators
+      \s* "([^"\\]+)" \s* (?: \\in | \\notin | [∈∉] ) \s* DOMAIN (?: \s+ IOEnv\b (?!\s*[.\[]) | \s* \( IOEnv \) )
+    | (?P<other> \bIOEnv\b )
+    """,
+    re.VERBOSE,
+)
+"""Each `IOEnv`. It depends only on the variable that it spells out, or it is being defined, or it is an `other` use."""
 
 
 class Access:
@@ -26,12 +36,16 @@ class Access:
     def read_environment(self) -> dict[str, str]:
         """Return the variables that the module sees.
 
-        Raises Forbidden if it names another one that is set, because it would silently take its default.
+        Raises Forbidden if it could ask for another one that is set, because it would silently take its default.
         """
         if self._is_tlc:
             return dict(os.environ)
-        named = {field or text for field, text in re.findall(r'(?<!\.)\.\s*(\w+)|"(\w+)(?=")', self._code)}
-        visible = {name: text for name, text in os.environ.items() if name in named or name in self._variables}
+        uses = [*_USE_OF_ENVIRONMENT.finditer(self._code)]
+        if any(use["other"] for use in uses):
+            message = "only `quorate tlc` lets a module use all of `IOEnv`, or compute the name of a variable"
+            raise Forbidden(message, None, 'write each use as `IOEnv.NAME` or `("NAME" \\in DOMAIN IOEnv)`')
+        named = {name for use in uses for name in use.groups()}
+        visible = {name: text for name, text in os.environ.items() if name in named}
         for name in sorted(visible.keys() - self._variables):
             if not self._names_own_file(visible[name]):
                 message = f"a module may not read the environment variable `{name}`, which names no file of the project"
@@ -49,13 +63,13 @@ class Access:
         return path
 
     def find_output(self, name: str) -> Path:
-        """Return the path of a file to write. Raises Unsupported and Forbidden."""
+        """Return the real path of a file to write. Raises Unsupported and Forbidden."""
         if not self._is_tlc:
             raise Unsupported(f"only `quorate tlc` lets a module write `{name}`", None, "use that command")
         if not self._is_in_project(Path(name)) or not os.path.realpath(name).endswith(_JSON_SUFFIXES):
             hint = f"write a `.json` or `.ndjson` file in the project, or allow its directory with `{ALLOW}=DIR/`"
             raise Forbidden(f"a module may not write `{name}`", None, hint)
-        return Path(name)
+        return Path(os.path.realpath(name))
 
     def _locate(self, name: str) -> Path:
         """TLC looks only in the working directory. Other commands can run anywhere, so they also look at the module."""

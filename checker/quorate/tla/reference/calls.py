@@ -8,7 +8,7 @@ from typing import Any, TypeAlias
 
 from quorate.tla.effects.operators import EFFECTS, RANDOM
 from quorate.tla.effects.printing import describe_unprinted, format_line
-from quorate.tla.errors import EarlyRead, Refusal, TooLarge, Unsupported
+from quorate.tla.errors import EarlyRead, Forbidden, Refusal, TooLarge, Unsupported
 from quorate.tla.reference.machine import AFTER, NOW, Cell, Machine, Rule, placed, taking, unsupported
 from quorate.tla.reference.scopes import Mapped, is_from_library
 from quorate.tla.reference.terms import Code, Frame, Term
@@ -146,11 +146,12 @@ def _definition(m: Machine, t: Term, loose: bool) -> Code:
         return unsupported(m, t, loose)
     if loose and not t.parts and m.host and m.host.may_draw and _draws(m, m.body(target, 0), set()):
         loose = False  # listing the value later would draw it again
+    is_local = target.scope.depth > 1 or isinstance(target, Mapped)
 
     def cached(frame: Frame) -> Any:
         frame = home(frame)
         if (cell := frame[-1].get(target)) is None:
-            cell = frame[-1][target] = Cell(m.body(target, 0), frame)
+            cell = frame[-1][target] = Cell(m.body(target, 0), frame, is_local)
         return cell.get(m, loose)
 
     code = _call(m, t, loose) if t.parts else cached
@@ -178,7 +179,7 @@ def _printed(m: Machine, t: Term, code: Code, frame: Frame) -> Any:
     """Return the value of `Print` or `PrintT`. Like TLC, the first also prints its result."""
     try:
         shown = m.code(t.parts[0])(frame)
-    except (Unsupported, TooLarge) as error:
+    except (Unsupported, Forbidden, TooLarge) as error:
         shown = describe_unprinted(error.message)
     result = code(frame)
     if m.host and m.host.printer:
@@ -240,7 +241,7 @@ def primed(m: Machine, code: Code, frame: Frame) -> Any:
     try:
         return code(frame)
     finally:
-        m.now, m.after, m.reads = now, after, reads | (AFTER if m.reads else 0)
+        m.now, m.after, m.reads = now, after, reads | (AFTER if m.reads > 0 else m.reads)
 
 
 def _prime(m: Machine, t: Term, loose: bool) -> Code:

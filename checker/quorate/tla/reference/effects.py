@@ -14,7 +14,7 @@ from quorate.tla.errors import Refusal, Undefined
 from quorate.tla.reference.machine import NOW, VOLATILE, Machine, Rule, placed, taking, unsupported
 from quorate.tla.reference.terms import Code, Frame, Term
 from quorate.tla.reference.unlisted import UnlistedSet, check_size, listed, mismatch
-from quorate.tla.values import LEVEL, Function, Value, function
+from quorate.tla.values import LEVEL, Function, Value, function, is_same
 
 
 def _with_host(compute: Callable[..., Any], *, is_lazy: bool = False) -> Rule:
@@ -84,6 +84,10 @@ def _get_rule(m: Machine, t: Term, loose: bool) -> Code:
 def _get(m: Machine, host: Host, key: Value) -> Value:
     if key != "config":
         m.reads |= VOLATILE
+    if key == "all":
+        m.reads = -1  # the bits of all registers
+    elif type(key) is int:
+        m.use_register(key)
     return host.get(key)
 
 
@@ -94,6 +98,8 @@ def _set_rule(m: Machine, t: Term, loose: bool) -> Code:
 
 def _set(m: Machine, host: Host, key: Value, value: Value) -> bool:
     m.reads |= VOLATILE
+    if type(key) is int:
+        m.use_register(key, is_changed=key not in host.registers or not is_same(host.registers[key], value))
     host.set(key, value)
     return True
 
