@@ -342,7 +342,7 @@ def _composition(m: Machine, t: Term) -> Step:
 
 
 def _is_possible(m: Machine, action: Step, frame: Frame, known: State, enabling: Context | None) -> bool:
-    saved = m.after, m.is_initial, m.enabling, m.reads | NOW
+    saved, reads = (m.after, m.is_initial, m.enabling), m.reads | NOW
     m.is_initial, m.enabling = False, enabling
     try:
         return next(iter(action(frame, known)), None) is not None
@@ -351,7 +351,8 @@ def _is_possible(m: Machine, action: Step, frame: Frame, known: State, enabling:
     except Undefined as error:  # TLC stops at the first step, in its own order
         raise PerhapsUndefined.of(error) from None
     finally:
-        m.after, m.is_initial, m.enabling, m.reads = saved
+        m.after, m.is_initial, m.enabling = saved
+        m.reads = reads | min(m.reads, 0)  # a use of a register counts outside too
 
 
 def _enabled(m: Machine, t: Term, loose: bool) -> Code:
