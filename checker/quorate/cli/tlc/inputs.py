@@ -24,9 +24,10 @@ def load_model(arguments: TlcArguments) -> ModuleInstance:
     home = os.path.dirname(path)
     # TLC looks in the working directory first, unless the path of the module is absolute.
     first = home if os.path.isabs(path) else ""
-    libraries = [os.curdir] if home and not first else []
-    libraries += [*arguments.libraries, *filter(os.path.isdir, arguments.class_path)]
-    config = _find_configuration(arguments.config, [first, home, *libraries, ""]) if arguments.config else None
+    # After a relative path with a directory, it uses that directory in place of `-DTLA-Library`.
+    given = [os.curdir] if home and not first else arguments.libraries
+    libraries = [*filter(os.path.isdir, [*given, *arguments.class_path])]
+    config = _find_configuration(arguments.config, [first, home, *libraries]) if arguments.config else None
     if config is None and is_own_configuration(Path(path)):
         message = f"there is no configuration `{Path(path).with_suffix('.cfg')}`"
         raise BadConfiguration(message, None, f"add `-config {Path(path).name}` to use the one in the module's file")
@@ -51,7 +52,10 @@ def _find_configuration(name: str, directories: list[str]) -> str:
     for path in (os.path.join(directory, name) for directory in directories):
         if os.path.exists(path):
             return path
-    raise BadConfiguration(f"there is no configuration `{name}`", None, "check the path after `-config`")
+    hint = (
+        "write its absolute path, as the module has one" if os.path.exists(name) else "check the path after `-config`"
+    )
+    raise BadConfiguration(f"there is no configuration `{name}` where TLC looks", None, hint)
 
 
 def _refuse_hidden_modules(model: ModuleInstance) -> None:
