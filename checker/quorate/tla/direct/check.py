@@ -25,7 +25,7 @@ from quorate.tla.direct.replay import DEADLOCK_RESULT, open_result
 from quorate.tla.direct.runtime import Kernel, NoValue, Remark, Remarks, opened
 from quorate.tla.direct.searches import Searches
 from quorate.tla.direct.stepping import Stepper
-from quorate.tla.direct.system import System
+from quorate.tla.direct.system import Occasion, System
 from quorate.tla.direct.verdicts import as_random_sample, concluded
 from quorate.tla.errors import Unsupported
 from quorate.tla.loading import Doubt, LoadedModule, deep_calls
@@ -71,6 +71,11 @@ class DirectCheck:
         """They are complete after a verdict."""
         ties, clashes = (self._remarks.places[each] for each in (Remark.AMBIGUOUS, Remark.CLASH))
         return *self.module.warnings(), *Doubt.TIE.at(ties), *Doubt.CLASH.at(clashes)
+
+    @property
+    def initial_predicates(self) -> set[str]:
+        claims = self._system.safety if self._system else ()
+        return {each.name for each in claims if each.occasion is Occasion.INITIALLY}
 
     def open_results(self, options: Options, *, liveness: bool = True) -> list[PropertyResult]:
         """The properties on the agenda, all undecided."""
