@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from random import Random
 
 from quorate.search.answer import Answer, End
@@ -77,7 +77,7 @@ class Simulation:
                 if step := self._test_steps(run, steps):
                     self._take(step, run)
                     return
-            moves = (each for each in chance.sample(steps, len(steps)) if each.values != run[-1])
+            moves = (each for each in _shuffle_by_action(steps, chance) if each.values != run[-1])
             if (step := next((x for x in moves if not stepper.cutting_constraint(run[-1], x.values)), None)) is None:
                 return
             self._take(step, run)
@@ -119,3 +119,12 @@ class Simulation:
         self._options.budget.check()
         if self._progress is not None:
             self._progress(WalkProgress(len(self._seen), sum(self._taken), depth, 0, self._clock.seconds))
+
+
+def _shuffle_by_action(steps: Sequence[Successor], chance: Random) -> Iterator[Successor]:
+    """Yield the steps of one random action after another, so that one with many steps does not crowd out the rest."""
+    by_action: dict[int, list[Successor]] = {}
+    for step in steps:
+        by_action.setdefault(step.label, []).append(step)
+    for own in chance.sample([*by_action.values()], len(by_action)):
+        yield from chance.sample(own, len(own))
