@@ -16,6 +16,7 @@ import pytest
 from quorate.cli import run
 from quorate.cli.tlc.arguments import parse_arguments
 from quorate.report.formats.tlc import tlc_result
+from quorate.source import Diagnostic, SpecError
 from quorate.verdict import Assurance, PropertyResult, Status, Verdict
 from quorate.verdict.agenda import NO_DEADLOCK
 
@@ -82,6 +83,7 @@ def tlc(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureF
         ("SPECIFICATION Spec INVARIANT Started", 12, "Error: Invariant Started is violated by the initial state:"),
         ("SPECIFICATION Spec PROPERTY StaysLow", 13, "Error: Action property StaysLow is violated."),
         ("SPECIFICATION Spec PROPERTY Returns", 13, "Error: Temporal property Returns was violated."),
+        ("SPECIFICATION Spec PROPERTY Started", 13, "Error: Property Started is violated by the initial state:"),
         ("INIT Init NEXT Stumble", 14, "Error: The first argument of Assert evaluated to FALSE"),
         ("INIT Init NEXT Slip", 75, "Error: "),
         ("SPECIFICATION Spec INVARIANT Absent", 151, "`Absent` is not defined"),
@@ -162,7 +164,7 @@ def test_a_script_can_keep_all_that_follows_java(tlc: Tlc, words: str) -> None:
     [
         ("-dfid 3 Stairs", "`-dfid`"),
         ("-deadlok Stairs", "did you mean `-deadlock`"),
-        ("-Dtlc2.overrides.TLCOverrides=Mine Stairs", "`-Dtlc2.overrides.TLCOverrides`"),
+        ("-Dtlc2.overrides.TLCOverrides=Mine Stairs", "`-Dtlc2.overrides.TLCOverrides=Mine`"),
         ("-simulate num=1,file=runs Stairs", "`-simulate file=runs`"),
         ("-dump dot,snapshot graph Stairs", "`-dump dot,snapshot`"),
         ("-dumpTrace tlc run Stairs", "`-dumpTrace tlc`"),
@@ -175,6 +177,7 @@ def test_a_script_can_keep_all_that_follows_java(tlc: Tlc, words: str) -> None:
         ("-dumpTrace json '' Stairs", "`-dumpTrace` is empty"),
         ("-dump dot '' Stairs", "`-dump` is empty"),
         ("'' Stairs", "an argument is empty"),
+        ("-inv 'step = \udcff' Stairs", "not UTF-8"),
         ("Stairs Other", "one module"),
         ("-deadlock", "the module is missing"),
     ],
@@ -266,6 +269,57 @@ def test_a_walk_tests_all_initial_states_and_each_generated_step(tlc: Tlc, confi
     assert found == code, output
 
 
+@pytest.mark.compiler
+def test_a_walk_picks_an_action_before_a_successor(tlc: Tlc) -> None:
+    add_to_module("Noise == step' \\in 1000 * (step \\div 1000) .. 1000 * (step \\div 1000) + 300\n"
+                  "Leap == step' = step + 1000\nEither == Noise \\/ Leap\nNear == step < 5000")  # fmt: skip
+    assert tlc("-simulate num=1 -depth 40 -seed 1 Stairs", "INIT Init NEXT Either INVARIANT Near")[0] == 12
+
+
+def test_a_walk_needs_a_behaviour_and_an_invariant_is_in_tla(tlc: Tlc) -> None:
+    assert tlc("-simulate num=1 Stairs", "")[0] == 151
+    assert tlc("-inv 'step < 9 and true' Stairs")[0] == 150
+
+
+def test_files_are_not_found_where_tlc_does_not_look(tlc: Tlc) -> None:
+    for name, text in (("models/Tall", "EXTENDS Stairs, Rail"), ("lib/Rail", "ASSUME FALSE")):
+        Path(name).parent.mkdir()
+        Path(f"{name}.tla").write_text(f"---- MODULE {Path(name).name} ----\n{text}\n====\n")
+    libraries, tall = f"-DTLA-Library={'x' * 300}:lib", Path("models/Tall").absolute()
+    assert tlc(f"{libraries} -config Stairs models/Tall")[0] == 150
+    assert tlc(f"{libraries} -config Stairs {tall}")[0] == 151
+    assert tlc(f"{libraries}:. -config Stairs {tall}")[0] == 10
+
+
+@pytest.mark.compiler
+def test_a_depth_first_queue_with_a_view_needs_a_postcondition(tlc: Tlc) -> None:
+    add_to_module("Accepted == TRUE")
+    words, config = "-nowarning -Dtlc2.tool.queue.IStateQueue=StateDeque Stairs", "SPECIFICATION Spec VIEW Parity"
+    code, output = tlc(words, config)
+    assert code == 255 and "Q0712" in output
+    code, output = tlc(words, f"{config} POSTCONDITION Accepted")
+    assert code == 0 and "breadth-first, assuming that `VIEW Parity` hides nothing" in output
+
+
+@pytest.mark.parametrize(
+    ("warning", "codes"),
+    [("Q1108", [255, 255]), ("Q1109", [12, 13]), ("Q1110", [255, 255]), ("Q1111", [12, 255]), ("Q1113", [255, 255])],
+)
+def test_a_violation_keeps_its_code_only_if_it_is_real_despite_a_doubt(warning: str, codes: list[int]) -> None:
+    failures = [PropertyResult("P", kind, Status.VIOLATED) for kind in ("invariant", "liveness")]
+    verdicts = [Verdict("M", "model", "native", Assurance.EXHAUSTIVE, (each,)) for each in failures]
+    assert [tlc_result(each, [Diagnostic(warning, "")]).code for each in verdicts] == codes
+
+
+@pytest.mark.parametrize(
+    "word", ["-XX:VMOptionsFile=1", "-XX:Flags=f", "-Duser.dir=d", "-javaagent:a", "-Dtlc2.tool.queue.IStateQueue=Own"]
+)
+def test_an_option_of_java_is_refused_in_both_places(word: str) -> None:
+    for words, environment in (([word, "M"], {}), (["M"], {"JAVA_TOOL_OPTIONS": word})):
+        with pytest.raises(SpecError, match="does not support"):
+            parse_arguments(words, environment)
+
+
 def test_the_variables_of_java_apply_in_its_order() -> None:
     environment = {"CLASSPATH": "one:two", "JAVA_TOOL_OPTIONS": "-Dhttp.agent=any '-DTLA-Library=my lib'"}
     found = parse_arguments(["M"], environment)
@@ -345,7 +399,8 @@ def test_a_dump_follows_the_verdict_and_keeps_the_code_of_a_violation(tlc: Tlc) 
     Path("graph.dot").mkdir()
     code, output = tlc("-dump dot graph Stairs", "SPECIFICATION Spec INVARIANT Low")
     assert code == 12 and output.index("Low is violated") < output.index("A dump is not written")
-    assert tlc("-dump dot graph Stairs")[0] == 255
+    code, output = tlc("-dump dot graph Stairs")
+    assert code == 255 and "No error" not in output
     assert tlc("-dump dot empty Stairs", "")[0] == 0 and "digraph" in Path("empty.dot").read_text()
 
 

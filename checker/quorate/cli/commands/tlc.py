@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 
 import click
 
-from quorate.cli.errors import exceeded
+from quorate.cli.errors import exceeded, usage
 from quorate.cli.output.console import Console
 from quorate.cli.output.prints import show_prints
 from quorate.cli.output.progress import SearchProgress
@@ -82,7 +82,7 @@ def command(words: tuple[str, ...]) -> int:
 
 
 def _check_and_dump(arguments: TlcArguments, console: Console) -> TlcExit:
-    """Print the verdict, and then write the dumps. Raises SpecError or Stopped if there is no verdict."""
+    """Print the verdict, and write the dumps. Raises SpecError or Stopped if there is no verdict."""
     from quorate.cli.tlc.dumps import write_dumps
     from quorate.cli.tlc.inputs import load_model
 
@@ -90,6 +90,7 @@ def _check_and_dump(arguments: TlcArguments, console: Console) -> TlcExit:
         model = load_model(arguments)
     if mistakes := select_sany_errors(warnings := model.warnings):
         return _print_error(tlc.BAD_MODULE, mistakes, console)
+    _refuse_unfit_options(arguments, model)
     doubts = select_doubts(warnings)  # these are printed after the search, which can add or resolve some
     console.diagnose(each for each in warnings if each not in doubts)
     kept: list[KeptStates] = []
@@ -103,15 +104,31 @@ def _check_and_dump(arguments: TlcArguments, console: Console) -> TlcExit:
         with SearchProgress(console, model.name) as progress, ResourceGuard(arguments.limit_seconds):
             verdict = _search(model, arguments, budget, progress, keep if arguments.states_file else None)
         Console().diagnose(doubts := select_doubts(model.warnings))
-        code = _print_verdict(verdict, doubts, arguments, model.request.seed, console)
+        result = tlc.tlc_result(verdict, doubts, model.initial_predicates)
+        if result.code is not TlcExit.SUCCESS:  # a success is announced only after the dumps
+            _print_verdict(verdict, result, doubts, arguments, model.request.seed, console)
         if verdict.cut != "interrupted":
             try:
                 with SearchProgress(console, f"dump of {model.name}") as progress:
                     write_dumps(arguments, model, verdict, kept, budget, progress)
             except (SpecError, Stopped) as error:
-                failure = tlc_error(code or TlcExit.OTHER, "A dump is not written.")
+                failure = tlc_error(result.code or TlcExit.OTHER, "A dump is not written.")
                 return _print_error(failure, _diagnostics_of(error), console)
-    return code
+    if result.code is TlcExit.SUCCESS:
+        _print_verdict(verdict, result, doubts, arguments, model.request.seed, console)
+    return result.code
+
+
+def _refuse_unfit_options(arguments: TlcArguments, model: ModuleInstance) -> None:
+    """Raise SpecError if an option cannot do for this configuration what it does in TLC."""
+    config = model.module.model.config
+    if arguments.simulates:
+        if not model.module.has_behaviour:
+            hint = "add `SPECIFICATION`, or `INIT` and `NEXT`"
+            raise errors.BadConfiguration("`-simulate` needs a behaviour, and the configuration has none", None, hint)
+    elif arguments.asks_depth_first and config.view and not config.postcondition:
+        message = f"`StateDeque` can change which states `VIEW {config.view.text}` hides, and is not supported with it"
+        raise usage("Q0712", message, "delete the option to search breadth-first, or delete the view")
 
 
 def _search(
@@ -152,20 +169,26 @@ def _diagnostics_of(error: SpecError | Stopped) -> Sequence[Diagnostic]:
 
 
 def _print_verdict(
-    verdict: Verdict, doubts: Sequence[Diagnostic], arguments: TlcArguments, seed: int, console: Console
-) -> TlcExit:
-    """Print TLC's lines around the report, and return the exit code."""
+    verdict: Verdict,
+    result: TlcResult,
+    doubts: Sequence[Diagnostic],
+    arguments: TlcArguments,
+    seed: int,
+    console: Console,
+) -> None:
+    """Print TLC's lines around the report."""
     from quorate.report.text.verdicts import report
 
-    result = tlc.tlc_result(verdict, doubts)
     # Scripts search for words such as "deadlock", which the table of a success also has.
     is_brief = result.code is TlcExit.SUCCESS and not arguments.shows_coverage
     if doubts and not verdict.failures:  # the report could say `holds`
         text = "unknown: TLC may get another result"
     else:
         text = _describe_success(verdict, seed, console) if is_brief else report(verdict, console.style)
+    if arguments.asks_depth_first and not arguments.simulates:
+        assumption = f", {verdict.assumption}" if verdict.assumes_view else ""
+        text += f"\nnote: `StateDeque` has no effect: the search was breadth-first{assumption}"
     console.out("\n".join([*result.lines, "", text, "", *tlc.statistics_lines(verdict)]))
-    return result.code
 
 
 def _describe_success(verdict: Verdict, seed: int, console: Console) -> str:

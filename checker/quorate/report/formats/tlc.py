@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from datetime import datetime
 from enum import IntEnum
 
@@ -13,6 +13,7 @@ from quorate.verdict.check import FAILED_ASSERTION
 
 _SUCCESS = "Model checking completed. No error has been found."
 _NO_VALUE_CODE = "Q1105"
+_UNCHECKED_ASSUMPTION, _WEAKER_FAIRNESS = "Q1109", "Q1111"
 _RUN_FOLLOWS = "Error: The behavior up to this point is:"
 
 
@@ -42,13 +43,15 @@ def tlc_error(code: TlcExit, *sentences: str) -> TlcResult:
     return TlcResult(code, tuple(f"Error: {sentence}" for sentence in sentences))
 
 
-def tlc_result(verdict: Verdict, doubts: Sequence[Diagnostic] = ()) -> TlcResult:
+def tlc_result(verdict: Verdict, doubts: Sequence[Diagnostic] = (), predicates: Collection[str] = ()) -> TlcResult:
     """Return the lines for each violation with the code of the first, or else a success, or else an error.
 
-    `doubts` are warnings that TLC's result may differ. With one of them, there is no success.
+    `doubts` are warnings that TLC's result may differ. With one of them, there is no success, and a violation counts
+    only if it is real in any case. `predicates` names the results that are about only the initial states.
     """
-    if failures := [*map(_describe_failure, verdict.failures)]:
-        has_steps = any(each.trace and each.trace.steps for each in verdict.failures)
+    if real := [each for each in verdict.failures if all(_is_real_despite(each, doubt) for doubt in doubts)]:
+        failures = [_describe_failure(each, predicates) for each in real]
+        has_steps = any(each.trace and each.trace.steps for each in real)
         lines = [line for failure in failures for line in failure.lines]
         return TlcResult(failures[0].code, (*lines, _RUN_FOLLOWS) if has_steps else (*lines,))
     if doubts:
@@ -63,6 +66,11 @@ def tlc_result(verdict: Verdict, doubts: Sequence[Diagnostic] = ()) -> TlcResult
     if skipped := [each.name for each in verdict.properties if each.kind in ("liveness", "postcondition")]:
         return tlc_error(TlcExit.OTHER, f"The result is unknown: `-simulate` does not check {', '.join(skipped)}.")
     return TlcResult(TlcExit.SUCCESS, ())
+
+
+def _is_real_despite(failure: PropertyResult, doubt: Diagnostic) -> bool:
+    """Whether the run is also a violation for TLC, whichever way the doubt is resolved."""
+    return doubt.code == _UNCHECKED_ASSUMPTION or (doubt.code == _WEAKER_FAIRNESS and failure.kind != "liveness")
 
 
 def is_simulation(verdict: Verdict) -> bool:
@@ -89,10 +97,12 @@ def _is_complete_search(verdict: Verdict) -> bool:
     )
 
 
-def _describe_failure(result: PropertyResult) -> TlcResult:
+def _describe_failure(result: PropertyResult, predicates: Collection[str]) -> TlcResult:
     match result.kind:
         case "deadlock":
             return tlc_error(TlcExit.DEADLOCK, "Deadlock reached.")
+        case "invariant" if result.name in predicates:
+            return tlc_error(TlcExit.PROPERTY, f"Property {result.name} is violated by the initial state:")
         case "invariant" if result.trace and not result.trace.steps:
             return tlc_error(TlcExit.INVARIANT, f"Invariant {result.name} is violated by the initial state:")
         case "invariant":
