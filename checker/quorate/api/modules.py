@@ -34,7 +34,7 @@ class Module(Spec):
 
     def __init__(self, loaded: Sequence[ModuleInstance], warnings: Sequence[Diagnostic]) -> None:
         vars(self).update(name=loaded[0].name, _loaded=loaded, _warnings={}, _searched={})
-        self._note([*warnings, *(warning for each in loaded for warning in each.warnings)])
+        self._add_warnings([*warnings, *(warning for each in loaded for warning in each.warnings)])
 
     @staticmethod
     def read(path: str, configs: Sequence[str], libraries: Sequence[str], *, retranslate: bool = False) -> Module:
@@ -67,22 +67,24 @@ class Module(Spec):
 
     def with_invariants(self, *formulas: str) -> Spec:
         added = (replace(each.request, invariants=(*each.request.invariants, *formulas)) for each in self._loaded)
-        return Module([*map(_reloaded, self._loaded, added)], self.warnings)
+        return Module([*map(_reload_instance, self._loaded, added)], self.warnings)
 
     def with_lemmas(self, *formulas: str) -> Module:
         """The module whose proofs also prove and use these definitions or formulas."""
         added = (replace(each.request, lemmas=(*each.request.lemmas, *formulas)) for each in self._loaded)
-        return Module([*map(_reloaded, self._loaded, added)], self.warnings)
+        return Module([*map(_reload_instance, self._loaded, added)], self.warnings)
 
     def _prove(self, options: ProofOptions, prover: Callable[[ir.Spec, ProofOptions], Verdict]) -> Verdict:
-        return self._proof().prove_widest(options, lambda proof, own: proof.verdict(proof.prepared(own), own, prover))
+        return self._load_proof().prove_widest(
+            options, lambda proof, own: proof.verdict(proof.prepared(own), own, prover)
+        )
 
     def _repair(self, options: ProofOptions, search: Callable[[ir.Spec], ProofRepair]) -> ProofRepair:
         from quorate.check.module_repairs import repair_module
 
-        return repair_module(self._proof(), options, search)
+        return repair_module(self._load_proof(), options, search)
 
-    def _proof(self) -> ModuleProof:
+    def _load_proof(self) -> ModuleProof:
         from quorate.check.module_proofs import ModuleProof
 
         if len(self._loaded) > 1:
@@ -90,14 +92,14 @@ class Module(Spec):
             raise SpecError([Diagnostic("Q0501", message, hint=hint)])
         proof = ModuleProof(self._loaded[0].request)
         _require_unchanged(self._loaded[0], proof.sources)
-        self._note(proof.warnings)
+        self._add_warnings(proof.warnings)
         return proof
 
     def watch(self, verdict: Verdict, *expressions: str) -> Verdict:
         if verdict.engine == "prover":
             hint = "use `quorate prove --watch`, which knows the constants of each counterexample"
             raise SpecError([Diagnostic("Q1107", "to watch the verdict of a proof needs a spec", hint=hint)])
-        loaded = self._chosen(Subject(verdict.instance, None))
+        loaded = self._select_instance(Subject(verdict.instance, None))
         instance = self._searched.get((verdict.instance, verdict.sizes), loaded)
         own = dict(instance.module.model.sizes())
         for name in (name for name, text in verdict.sizes if text.isdigit() and own.get(name, text) != text):
@@ -106,7 +108,7 @@ class Module(Spec):
         return ModuleWatcher(instance.module, expressions).verdict(verdict)
 
     def _check(self, subject: Subject, options: Options, progress: OnProgress, engine: EngineName) -> Verdict:
-        return self._verdict(subject, lambda instance: instance.check(options, progress, engine=engine))
+        return self._run_search(subject, lambda instance: instance.check(options, progress, engine=engine))
 
     def _check_beyond(
         self, subject: Subject, options: Options, progress: OnProgress, engine: EngineName, seconds: float | None
@@ -117,27 +119,27 @@ class Module(Spec):
         return self._check(subject, options, progress, engine)
 
     def _hunt(self, subject: Subject, plan: Hunt, options: Options, progress: OnProgress) -> Verdict:
-        return self._verdict(subject, lambda instance: instance.hunt(plan, options, progress))
+        return self._run_search(subject, lambda instance: instance.hunt(plan, options, progress))
 
     def _simulate(self, subject: Subject, walks: Walks, options: Options) -> Verdict:
-        return self._verdict(subject, lambda instance: instance.simulate(walks, options))
+        return self._run_search(subject, lambda instance: instance.simulate(walks, options))
 
-    def _verdict(self, subject: Subject, search: Callable[[ModuleInstance], Verdict]) -> Verdict:
+    def _run_search(self, subject: Subject, search: Callable[[ModuleInstance], Verdict]) -> Verdict:
         """Each search has a module of its own, because it changes that."""
         if subject.is_steered:
             hint = "remove them, or load a spec that `quorate import` has written"
             raise SpecError([Diagnostic("Q1107", "`start` and `via` need a spec", hint=hint)])
         sizes = {name: _value_text(value) for name, value in (subject.sizes or {}).items()}
-        instance = _reloaded(chosen := self._chosen(subject), replace(chosen.request, overrides=sizes))
+        instance = _reload_instance(chosen := self._select_instance(subject), replace(chosen.request, overrides=sizes))
         verdict = search(instance)
-        self._note(instance.warnings)
+        self._add_warnings(instance.warnings)
         self._searched[verdict.instance, verdict.sizes] = instance
         return verdict
 
-    def _note(self, warnings: Sequence[Diagnostic]) -> None:
+    def _add_warnings(self, warnings: Sequence[Diagnostic]) -> None:
         self._warnings.update((each.order, each) for each in warnings)
 
-    def _chosen(self, subject: Subject) -> ModuleInstance:
+    def _select_instance(self, subject: Subject) -> ModuleInstance:
         name, names = subject.instance, self.instances
         for each in self._loaded:
             if name == each.request.instance or (name is None and len(names) == 1):
@@ -147,7 +149,7 @@ class Module(Spec):
         raise SpecError([Diagnostic("Q0501", f"`{self.name}` {message}", hint=hint)])
 
 
-def _reloaded(loaded: ModuleInstance, request: Request) -> ModuleInstance:
+def _reload_instance(loaded: ModuleInstance, request: Request) -> ModuleInstance:
     _require_unchanged(loaded, (found := ModuleInstance(request)).module.sources)
     return found
 

@@ -50,7 +50,9 @@ class Subject:
     @property
     def arguments(self) -> tuple[str, ...]:
         """The options that give a command these sizes."""
-        return tuple(word for name, size in (self.sizes or {}).items() for word in ("--set", f"{name}={_text(size)}"))
+        return tuple(
+            word for name, size in (self.sizes or {}).items() for word in ("--set", f"{name}={_value_text(size)}")
+        )
 
 
 @frozen
@@ -153,7 +155,7 @@ class Spec:
 
         decl = self._instance(subject.instance, subject.sizes)
         invocation = Invocation(decl.name, subject.arguments)
-        route = _route(decl, subject.start, subject.via) if subject.is_steered else None
+        route = _build_route(decl, subject.start, subject.via) if subject.is_steered else None
         return check_instance(self.typed, decl, options, progress, engine=engine, route=route, invocation=invocation)
 
     def hunt(
@@ -194,7 +196,7 @@ class Spec:
             return hunt(self.typed, decl, plan, options, progress)
         from quorate.check.steering.hunting import hunt_along
 
-        return hunt_along(self.typed, decl, _route(decl, subject.start, subject.via), plan, options, progress)
+        return hunt_along(self.typed, decl, _build_route(decl, subject.start, subject.via), plan, options, progress)
 
     def simulate(
         self,
@@ -313,10 +315,12 @@ class Spec:
             raise SpecError([Diagnostic("Q0501", f"`{self.name}` has several instances: name one", hint=hint)])
         else:
             decl = decls[0] if decls else default_instance(self.typed)
-        return with_overrides(self.typed, decl, {key: _text(value) for key, value in (sizes or {}).items()})
+        return with_overrides(self.typed, decl, {key: _value_text(value) for key, value in (sizes or {}).items()})
 
 
-def _route(decl: ir.InstanceDecl, start: Trace | Verdict | str | os.PathLike[str] | None, via: Sequence[str]) -> Route:
+def _build_route(
+    decl: ir.InstanceDecl, start: Trace | Verdict | str | os.PathLike[str] | None, via: Sequence[str]
+) -> Route:
     from quorate.check.steering.route import Route
     from quorate.check.steering.saved_runs import chosen_run, read_run, runs_in
     from quorate.check.steering.waypoints import of_texts
@@ -329,5 +333,5 @@ def _route(decl: ir.InstanceDecl, start: Trace | Verdict | str | os.PathLike[str
     return Route(run, of_texts([via] if isinstance(via, str) else via))
 
 
-def _text(value: object) -> str:
+def _value_text(value: object) -> str:
     return ("true" if value else "false") if isinstance(value, bool) else str(value)
