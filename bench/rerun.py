@@ -39,7 +39,7 @@ class Terminal:
 def save_lock(spec: Path, version: int) -> float:
     """Returns the time of the save."""
     draft = spec.with_suffix(".new")
-    draft.write_text(f"{ManualPage('README.md').listing('lock.spec')}# {version}\n")
+    draft.write_text(f"{ManualPage('README.md').file_listing('lock.spec')}# {version}\n")
     draft.rename(spec)
     return time.monotonic()
 

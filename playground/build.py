@@ -84,7 +84,8 @@ def _examples() -> dict[str, object]:
     """The texts of the examples by file name, and their menu. The page opens with the first, the lock of the README."""
     lock = {"name": "lock.spec", "group": "Start here", "summary": "A lock service with a bug. Press Check to find it."}
     return {
-        "gallery": {lock["name"]: ManualPage("README.md").listing("lock.spec")} | {e.file: e.text for e in examples()},
+        "gallery": {lock["name"]: ManualPage("README.md").file_listing("lock.spec")}
+        | {e.file: e.text for e in examples()},
         "menu": [lock, *({"name": e.file, "group": e.group, "summary": e.summary} for e in examples())],
     }
 

@@ -146,7 +146,7 @@ def test_references_become_commands_except_in_code():
     text = (
         "<!-- note -->\n[A](../ci.md#x), [B](#y), [C](https://a.example/b.md), `docs/api.md`\n```\n[D](../ci.md)\n```"
     )
-    assert manual.for_terminal(text, "docs/language") == (
+    assert manual.render_for_terminal(text, "docs/language") == (
         "A (`quorate explain ci`), B, [C](https://a.example/b.md), `quorate explain api`\n```\n[D](../ci.md)\n```"
     )
 
@@ -163,7 +163,9 @@ def messages():
 
 def test_every_page_that_a_message_or_a_help_text_names_can_be_read(quorate):
     texts = [*messages(), *(quorate(*verb, "--help")[1] for verb in [(), *zip(VERBS)])]
-    texts += [manual.for_terminal(explain.page(name).text, "checker/quorate/explain") for name in explain.names()]
+    texts += [
+        manual.render_for_terminal(explain.page(name).text, "checker/quorate/explain") for name in explain.names()
+    ]
     sentences = [" ".join(text.split()) for text in texts if " " in text]
     # Users have no directory `docs`, so a text must give the command.
     assert [s for s in sentences if re.search(r"(?<!explain )\b(docs/[\w/-]+\.(md|json)|[A-Z]{6,}\.md)\b", s)] == []

@@ -12,7 +12,7 @@ from functools import cache
 from quorate.bundle.manual import ManualPage, pages
 from quorate.support.frozen import frozen
 
-_MOST_LINES = 16
+_MAX_LINES = 16
 """Of a longer spec, the example shows only a part."""
 
 _SPEC = re.compile(r"^```spec\n(.*?)^```$", re.MULTILINE | re.DOTALL)
@@ -33,7 +33,7 @@ class Construct:
     @property
     def line(self) -> str:
         """A line of the spec that uses the form, if possible at its start."""
-        lines = [line for line in self.spec.splitlines() if _uses(line, self.form)]
+        lines = [line for line in self.spec.splitlines() if _uses_form(line, self.form)]
         return next((line for line in lines if line.lstrip().startswith(self.form)), lines[0])
 
     @property
@@ -41,10 +41,10 @@ class Construct:
         """The spec without its blank lines, or a part of it if it is long."""
         lines = [line for line in self.spec.splitlines() if line]
         origin = f"# from the spec {self.spec.split()[1]} in `quorate explain {self.spec_page.name}`"
-        return "\n".join(lines if len(lines) <= _MOST_LINES else [origin, *_excerpt(self.spec, self.line)])
+        return "\n".join(lines if len(lines) <= _MAX_LINES else [origin, *_excerpt(self.spec, self.line)])
 
     @property
-    def more(self) -> str:
+    def manual_pointer(self) -> str:
         return f"More: `quorate explain {self.page.name}`"
 
 
@@ -56,7 +56,7 @@ def _excerpt(spec: str, line: str) -> list[str]:
     shown = [*(parts[head] if head < use else ()), *parts[use]]
     if len(shown) <= 2:  # a declaration says little without the lines that use it
         for part in parts[use + 1 : use + 4]:
-            if len(shown) + len(part) >= _MOST_LINES:
+            if len(shown) + len(part) >= _MAX_LINES:
                 break
             shown += part
     used = set(re.findall(r"\w+", " ".join(shown)))
@@ -64,7 +64,7 @@ def _excerpt(spec: str, line: str) -> list[str]:
     return [*variables, *shown]
 
 
-def _uses(code: str, form: str) -> bool:
+def _uses_form(code: str, form: str) -> bool:
     lines = (iter(re.findall(r"\.(?:from|to)\b|\w+|[<>:!=]+", line.partition("#")[0])) for line in code.splitlines())
     return any(all(word in rest for word in form.split()) for rest in lines)
 
@@ -101,18 +101,20 @@ def construct(form: str) -> Construct:
     numbers, paragraphs = zip(*_explanations()[form], strict=True)
     page = _sections()[numbers[0]][0]
     nearest = sorted(enumerate(_sections()), key=lambda each: (each[1][0] != page, abs(each[0] - numbers[0])))
-    specs = ((spec, place) for _, (place, section) in nearest for spec in _SPEC.findall(section) if _uses(spec, form))
+    specs = (
+        (spec, place) for _, (place, section) in nearest for spec in _SPEC.findall(section) if _uses_form(spec, form)
+    )
     return Construct(form, paragraphs, page, *next(specs))
 
 
-def named(name: str) -> list[Construct]:
+def find_constructs(name: str) -> list[Construct]:
     """The construct with this form, regardless of case, or else all whose forms contain it."""
     matching = [form for form in forms() if f" {name} ".lower() in f" {form} ".lower()]
     found = map(construct, [form for form in matching if len(form) == len(name)] or matching)
     return list({each.paragraphs: each for each in found}.values())
 
 
-def on_line(word: str, line: str) -> Construct | None:
+def construct_on_line(word: str, line: str) -> Construct | None:
     """The construct to which a word of this line belongs: that with the longest form."""
-    matching = [form for form in forms() if word in form.split() and _uses(line, form)]
+    matching = [form for form in forms() if word in form.split() and _uses_form(line, form)]
     return construct(max(matching, key=lambda form: len(form.split()))) if matching else None

@@ -89,17 +89,19 @@ class Example:
         """The specs that this one extends, directly or through others."""
         from quorate.language.load import load
 
-        return tuple(_at(source.name) for source in load(_SPECS / self.file).spec.bases)
+        return tuple(_example_at(source.name) for source in load(_SPECS / self.file).spec.bases)
 
 
-def _at(path: str | Path) -> Example:
+def _example_at(path: str | Path) -> Example:
     return Example(Path(os.path.relpath(path, _SPECS)).with_suffix("").as_posix())
 
 
 def examples() -> list[Example]:
     """All specs, ordered by group and name."""
     order = list(_GROUPS)
-    return sorted(map(_at, _SPECS.rglob("*.spec")), key=lambda example: (order.index(example.group), example.name))
+    return sorted(
+        map(_example_at, _SPECS.rglob("*.spec")), key=lambda example: (order.index(example.group), example.name)
+    )
 
 
 def starters() -> list[tuple[Example, str]]:

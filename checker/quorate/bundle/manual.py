@@ -60,7 +60,7 @@ class ManualPage:
     def title(self) -> str:
         return self.text.partition("\n")[0].removeprefix("# ") if self.path.endswith(".md") else "JSON schema"
 
-    def listing(self, file: str) -> str:
+    def file_listing(self, file: str) -> str:
         """The content of the fenced block that the page marks with `<!-- file: FILE -->`."""
         _, _, rest = self.text.partition(f"<!-- file: {file} -->\n```")
         assert rest, f"{self.path} does not show {file}"
@@ -84,7 +84,7 @@ def find(name: str) -> ManualPage | None:
     return next(iter(named), None)
 
 
-def for_terminal(text: str, directory: str = "", included: Container[ManualPage] = ()) -> str:
+def render_for_terminal(text: str, directory: str = "", included: Container[ManualPage] = ()) -> str:
     """Markdown without comments and pictures, in which each reference to a page is the command that prints it.
 
     Links are relative to `directory`. Fenced blocks are not changed. A link to one of the `included` pages, which
@@ -93,18 +93,20 @@ def for_terminal(text: str, directory: str = "", included: Container[ManualPage]
 
     def reference(match: re.Match[str]) -> str:
         if match["path"]:
-            return _command(match["path"]) or match[0]
+            return _explain_command(match["path"]) or match[0]
         if not match["link"]:  # a heading of this page
             return match["label"]
         path = posixpath.normpath(posixpath.join(directory, match["link"]))
-        return match["label"] if ManualPage(path) in included else f"{match['label']} ({_command(path) or path})"
+        return (
+            match["label"] if ManualPage(path) in included else f"{match['label']} ({_explain_command(path) or path})"
+        )
 
     parts = _FENCED.split(text)
     parts[::2] = [_REFERENCE.sub(reference, _MARKUP.sub("", prose)) for prose in parts[::2]]
     return "".join(parts)
 
 
-def _command(path: str) -> str | None:
+def _explain_command(path: str) -> str | None:
     if path.startswith("checker/quorate/explain/"):
         return f"`quorate explain {posixpath.basename(path).removesuffix('.md')}`"
     page = ManualPage(path)

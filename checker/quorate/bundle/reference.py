@@ -5,7 +5,7 @@ from __future__ import annotations
 import posixpath
 
 from quorate.bundle import constructs
-from quorate.bundle.manual import ManualPage, for_terminal
+from quorate.bundle.manual import ManualPage, render_for_terminal
 
 NAME = "reference"
 TITLE = "The whole language and its traps in one text, for a coding assistant"
@@ -28,7 +28,7 @@ _HEAD = """\
 
 
 def text() -> str:
-    chapters = (for_terminal(page.text, posixpath.dirname(page.path), CHAPTERS) for page in CHAPTERS)
+    chapters = (render_for_terminal(page.text, posixpath.dirname(page.path), CHAPTERS) for page in CHAPTERS)
     return "\n".join([_HEAD, *chapters, _other_constructs()])
 
 
@@ -38,6 +38,6 @@ def _other_constructs() -> str:
     parts = (
         *(paragraph for found in others for paragraph in found.paragraphs),
         *(f"```spec\n{found.spec}```" for found in others),
-        *(found.more for found in others),
+        *(found.manual_pointer for found in others),
     )
     return "\n\n".join(["# Hints for proofs", *dict.fromkeys(parts)]) + "\n"

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-from quorate.bundle.constructs import Construct, on_line
+from quorate.bundle.constructs import Construct, construct_on_line
 from quorate.lsp.index import Index
 from quorate.source import Span
 
@@ -19,5 +19,5 @@ def construct_at(index: Index, line: int, column: int) -> tuple[Span, Construct]
         return None  # the index lacks this name, because only reports use it
     if index.spec is None and any(entity.name == word[0] for entity in index.declarations):
         return None  # after an error, the index can lack uses of a name
-    found = on_line(word[0], code)
+    found = construct_on_line(word[0], code)
     return None if found is None else (Span(index.source, line, word.start() + 1, line, word.end() + 1), found)

@@ -57,7 +57,7 @@ def _hover(document: Document, params: lsp.HoverParams) -> lsp.Hover | None:
         before, code, after = "", index.signature(entity), entry.comment if entry else ""
     elif (word := construct_at(index, *document.convert.line_and_column(index.source, params.position))) is not None:
         span, construct = word
-        before, code, after = "\n\n".join(construct.paragraphs), construct.example, construct.more
+        before, code, after = "\n\n".join(construct.paragraphs), construct.example, construct.manual_pointer
     else:
         return None
     if wanted is not None and lsp.MarkupKind.Markdown in (wanted.content_format or ()):

@@ -63,7 +63,7 @@ def _text(name: str, style: Style) -> str:
     """The page of a name, and then its meaning as a keyword, which stays on the screen."""
     if name.lower() == reference.NAME:
         return reference.text()
-    found = [] if name.lower() in VERBS else constructs.named(name)
+    found = [] if name.lower() in VERBS else constructs.find_constructs(name)
     if found and name.lower() not in names() and manual.find(name) is None:
         return _construct(found[0], style) if len(found) == 1 else _forms(name, found, style)
     own = (_construct(each, style) for each in found if each.form == name.lower())
@@ -72,7 +72,7 @@ def _text(name: str, style: Style) -> str:
 
 def _construct(found: constructs.Construct, style: Style) -> str:
     lines = (line for paragraph in found.paragraphs for line in wrap(paragraph, style.width))
-    return "\n".join([*lines, "", indent(found.example, "  "), "", found.more])
+    return "\n".join([*lines, "", indent(found.example, "  "), "", found.manual_pointer])
 
 
 def _forms(word: str, found: list[constructs.Construct], style: Style) -> str:
@@ -88,7 +88,7 @@ def _page(name: str, style: Style) -> str:
         if verb in _commands():
             return help_text(verb)
         return _manual_page(name) + ("\n" + help_text(verb) if verb in VERBS else "")
-    body = manual.for_terminal(found.text.partition("\n")[2], "checker/quorate/explain")
+    body = manual.render_for_terminal(found.text.partition("\n")[2], "checker/quorate/explain")
     operations = "\n" + _operations(style) if found.code == "trust" else ""
     return style.paint(f"{found.code}: {found.title}", "strong") + "\n" + body + operations
 
@@ -99,7 +99,11 @@ def _manual_page(name: str) -> str:
         hints = filter(None, (did_you_mean(name, _names()), _mentions(name)))
         hint = " Otherwise, ".join(hints) or "`quorate explain list` shows all codes, topics and pages"
         raise usage("Q0718", f"there is no page `{name}`", hint)
-    return manual.for_terminal(found.text, found.path.rpartition("/")[0]) if found.path.endswith(".md") else found.text
+    return (
+        manual.render_for_terminal(found.text, found.path.rpartition("/")[0])
+        if found.path.endswith(".md")
+        else found.text
+    )
 
 
 def _mentions(word: str) -> str:

@@ -52,7 +52,9 @@ def command(directory: Path, system: str | None) -> Exit:
     others = (each for each in specs_at([directory] * os.path.isdir(directory)) if Path(each).name != "lock.spec")
     is_new = not any(others) and not any(map(is_module, files_in(directory)))
     rows = (
-        [add("lock.spec", ManualPage("README.md").listing("lock.spec"), "a lock service with a bug")] if is_new else []
+        [add("lock.spec", ManualPage("README.md").file_listing("lock.spec"), "a lock service with a bug")]
+        if is_new
+        else []
     )
     has_settings = in_pyproject or os.path.lexists(directory / "quorate.toml")
     if in_pyproject:
@@ -61,7 +63,7 @@ def command(directory: Path, system: str | None) -> Exit:
         remark = "the settings of `quorate ci`" + "; the lines with `#` are guesses" * ("\n# " in tables)
         rows.append(add("quorate.toml", _SETTINGS + tables, remark))
     if system:
-        workflow = ManualPage("docs/ci.md").listing(_WORKFLOWS[system])
+        workflow = ManualPage("docs/ci.md").file_listing(_WORKFLOWS[system])
         rows.append(add(_WORKFLOWS[system], workflow, "put Quorate's repository and commit into the line with COMMIT"))
     steps = _FIRST_STEPS if is_new else {"quorate ci": "check the project", "quorate explain ci": "adjust the settings"}
     if has_scripts:
