@@ -172,7 +172,7 @@ def test_without_a_compiler_the_interpreter_searches(monkeypatch):
 
 
 def test_the_look_ends_when_its_work_is_spent(monkeypatch):
-    monkeypatch.setattr(work, "LOOK", work.INTERPRETED - 1)
+    monkeypatch.setattr(work, "LOOK_WORK", work.INTERPRETER_WORK - 1)
     assert look_of(BOOTS) is None
 
 

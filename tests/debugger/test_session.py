@@ -6,7 +6,7 @@ from textwrap import dedent
 
 import pytest
 from quorate.bounds import EndOf
-from quorate.check.steering.saved_runs import run_of
+from quorate.check.steering.saved_runs import run_from_trace
 from quorate.debugger.session import Session
 from quorate.interpret.instance import default_instance
 from quorate.language.load import load_source
@@ -413,14 +413,14 @@ def test_until_ignores_ghost_state_that_the_condition_does_not_read() -> None:
 
 def test_a_trace_is_repeated() -> None:
     old, new = walked("grant(c: c1)", "c1 on Grant", "tick"), session()
-    assert new.repeat(run_of(old.trace)) == 3
+    assert new.repeat(run_from_trace(old.trace)) == 3
     assert new.trace == old.trace
 
 
 def test_a_trace_is_repeated_up_to_the_first_step_that_a_change_disables() -> None:
     old = walked("grant(c: c1)", "c1 on Grant", "tick")
     new = session(replaced(LOCK, ("has_lock := true", "require false\n            has_lock := true")))
-    assert new.repeat(run_of(old.trace)) == 1
+    assert new.repeat(run_from_trace(old.trace)) == 1
     assert new.named("tick")
 
 
@@ -430,7 +430,7 @@ def test_a_trace_begins_in_its_own_initial_state() -> None:
     old.restart(6)
     values = old.value("x")[0], old.value("limit")[0]
     new = session(text)
-    new.repeat(run_of(old.trace))
+    new.repeat(run_from_trace(old.trace))
     assert (new.value("x")[0], new.value("limit")[0]) == values
 
 

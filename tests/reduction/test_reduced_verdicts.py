@@ -68,7 +68,7 @@ def printed(text: str, tmp_path: Path, capsys: pytest.CaptureFixture[str], *argu
 
 
 def test_the_report_says_what_is_covered_and_what_is_not(tmp_path, capsys, monkeypatch) -> None:
-    monkeypatch.setattr("quorate.check.portfolio.follow_up._may_help", lambda *_: False)
+    monkeypatch.setattr("quorate.check.portfolio.follow_up._may_follow_up", lambda *_: False)
     files = {option: tmp_path / f"report.{option}" for option in ("json", "html", "junit")}
     outputs = [word for option, path in files.items() for word in (f"--{option}", str(path))]
     may_stop = replaced(

@@ -6,7 +6,7 @@ from dataclasses import replace
 
 import pytest
 import quorate
-from quorate.check.engines import LimitReached, Refusal, Stage, StageName, automatic, engine
+from quorate.check.engines import LimitReached, Refusal, Stage, StageName, automatic_engine, engine
 from quorate.search.answer import End
 from quorate.search.capabilities import Preserves
 from quorate.search.engine import Unavailable
@@ -39,7 +39,7 @@ NEEDS = {
 
 
 def first_of(*engines):
-    return automatic(stages=[Stage(StageName.COMPILED, each) for each in engines])
+    return automatic_engine(stages=[Stage(StageName.COMPILED, each) for each in engines])
 
 
 def without(lost):
@@ -96,7 +96,7 @@ def test_a_stage_has_an_answer_or_reaches_its_limit_or_refuses():
 @pytest.mark.parametrize(("trial", "boundaries"), [(INTERPRETER, 0), (raising(TooCostly()), 1)])
 def test_the_boundary_comes_only_if_the_brief_stages_have_no_answer(trial, boundaries):
     seen, stages = [], [Stage(StageName.TRIAL, trial), Stage(StageName.COMPILED, INTERPRETER)]
-    verdict = verdict_of(COUNTER + "instance i\n    allow deadlock\n", engine=automatic(seen.append, stages))
+    verdict = verdict_of(COUNTER + "instance i\n    allow deadlock\n", engine=automatic_engine(seen.append, stages))
     assert (len(seen), verdict.census.states, verdict.notes) == (boundaries, 3, ())
 
 

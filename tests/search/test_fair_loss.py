@@ -6,7 +6,7 @@ from dataclasses import replace
 
 import pytest
 from quorate.check.engines import engine
-from quorate.check.steering.saved_runs import run_of
+from quorate.check.steering.saved_runs import run_from_trace
 from quorate.debugger.session import Session
 from quorate.explain import page
 from quorate.export.tla import export
@@ -109,7 +109,7 @@ def test_a_retry_with_a_new_number_is_not_the_same_message() -> None:
 
 def test_a_saved_run_is_repeated_without_its_losses() -> None:
     loaded = spec(ASKS_ONCE)
-    run = run_of(result(verdict(ASKS_ONCE)).trace).for_spec(loaded)
+    run = run_from_trace(result(verdict(ASKS_ONCE)).trace).without_fair_steps(loaded)
     assert Session(loaded, loaded.instances[0]).repeat(run) == len(run.steps) == 1
 
 
@@ -151,7 +151,7 @@ def test_the_replay_refuses_a_step_that_takes_a_lost_message(monkeypatch) -> Non
 
 @pytest.mark.slow
 def test_many_fair_states_are_compiled_although_the_search_is_small(monkeypatch) -> None:
-    monkeypatch.setattr("quorate.check.engines.SMALL", 5)
+    monkeypatch.setattr("quorate.check.engines.SMALL_STATES", 5)
     monkeypatch.setattr(ReferenceRuns, "find", None)
     found = verdict(RETRY, "auto")
     assert (found.census.states, result(found).status) == (4, Status.HOLDS)
@@ -255,7 +255,7 @@ def test_a_reply_can_be_late_each_time(name) -> None:
     trace = result(verdict(LATE, name)).trace
     assert [step.action for step in trace.steps] == ["Node.ask", "Node.give_up", "Node.on Reply"]
     loaded = spec(LATE)
-    assert Session(loaded, loaded.instances[0]).repeat(run_of(trace).for_spec(loaded)) == 3
+    assert Session(loaded, loaded.instances[0]).repeat(run_from_trace(trace).without_fair_steps(loaded)) == 3
 
 
 ALARM = """spec Alarm
@@ -326,7 +326,7 @@ def test_a_message_without_a_receiver_is_lost_for_one_node_at_a_time(name) -> No
     assert "Item to r0 is lost" in map(event, trace.steps)
     assert [message.name for step in trace.steps for message in step.sent] == ["Item"]
     loaded = spec(TWO_ROLES)
-    run = run_of(trace).for_spec(loaded)
+    run = run_from_trace(trace).without_fair_steps(loaded)
     assert Session(loaded, loaded.instances[0]).repeat(run) == len(run.steps)
 
 

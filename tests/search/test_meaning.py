@@ -7,8 +7,8 @@ from dataclasses import replace
 import pytest
 import quorate
 from quorate.check.engines import engine
-from quorate.check.steering.route import Route, follow
-from quorate.check.steering.saved_runs import run_of
+from quorate.check.steering.route import Route, follow_route
+from quorate.check.steering.saved_runs import run_from_trace
 from quorate.debugger.session import Session
 from quorate.hunt.hunt import hunt
 from quorate.hunt.rounds import Hunt
@@ -284,10 +284,10 @@ def test_induction_on_an_instance_covers_what_is_cut_off(text):
 def test_a_counterexample_that_leaves_a_constraint_can_be_repeated():
     spec, decl = loaded(TANKS.format(fillings=5) + "    check Dry\n")
     (violation,) = check(spec, decl).violations
-    session, run = Session(spec, decl), run_of(violation.trace)
+    session, run = Session(spec, decl), run_from_trace(violation.trace)
     assert session.repeat(run) == 3 and not session.steps()
     assert [p.name for p in session.properties() if p.status is Status.VIOLATED] == ["Dry", "Gentle"]
-    assert steps(follow(spec, decl, Route(run), [engine("interpreter").answer], Options())) == {"Dry": 3}
+    assert steps(follow_route(spec, decl, Route(run), [engine("interpreter").answer], Options())) == {"Dry": 3}
 
 
 # --- removed history --------------------------------------------------------------------------------
@@ -401,7 +401,7 @@ def test_a_steered_search_says_that_it_does_not_look_for_errors_in_removed_ghost
     spec, decl = loaded(DIARY.format(days=3, pages=2, update="pages := pages + 1"))
     route = Route(waypoints=(Source("waypoint", "day == 1"),))
     assert "no checked property reads `pages`" in " ".join(
-        follow(spec, decl, route, [engine("interpreter").answer], ALL).notes
+        follow_route(spec, decl, route, [engine("interpreter").answer], ALL).notes
     )
 
 

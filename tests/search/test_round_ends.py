@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 from quorate.check.engines import engine
-from quorate.check.steering.saved_runs import run_of
+from quorate.check.steering.saved_runs import run_from_trace
 from quorate.debugger.session import Session
 from quorate.export.tla import export
 from quorate.language.load import load_source
@@ -50,7 +50,7 @@ def test_a_link_can_fail_in_each_round_before_the_message_arrives() -> None:
     text = replaced(BEATS, ("always eventually taken Node.tick(n)", "eventually n.heard")) + "fair Node.mend Node\n"
     trace, loaded = results(text)["Goal"].trace, spec(text)
     assert "next round" in [step.action for step in trace.steps[trace.loop_from :]]
-    run = run_of(trace).for_spec(loaded)
+    run = run_from_trace(trace).without_fair_steps(loaded)
     assert Session(loaded, loaded.instances[0]).repeat(run) == len(run.steps)
 
 

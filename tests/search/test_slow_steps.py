@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from quorate.check.steering.saved_runs import run_of
+from quorate.check.steering.saved_runs import run_from_trace
 from quorate.export.tla import export
 from quorate.formatting.formatter import arranged
 from quorate.search.liveness.check import check_liveness
@@ -92,7 +92,7 @@ def test_safety_does_not_assume_it_and_the_verdict_names_it() -> None:
 def test_a_saved_run_has_only_steps_of_the_spec() -> None:
     trace = next(each.trace for each in verdict_of(LIVELOCK).properties if each.name == "Done")
     assert "timeouts become slow" in [step.action for step in trace.steps]
-    assert len(run_of(trace).for_spec(spec_of(LIVELOCK)).steps) == len(trace.steps) - 1
+    assert len(run_from_trace(trace).without_fair_steps(spec_of(LIVELOCK)).steps) == len(trace.steps) - 1
 
 
 @pytest.mark.slow

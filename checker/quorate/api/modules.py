@@ -76,7 +76,7 @@ class Module(Spec):
 
     def _prove(self, options: ProofOptions, prover: Callable[[ir.Spec, ProofOptions], Verdict]) -> Verdict:
         return self._load_proof().prove_widest(
-            options, lambda proof, own: proof.verdict(proof.prepared(own), own, prover)
+            options, lambda proof, own: proof.run_prover(proof.prepare_spec(own), own, prover)
         )
 
     def _repair(self, options: ProofOptions, search: Callable[[ir.Spec], ProofRepair]) -> ProofRepair:

@@ -144,11 +144,11 @@ class Spec:
     def _check_beyond(
         self, subject: Subject, options: Options, progress: OnProgress, engine: EngineName, seconds: float | None
     ) -> Verdict:
-        from quorate.check.instance import with_look
+        from quorate.check.instance import check_and_look_beyond
 
         decl, options = self._instance(subject.instance, subject.sizes), replace(options, arguments=subject.arguments)
         check = partial(self._check, subject, progress=progress, engine=engine)
-        return with_look(self.typed, decl, options, progress, check, seconds)
+        return check_and_look_beyond(self.typed, decl, options, progress, check, seconds)
 
     def _check(self, subject: Subject, options: Options, progress: OnProgress, engine: EngineName) -> Verdict:
         from quorate.check.instance import Invocation, check_instance
@@ -322,15 +322,15 @@ def _build_route(
     decl: ir.InstanceDecl, start: Trace | Verdict | str | os.PathLike[str] | None, via: Sequence[str]
 ) -> Route:
     from quorate.check.steering.route import Route
-    from quorate.check.steering.saved_runs import chosen_run, read_run, runs_in
-    from quorate.check.steering.waypoints import of_texts
+    from quorate.check.steering.saved_runs import choose_run, read_run, runs_in
+    from quorate.check.steering.waypoints import waypoints_from_texts
 
     run = None
     if isinstance(start, Trace | Verdict):
-        run = chosen_run(runs_in(start if isinstance(start, Trace) else [start]), "the verdict", None, ())
+        run = choose_run(runs_in(start if isinstance(start, Trace) else [start]), "the verdict", None, ())
     elif start is not None:
         run = read_run(os.fspath(start), None, [decl.name])
-    return Route(run, of_texts([via] if isinstance(via, str) else via))
+    return Route(run, waypoints_from_texts([via] if isinstance(via, str) else via))
 
 
 def _value_text(value: object) -> str:

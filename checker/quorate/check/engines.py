@@ -31,7 +31,7 @@ from quorate.support.work import Meter, TooCostly
 if TYPE_CHECKING:
     from quorate.native.disk.storage import Storage
 
-SMALL = 1_000
+SMALL_STATES = 1_000
 """The interpreter explores state spaces of up to this many states. They are counted without symmetry reduction."""
 
 TRIAL_WORK = 200_000
@@ -48,7 +48,10 @@ OnBoundary: TypeAlias = Callable[[Problem], None]
 
 
 class StageName(Enum):
-    """The first two stages are brief: they have a limit on their work. The last two replace the `COMPILED` one."""
+    """The stages of the engine `auto`, in the order in which they are tried.
+
+    The first two are brief: they have a limit on their work. The last two replace the `COMPILED` one.
+    """
 
     TRIAL = auto()
     BRIEF_EVALUATOR = auto()
@@ -58,11 +61,13 @@ class StageName(Enum):
 
 
 class LimitReached:
-    """A brief stage has reached its limit on work or states."""
+    """The result of a brief stage that has reached its limit on work or states."""
 
 
 @frozen
 class Refusal:
+    """The result of a stage whose engine cannot do the search."""
+
     reason: str
 
 
@@ -78,6 +83,7 @@ class Stage:
         return self.name in (StageName.TRIAL, StageName.BRIEF_EVALUATOR)
 
     def search(self, problem: Problem, options: Options, progress: OnProgress) -> Answer | LimitReached | Refusal:
+        """Run the engine, and return its answer or the reason why the next stage must search."""
         try:
             answer = self.engine.answer(problem, options, progress)
         except Unavailable as reason:
@@ -89,19 +95,23 @@ class Stage:
 
 
 def engine(name: ir.EngineChoice) -> Engine:
-    """The engine of this name.
+    """Return the engine of this name.
 
     If compiled code is not available, a search with `plain` or `reduced` raises SpecError (Q0714), and one with `auto`
     uses the interpreter and adds a note to its answer.
     """
     match name:
         case "auto":
-            return automatic()
+            return automatic_engine()
         case "interpreter":
             return INTERPRETER
         case "plain" | "native" | "reduced":  # the second is the former name of the first
-            only = REDUCED if name == "reduced" else _NATIVE
-            return replace(only, name=name, explore=_InTurn(name, [Stage(StageName.COMPILED, only)]).explore)
+            compiled_engine = REDUCED if name == "reduced" else _NATIVE
+            return replace(
+                compiled_engine,
+                name=name,
+                explore=_StagedEngine(name, [Stage(StageName.COMPILED, compiled_engine)]).explore,
+            )
         case "bmc":
             from quorate.prove.instance.bounded_check import ENGINE
 
@@ -110,31 +120,33 @@ def engine(name: ir.EngineChoice) -> Engine:
             assert_never(name)
 
 
-def automatic(on_boundary: OnBoundary | None = None, stages: Sequence[Stage] = ()) -> Engine:
-    """The engine `auto`, by default with the `STAGES`. It follows the `engine` line of an instance.
+def automatic_engine(on_boundary: OnBoundary | None = None, stages: Sequence[Stage] = ()) -> Engine:
+    """Return the engine `auto`, by default with the `STAGES`. It follows the `engine` line of an instance.
 
     No choice depends on time, so each is reproducible. `quorate.check.portfolio` lets other engines take turns with it.
     """
-    return replace(_NATIVE, name="auto", explore=_InTurn("auto", stages or STAGES, on_boundary).explore)
+    return replace(_NATIVE, name="auto", explore=_StagedEngine("auto", stages or STAGES, on_boundary).explore)
 
 
 @dataclass
-class _InTurn:
+class _StagedEngine:
     """The engine of this `name`, which tries its `stages` in turn. Those that suit the problem come first."""
 
     name: str
     stages: Sequence[Stage]
     on_boundary: OnBoundary | None = None
-    compiled: Interpreter | None = None
+    compiled_instance: Interpreter | None = None
     """The instance of the last search, if that has used generated code. A steered series then skips brief stages."""
 
     def explore(self, problem: Problem, options: Options, progress: OnProgress) -> Answer:
-        """The answer of the first stage that has one. Raises SpecError (Q0714) if the last one refuses."""
-        if self.name == "auto" and (named := _named_by_instance(problem, options)) != "auto":
-            return engine(named).answer(problem, options, progress)
-        stages = [each for each in self.stages if not (each.is_brief and problem.interpreter is self.compiled)]
+        """Return the answer of the first stage that has one. Raises SpecError (Q0714) if the last one refuses."""
+        if self.name == "auto" and (declared_engine := _instance_engine_name(problem, options)) != "auto":
+            return engine(declared_engine).answer(problem, options, progress)
+        stages = [
+            stage for stage in self.stages if not (stage.is_brief and problem.interpreter is self.compiled_instance)
+        ]
         clock, obstacle = Stopwatch(), ""
-        for stage in sorted(stages, key=lambda each: not each.engine.suits(problem, options)):
+        for stage in sorted(stages, key=lambda stage: not stage.engine.suits(problem, options)):
             is_compiled = stage.name is StageName.COMPILED
             try:
                 if is_compiled and self.on_boundary:
@@ -146,20 +158,25 @@ class _InTurn:
             if isinstance(result, Refusal) and is_compiled:
                 obstacle = result.reason
             if isinstance(result, Answer):
-                self.compiled = problem.interpreter if is_compiled else None
-                how = _BY_EVALUATOR if stage.name is StageName.EVALUATOR else _BY_INTERPRETER
-                notes = (f"explored by {how}: {obstacle}", *result.notes) if obstacle else result.notes
+                self.compiled_instance = problem.interpreter if is_compiled else None
+                fallback_text = _BY_EVALUATOR if stage.name is StageName.EVALUATOR else _BY_INTERPRETER
+                notes = (f"explored by {fallback_text}: {obstacle}", *result.notes) if obstacle else result.notes
                 return replace(result, seconds=spent + result.seconds, notes=notes)
-        raise _unavailable(self.name, problem.interpreter.instance.decl, obstacle)
+        raise _unavailable_error(self.name, problem.interpreter.instance.decl, obstacle)
 
 
-def _named_by_instance(problem: Problem, options: Options) -> ir.EngineChoice:
-    """The engine of the instance's `engine` line, unless it cannot do this search."""
-    named = problem.interpreter.instance.decl.engine or "auto"
-    return "auto" if named == "reduced" and (options.inspects_states or not _is_whole(problem, options)) else named
+def _instance_engine_name(problem: Problem, options: Options) -> ir.EngineChoice:
+    """Return the engine of the instance's `engine` line, unless it cannot do this search."""
+    declared_engine = problem.interpreter.instance.decl.engine or "auto"
+    return (
+        "auto"
+        if declared_engine == "reduced" and (options.inspects_states or not _covers_all_states(problem, options))
+        else declared_engine
+    )
 
 
-def _unavailable(name: str, decl: ir.InstanceDecl, obstacle: str) -> SpecError:
+def _unavailable_error(name: str, decl: ir.InstanceDecl, obstacle: str) -> SpecError:
+    """Return the error (Q0714) for an engine that the instance or `--engine` selects, but that cannot run."""
     if decl.engine == name:
         hint = "delete this line of the instance, or select another engine with `--engine`"
         return SpecError([Diagnostic("Q0714", f"`engine {name}`: {obstacle}", decl.span, hint)])
@@ -169,52 +186,53 @@ def _unavailable(name: str, decl: ir.InstanceDecl, obstacle: str) -> SpecError:
 
 
 def with_storage(chosen: Engine, storage: Storage) -> Engine:
-    """An engine with the same answers, which moves its states to disk if necessary. Raises SpecError (Q0713)."""
+    """Return an engine with the same answers, which moves its states to disk if necessary. Raises SpecError (Q0713)."""
     if Accepts.DISK not in chosen.accepts:
         message = f"`--disk` does not work with `--engine {chosen.name}`"
         raise SpecError([Diagnostic("Q0713", message, hint="remove `--engine`")])
-    return replace(_NATIVE, explore=partial(_on_disk, storage, trial=chosen.name == "auto"))
+    return replace(_NATIVE, explore=partial(_explore_on_disk, storage, trial=chosen.name == "auto"))
 
 
 def has_compiler() -> bool:
-    """Whether native code is available."""
+    """Return whether there is a C compiler, which native code needs."""
     from quorate.native.build import find_compiler
 
     return find_compiler() is not None
 
 
-def _is_whole(problem: Problem, options: Options) -> bool:
-    """Whether the search is meant to cover all reachable states: it has no depth, and is not steered."""
+def _covers_all_states(problem: Problem, options: Options) -> bool:
+    """Return whether the search is meant to cover all reachable states: it has no depth, and is not steered."""
     return options.depth is None and not problem.starts and problem.target is None
 
 
-def _reduced(problem: Problem, options: Options, progress: OnProgress) -> Answer:
+def _explore_reduced(problem: Problem, options: Options, progress: OnProgress) -> Answer:
     from quorate.reduction.engine import explore
 
     return explore(problem, replace(options, keep_states=None), progress)
 
 
-def _trial(problem: Problem, options: Options, _: OnProgress, *, on_disk: bool = False) -> Answer:
-    """The answer of the interpreter for at most `SMALL` states. Raises TooCostly if they take much work."""
+def _explore_trial(problem: Problem, options: Options, _: OnProgress, *, on_disk: bool = False) -> Answer:
+    """Search at most `SMALL_STATES` states with the interpreter. Raises TooCostly if they take much work."""
     is_last = on_disk or options.hash_compact or options.inspects_states
     meter = Meter(WORK_BEFORE_COMPILER if is_last else TRIAL_WORK)
     try:
         metered = MeteredInterpreter(problem.interpreter, meter)
-        return up_to(SMALL).explore(replace(problem, interpreter=metered), options, None)
+        return up_to(SMALL_STATES).explore(replace(problem, interpreter=metered), options, None)
     except (TooCostly, RecursionError):
         if has_compiler():
             raise TooCostly from None
-        return up_to(SMALL).explore(problem, options, None)
+        return up_to(SMALL_STATES).explore(problem, options, None)
     finally:
         meter.limit = sys.maxsize  # states that are kept refer to this interpreter
 
 
-def _evaluated(problem: Problem, options: Options, progress: OnProgress, *, brief: bool = False) -> Answer:
+def _explore_in_evaluator(problem: Problem, options: Options, progress: OnProgress, *, brief: bool = False) -> Answer:
+    """Search with the evaluator. If `brief`, raise TooCostly when it gives up, so that compiled code takes over."""
     from quorate.native.evaluator.engine import explore
     from quorate.native.evaluator.hand_over import is_worth_compiling
     from quorate.native.evaluator.library import GaveUp
 
-    unreduced = SMALL if brief and _TRIAL.suits(problem, options) else 0
+    unreduced = SMALL_STATES if brief and _TRIAL.suits(problem, options) else 0
     hands_over = brief and is_worth_compiling(problem.interpreter.instance, options.threads or machine.cores())
     try:
         return explore(problem, options, progress, brief=hands_over, unreduced=unreduced)
@@ -222,39 +240,45 @@ def _evaluated(problem: Problem, options: Options, progress: OnProgress, *, brie
         raise (TooCostly() if brief else reason) from None
 
 
-def _native(problem: Problem, options: Options, progress: OnProgress) -> Answer:
+def _explore_compiled(problem: Problem, options: Options, progress: OnProgress) -> Answer:
     from quorate.native.engine import explore
 
     return explore(problem, options, progress)
 
 
-def _automatic(problem: Problem, options: Options, progress: OnProgress) -> Answer:
-    return automatic().explore(problem, options, progress)
+def _explore_automatic(problem: Problem, options: Options, progress: OnProgress) -> Answer:
+    return automatic_engine().explore(problem, options, progress)
 
 
-def _on_disk(storage: Storage, problem: Problem, options: Options, progress: OnProgress, *, trial: bool) -> Answer:
+def _explore_on_disk(
+    storage: Storage, problem: Problem, options: Options, progress: OnProgress, *, trial: bool
+) -> Answer:
+    """Search with the states on disk. With `trial`, the interpreter first tries whether the instance is small."""
     from quorate.native.disk.engine import explore
 
     def if_small() -> Answer | None:
-        stage = Stage(StageName.TRIAL, replace(_TRIAL, explore=partial(_trial, on_disk=True)))
+        stage = Stage(StageName.TRIAL, replace(_TRIAL, explore=partial(_explore_trial, on_disk=True)))
         first = stage.search(problem, options, None) if trial and _TRIAL.suits(problem, options) else None
         return first if isinstance(first, Answer) and first.end not in (End.STATES, End.MEMORY) else None
 
     return explore(problem, options, progress, storage, if_small)
 
 
-def _fair_runs(steps: FairSteps, options: Options, progress: OnProgress, answer: Answer) -> FairRuns:
-    """The fair runs in compiled code, unless the interpreter did the search or something is not supported there.
+def _find_fair_runs(steps: FairSteps, options: Options, progress: OnProgress, answer: Answer) -> FairRuns:
+    """Search for the fair runs with the interpreter, the evaluator or compiled code, whichever suits their size.
 
+    Compiled code is used unless a brief try with one of the others is enough, or something is not supported there.
     Symmetry reduction is used if the search has used it. A small search says little, because the fair runs can have
     many more states.
     """
     if answer.engine != INTERPRETER.name:
-        if not answer.is_evaluated or answer.states > SMALL:
+        if not answer.is_evaluated or answer.states > SMALL_STATES:
             options = replace(options, symmetry=bool(answer.symmetry))
     else:
         with suppress(TooManyStates):
-            return reference_runs(steps, replace(options, states=min(options.states or SMALL, SMALL)), progress)
+            return reference_runs(
+                steps, replace(options, states=min(options.states or SMALL_STATES, SMALL_STATES)), progress
+            )
     from quorate.native.evaluator.engine import fair_runs
     from quorate.native.fair_runs import native_runs
 
@@ -264,11 +288,13 @@ def _fair_runs(steps: FairSteps, options: Options, progress: OnProgress, answer:
     try:
         return native_runs(steps.interpreter, options, progress, answer.states)
     except Unavailable as reason:
-        return _evaluated_runs(steps, options, progress, answer, str(reason))
+        return _evaluator_fair_runs(steps, options, progress, answer, str(reason))
 
 
-def _evaluated_runs(steps: FairSteps, options: Options, progress: OnProgress, _: Answer, why: str = "") -> FairRuns:
-    """The fair runs in the evaluator, or else in the interpreter. `why` says what prevents generated code."""
+def _evaluator_fair_runs(
+    steps: FairSteps, options: Options, progress: OnProgress, _: Answer, why: str = ""
+) -> FairRuns:
+    """Return the fair runs in the evaluator, or else in the interpreter. `why` says what prevents generated code."""
     from quorate.native.evaluator.engine import fair_runs
 
     try:
@@ -279,18 +305,22 @@ def _evaluated_runs(steps: FairSteps, options: Options, progress: OnProgress, _:
         return runs
 
 
-_TRIAL = replace(INTERPRETER, explore=_trial)
-_NATIVE = Engine("native", _native, Preserves.EVERYTHING, Accepts.EVERYTHING, _fair_runs, _automatic)
+_TRIAL = replace(INTERPRETER, explore=_explore_trial)
+_NATIVE = Engine(
+    "native", _explore_compiled, Preserves.EVERYTHING, Accepts.EVERYTHING, _find_fair_runs, _explore_automatic
+)
 
-REDUCED = Engine("reduced", _reduced, Preserves.NOTHING, Accepts.SYMMETRY, explore_variant=_reduced)
+REDUCED = Engine("reduced", _explore_reduced, Preserves.NOTHING, Accepts.SYMMETRY, explore_variant=_explore_reduced)
 """Unlike `engine("reduced")`, it raises Unavailable."""
 
-EVALUATOR: Engine = replace(_NATIVE, explore=_evaluated, fair_runs=_evaluated_runs)
+EVALUATOR: Engine = replace(_NATIVE, explore=_explore_in_evaluator, fair_runs=_evaluator_fair_runs)
 """The evaluator without a limit on its work. It runs the same search as generated code, and has the same name."""
 
 STAGES = (
-    Stage(StageName.TRIAL, _TRIAL),  # up to `SMALL` states and `TRIAL_WORK`; it needs no compiler
-    Stage(StageName.BRIEF_EVALUATOR, replace(_NATIVE, explore=partial(_evaluated, brief=True))),  # as long as compiling
+    Stage(StageName.TRIAL, _TRIAL),  # up to `SMALL_STATES` states and `TRIAL_WORK`; it needs no compiler
+    Stage(
+        StageName.BRIEF_EVALUATOR, replace(_NATIVE, explore=partial(_explore_in_evaluator, brief=True))
+    ),  # as long as compiling
     Stage(StageName.COMPILED, _NATIVE),
     Stage(StageName.EVALUATOR, EVALUATOR),
     Stage(StageName.INTERPRETER, INTERPRETER),

@@ -38,19 +38,24 @@ def no_tick() -> None:
 
 
 def is_safety_proved(verdict: Verdict) -> bool:
-    """Whether the proof has done all that it was asked to, except for liveness, which it never covers."""
+    """Return whether the proof has shown all that it was asked to, except for liveness, which it never covers."""
     properties = () if verdict.assurance is Assurance.SELECTED else verdict.properties
-    statuses = {each.status for each in verdict.obligations} | {x.status for x in properties if x.kind != "liveness"}
+    statuses = {obligation.status for obligation in verdict.obligations} | {
+        result.status for result in properties if result.kind != "liveness"
+    }
     return verdict.assurance is Assurance.PROVED or (statuses == {Status.HOLDS} and not verdict.cut)
 
 
 class ModuleProof:
-    """The constructor and the methods raise SpecError. A method calls its `tick` several times a second."""
+    """The proof of one module, through its translation to a spec.
+
+    The constructor and the methods raise SpecError. A method calls its `tick` several times a second.
+    """
 
     def __init__(self, request: Request, watches: Sequence[str] = ()) -> None:
         self.request, self._watches = replace(request, for_proof=True, is_kept=True, unbounded=True), watches
         self._notes: tuple[str, ...] = ()
-        self._signed: set[str] = set()
+        self._signed_variables: set[str] = set()
         if request.is_saved:
             require_fit(request)
         try:
@@ -78,7 +83,7 @@ class ModuleProof:
 
     @property
     def is_compared(self) -> bool:
-        """Whether the translation was compared with the module. Each `verdict` that proves something does that."""
+        """Whether the translation was compared with the module. Each `run_prover` that proves something does that."""
         return self._import.is_compared
 
     @property
@@ -93,7 +98,7 @@ class ModuleProof:
     def warnings(self) -> tuple[Diagnostic, ...]:
         return self._import.warnings
 
-    def extended(self, *, assumptions: Sequence[str] = (), lemmas: Sequence[str] = ()) -> ModuleProof:
+    def with_formulas(self, *, assumptions: Sequence[str] = (), lemmas: Sequence[str] = ()) -> ModuleProof:
         """Return the proof of the module with these formulas of TLA+."""
         if not (assumptions or lemmas):
             return self
@@ -130,8 +135,10 @@ class ModuleProof:
         return wide
 
     def prove(self, options: ProofOptions, tick: Tick = no_tick, *, has_liveness: bool | None = None) -> Verdict:
-        """The verdict of the prover alone, for the widest scope."""
-        return self.prove_widest(options, lambda proof, own: proof.prove_once(own, tick, has_liveness=has_liveness))
+        """Run only the prover, and return its verdict for the widest scope; see `prove_widest`."""
+        return self.prove_widest(
+            options, lambda proof, attempt_options: proof.prove_once(attempt_options, tick, has_liveness=has_liveness)
+        )
 
     def prove_once(
         self,
@@ -141,65 +148,78 @@ class ModuleProof:
         has_liveness: bool | None = None,
         hints: HintCache | None = None,
     ) -> Verdict:
-        """The verdict of the prover alone, about this translation."""
+        """Run only the prover on this translation, without a second attempt with the configured sets."""
 
-        def prover(spec: ir.Spec, own: ProofOptions) -> Verdict:
-            verdict = prove(spec, own, lambda _: tick(), hints)
-            return verdict if own.hasty else with_intersections(spec, verdict)
+        def prover(spec: ir.Spec, prover_options: ProofOptions) -> Verdict:
+            verdict = prove(spec, prover_options, lambda _: tick(), hints)
+            return verdict if prover_options.hasty else with_intersections(spec, verdict)
 
-        return self.verdict(self.prepared(options, tick), options, prover, has_liveness=has_liveness)
+        return self.run_prover(self.prepare_spec(options, tick), options, prover, has_liveness=has_liveness)
 
-    def prepared(self, options: ProofOptions, tick: Tick = no_tick) -> ir.Spec:
-        """The translation, in which a property that follows from others has a `proof` that says so."""
-        with self.in_module():
-            derivations = self.drop_guesses(options, tick).derivations()
+    def prepare_spec(self, options: ProofOptions, tick: Tick = no_tick) -> ir.Spec:
+        """Return the translation, in which a property that follows from others has a `proof` that says so."""
+        with self.errors_in_module():
+            derivations = self.drop_range_guesses(options, tick).derivations()
             lines = (f"proof {name} from {', '.join(premises)}\n" for name, premises in derivations.items())
             return reload(self.spec, "declared", "\n".join([self.spec.source.text, *lines]))
 
-    def verdict(
+    def run_prover(
         self, prepared: ir.Spec, options: ProofOptions, prover: _Prover, *, has_liveness: bool | None = None
     ) -> Verdict:
-        """That of a `prover`, about the module. Unless the proof `has_liveness`, it leaves out such properties.
+        """Run a `prover` on the prepared spec, and return its verdict in terms of the module.
 
-        By default, only a saved proof leaves them out.
+        Liveness properties are left out unless `has_liveness` is true. By default, only a saved proof leaves them out.
         """
         has_liveness = not self.request.is_saved if has_liveness is None else has_liveness
         explore = 0.0 if self._import.runs.translation.numbers.has_cut_quantifier else options.explore
-        with self.in_module():
-            found = prover(
+        with self.errors_in_module():
+            verdict = prover(
                 prepared, replace(options, failures=None, explore=explore)
             )  # a stored run lacks its instance
-        if not self.is_compared and any(each.status is Status.HOLDS for each in found.properties):
-            unconfirmed = self.spec.source.text
+        if not self.is_compared and any(result.status is Status.HOLDS for result in verdict.properties):
+            text_before = self.spec.source.text
             self._import.finish_comparison()
-            if self.spec.source.text != unconfirmed:
-                return self.verdict(self.prepared(options), options, prover, has_liveness=has_liveness)
-        with self.in_module():
-            found = replace(found, notes=(*self._notes, *found.notes))
-            return drop_false_suggestions(self.verdicts().verdict(found, has_liveness=has_liveness), self.request)
+            if self.spec.source.text != text_before:
+                return self.run_prover(self.prepare_spec(options), options, prover, has_liveness=has_liveness)
+        with self.errors_in_module():
+            verdict = replace(verdict, notes=(*self._notes, *verdict.notes))
+            return drop_false_suggestions(
+                self.verdict_translator().verdict(verdict, has_liveness=has_liveness), self.request
+            )
 
-    def drop_guesses(self, options: ProofOptions, tick: Tick = no_tick) -> Preview:
-        """Drops the guess that a variable has only natural numbers, unless that is easy to prove."""
+    def drop_range_guesses(self, options: ProofOptions, tick: Tick = no_tick) -> Preview:
+        """Drop each guess that a variable has only natural numbers, unless it is easy to prove.
+
+        Returns the preview of the resulting translation.
+        """
         while True:
-            with self.in_module():
+            with self.errors_in_module():
                 preview, variables = Preview(self.spec, options, tick), self._import.runs.written.variables
-            if not (new := {variables[each] for each in preview.open_ranges()} - self._signed):
+            if not (newly_signed := {variables[name] for name in preview.open_ranges()} - self._signed_variables):
                 return preview
-            self._signed |= new
-            self._import.allow_negative_numbers(new)
+            self._signed_variables |= newly_signed
+            self._import.allow_negative_numbers(newly_signed)
 
-    def verdicts(self) -> ModuleVerdicts:
+    def verdict_translator(self) -> ModuleVerdicts:
+        """Return the object that translates verdicts and formulas about the spec into the terms of the module."""
         return ModuleVerdicts(self.request, self._import, self._watches)
 
     @contextmanager
-    def in_module(self) -> Iterator[None]:
-        """Gives the errors of the prover their places in the module."""
+    def errors_in_module(self) -> Iterator[None]:
+        """Move the errors that the prover raises in this block to their places in the module."""
         try:
             with deep_calls(self.request.path):
                 yield
         except SpecError as error:
             name, origin = self.spec.source.name, self._import.runs.origin
-            own = (each for each in error.diagnostics if each.span and each.span.source.name == name)
-            if moved := [replace(each, span=each.span and origin(each.span.line), notes=()) for each in own]:
+            in_spec = (
+                diagnostic
+                for diagnostic in error.diagnostics
+                if diagnostic.span and diagnostic.span.source.name == name
+            )
+            if moved := [
+                replace(diagnostic, span=diagnostic.span and origin(diagnostic.span.line), notes=())
+                for diagnostic in in_spec
+            ]:
                 raise SpecError(moved) from None
             raise

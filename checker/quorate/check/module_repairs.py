@@ -62,7 +62,7 @@ def repair_module(
         wide = _find_repair(proof, options, search, enter)
     except SpecError:
         return _find_repair(proof.with_configured_sets(), options, search, enter)
-    is_refused = any(each.code == UNSUPPORTED and each.kind != "liveness" for each in wide.verdict.properties)
+    is_refused = any(result.code == UNSUPPORTED and result.kind != "liveness" for result in wide.verdict.properties)
     if not (wide.verdict.violations or is_refused) or wide.verdict.cut:
         return wide
     with suppress(SpecError, Stopped):
@@ -75,30 +75,31 @@ def repair_module(
 def _find_repair(
     proof: ModuleProof, options: ProofOptions, search: Callable[[ir.Spec], ProofRepair], enter: _EnterStage
 ) -> ProofRepair:
+    """Search for lemmas under all proposed assumptions, prove the module with them, and weaken the assumptions."""
     clock = Stopwatch()
     with enter("checking") as tick:
-        proposals = [*_proposals(proof)]
-        assumed = proof.extended(assumptions=[each[-1] for each in proposals])
-        assumed.drop_guesses(options, tick)
-    found = search(assumed.spec)
-    with assumed.in_module():
-        unrepaired = _about_module(found, assumed)
-        clauses = _new_clauses(found, assumed)
-    if found.false_lemmas or not (found.repaired or _is_safe(found.verdict)):
+        proposals = [*_proposed_assumptions(proof)]
+        assumed = proof.with_formulas(assumptions=[alternatives[-1] for alternatives in proposals])
+        assumed.drop_range_guesses(options, tick)
+    repair = search(assumed.spec)
+    with assumed.errors_in_module():
+        unrepaired = _translate_result(repair, assumed)
+        clauses = _new_clauses(repair, assumed)
+    if repair.false_lemmas or not (repair.repaired or _is_proved(repair.verdict)):
         return unrepaired
-    prover = _Prover(proof, assumed.verdicts().printer.conjunction(clauses), options)
+    prover = _RepairProver(proof, assumed.verdict_translator().printer.conjunction(clauses), options)
     with enter("proving") as tick:
         try:
             prover.prove(assumed.request.assumptions, tick)
         except SpecError as error:
             if not clauses:
                 raise
-            texts = tuple(map(assumed.verdicts().printer.text, clauses))
+            texts = tuple(map(assumed.verdict_translator().printer.text, clauses))
             return replace(unrepaired, candidates=texts, unreadable=error.diagnostics[0].message)
-    if any(each.kind != "lemma" for each in prover.verdict.violations):
+    if any(result.kind != "lemma" for result in prover.verdict.violations):
         return replace(unrepaired, verdict=prover.verdict, seconds=clock.seconds)
     with suppress(Stopped), enter("weakening") as tick:
-        prover.weaken(proposals, tick)
+        prover.weaken_assumptions(proposals, tick)
     if not (prover.lemmas or prover.assumptions):
         with enter("proving") as tick:
             verdict = proof.prove_once(options, tick, hints=prover.hints) if prover.verdict.left_out else prover.verdict
@@ -113,30 +114,37 @@ def _find_repair(
     )
 
 
-def _proposals(proof: ModuleProof) -> Iterator[Alternatives]:
+def _proposed_assumptions(proof: ModuleProof) -> Iterator[Alternatives]:
+    """Yield the assumptions that the proof may need, each as alternatives with the strongest last."""
     yield from propose_assumptions(proof.runs)
-    with proof.in_module():
-        yield from [(proof.verdicts().formula(each),) for each in missing_intersections(proof.spec)]
+    with proof.errors_in_module():
+        yield from [(proof.verdict_translator().formula(formula),) for formula in missing_intersections(proof.spec)]
 
 
-def _is_safe(verdict: Verdict) -> bool:
+def _is_proved(verdict: Verdict) -> bool:
     return verdict.assurance is Assurance.PROVED
 
 
-def _new_clauses(found: ProofRepair, assumed: ModuleProof) -> list[ir.Expr]:
-    names = {each.name for each in found.lemmas}
-    properties = reloaded(assumed.spec, "declared", found.text).written.properties if names else ()
-    return [clause for each in properties if each.name in names for clause in each.clauses]
+def _new_clauses(repair: ProofRepair, assumed: ModuleProof) -> list[ir.Expr]:
+    """Return the clauses of the lemmas that the search has added to the translation."""
+    names = {lemma.name for lemma in repair.lemmas}
+    properties = reloaded(assumed.spec, "declared", repair.text).written.properties if names else ()
+    return [clause for claim in properties if claim.name in names for clause in claim.clauses]
 
 
-def _about_module(found: ProofRepair, assumed: ModuleProof) -> ProofRepair:
+def _translate_result(repair: ProofRepair, assumed: ModuleProof) -> ProofRepair:
     """Return the result of the search in the words of the module, without its repair."""
-    verdicts, verdict = assumed.verdicts(), found.verdict
-    if found.repaired:  # its notes and messages are about that repair
-        rows = (replace(each, message="") if each.status is Status.UNKNOWN else each for each in verdict.properties)
+    verdicts, verdict = assumed.verdict_translator(), repair.verdict
+    if repair.repaired:  # its notes and messages are about that repair
+        rows = (
+            replace(result, message="") if result.status is Status.UNKNOWN else result for result in verdict.properties
+        )
         verdict = replace(verdict, properties=tuple(rows), notes=(), reason="")
     if not assumed.is_compared:
-        rows = (replace(x, status=Status.UNKNOWN) if x.status is Status.HOLDS else x for x in verdict.properties)
+        rows = (
+            replace(result, status=Status.UNKNOWN) if result.status is Status.HOLDS else result
+            for result in verdict.properties
+        )
         verdict = replace(verdict, properties=tuple(rows))
     if assumed.request.assumptions and not verdict.violations:
         note = f"the search has assumed {' and '.join(assumed.request.assumptions)}, as in the configuration"
@@ -144,20 +152,22 @@ def _about_module(found: ProofRepair, assumed: ModuleProof) -> ProofRepair:
     return ProofRepair(
         verdicts.verdict(verdict),
         assumed.sources[0].text,
-        candidates=tuple(map(verdicts.formula, found.candidates)),
-        stuck=verdicts.obligation_name(found.stuck),
-        counterexamples=found.counterexamples,
-        seconds=found.seconds,
-        last_obligation=verdicts.obligation_name(found.last_obligation),
-        undecided=tuple(map(verdicts.obligation_name, found.undecided)),
+        candidates=tuple(map(verdicts.formula, repair.candidates)),
+        stuck=verdicts.obligation_name(repair.stuck),
+        counterexamples=repair.counterexamples,
+        seconds=repair.seconds,
+        last_obligation=verdicts.obligation_name(repair.last_obligation),
+        undecided=tuple(map(verdicts.obligation_name, repair.undecided)),
     )
 
 
 def _without_repair(repaired: Verdict) -> Verdict:
-    """Return the verdict about the module as it is, which claims nothing."""
-    own = (each for each in repaired.properties if each.kind != "lemma")
-    rows = tuple(replace(each, status=Status.UNKNOWN, message="", trace=None, clauses=()) for each in own)
-    names = {each.name for each in repaired.properties} - {each.name for each in rows}
+    """Return the verdict about the module without its repair, in which every property is undecided."""
+    without_lemmas = (result for result in repaired.properties if result.kind != "lemma")
+    rows = tuple(
+        replace(result, status=Status.UNKNOWN, message="", trace=None, clauses=()) for result in without_lemmas
+    )
+    names = {result.name for result in repaired.properties} - {result.name for result in rows}
     return Verdict(
         repaired.spec,
         repaired.instance,
@@ -169,11 +179,11 @@ def _without_repair(repaired: Verdict) -> Verdict:
         seed=repaired.seed,
         graph=ProofGraph(),
         stale_translations=repaired.stale_translations,
-        agenda=tuple(each for each in repaired.agenda if each.name not in names),
+        agenda=tuple(item for item in repaired.agenda if item.name not in names),
     )
 
 
-class _Prover:
+class _RepairProver:
     """Proves a module with the lines of new lemmas. The `verdict` is about it with the `assumptions`."""
 
     verdict: Verdict
@@ -181,71 +191,78 @@ class _Prover:
 
     def __init__(self, proof: ModuleProof, lines: Sequence[str], options: ProofOptions) -> None:
         self._proof, self._options = proof, options
-        self._bodies = ["\n".join(f"    {each}" for each in lines)] if lines else []
+        self._bodies = ["\n".join(f"    {line}" for line in lines)] if lines else []
         self.lemmas = tuple(_define_lemmas(proof, self._bodies, ()))
         self.hints = HintCache(directory() if options.cache else None)
 
     def prove(self, assumptions: Sequence[str], tick: Tick) -> None:
-        self.verdict, self.assumptions = self._verdict(assumptions, self._options, tick), tuple(assumptions)
+        """Prove the module with the lemmas and these assumptions, and store the verdict."""
+        self.verdict, self.assumptions = self._prove_assuming(assumptions, self._options, tick), tuple(assumptions)
 
-    def weaken(self, proposals: Sequence[Alternatives], tick: Tick) -> None:
+    def weaken_assumptions(self, proposals: Sequence[Alternatives], tick: Tick) -> None:
         """Drop each assumption that the proof does not need, and replace the others by the weakest that are enough."""
-        if not _is_safe(self.verdict) or not proposals or self._try((), tick):
+        if not _is_proved(self.verdict) or not proposals or self._try_assumptions((), tick):
             return
-        if any(each[1:] for each in proposals) and self._try([each[0] for each in proposals], tick):
-            proposals = [each[:1] for each in proposals]
+        if any(alternatives[1:] for alternatives in proposals) and self._try_assumptions(
+            [alternatives[0] for alternatives in proposals], tick
+        ):
+            proposals = [alternatives[:1] for alternatives in proposals]
         for *weaker, strongest in proposals:
-            for replacement in ([], *([each] for each in weaker)):
+            for replacement in ([], *([formula] for formula in weaker)):
                 fewer = [new for old in self.assumptions for new in (replacement if old == strongest else [old])]
-                if fewer and self._try(fewer, tick):
+                if fewer and self._try_assumptions(fewer, tick):
                     break
 
-    def _try(self, assumptions: Sequence[str], tick: Tick) -> bool:
-        """Take these assumptions if a brief proof succeeds with them."""
+    def _try_assumptions(self, assumptions: Sequence[str], tick: Tick) -> bool:
+        """Try a brief proof with these assumptions, adopt them if it succeeds, and return whether it did."""
         unexplained = replace(self._options.budget, shrink=0.0, explore=0.0, suggest=0.0)
         timeout = min(self._options.timeout, _TRIAL_SECONDS)
         brief = replace(self._options, timeout=timeout, explore=0.0, budget=unexplained, portfolio=False, hasty=True)
         try:
-            verdict = self._verdict(assumptions, brief, tick)
+            verdict = self._prove_assuming(assumptions, brief, tick)
         except SpecError:
             return False
         if verdict.cut == "interrupted":
             raise KeyboardInterrupt
-        if _is_safe(verdict):
+        if _is_proved(verdict):
             self.verdict, self.assumptions = verdict, tuple(assumptions)
-        return _is_safe(verdict)
+        return _is_proved(verdict)
 
-    def _verdict(self, assumptions: Sequence[str], options: ProofOptions, tick: Tick) -> Verdict:
-        proof = self._proof.extended(assumptions=assumptions, lemmas=self._bodies)
+    def _prove_assuming(self, assumptions: Sequence[str], options: ProofOptions, tick: Tick) -> Verdict:
+        proof = self._proof.with_formulas(assumptions=assumptions, lemmas=self._bodies)
         return proof.prove_once(options, tick, has_liveness=False, hints=self.hints)
 
 
 def _define_lemmas(proof: ModuleProof, bodies: Sequence[str], taken: Sequence[str]) -> Iterator[NewLemma]:
+    """Yield a definition for each body, with a name that is neither in the module nor `taken`."""
     words = {*proof.runs.translation.model.order.words, *taken}
     names = (word for n in count(1) if (word := f"Lemmas{n if n > 1 else ''}") not in words)
     return (NewLemma(name, f"{name} ==\n{body}") for body, name in zip(bodies, names, strict=False))
 
 
-def additions_to_save(proof: ModuleProof, found: ProofRepair, choice: ModuleChoice) -> Additions:
-    """Return a repair with the lemmas and options of the command line. Those of the settings are not saved."""
+def additions_to_save(proof: ModuleProof, repair: ProofRepair, choice: ModuleChoice) -> Additions:
+    """Return what a saved proof must add: the repair, and the lemmas and options of the command line.
+
+    Those of the settings are not saved.
+    """
     model, given = proof.runs.translation.model, choice.lemmas
-    named = [each.strip() for each in given if model.has_definition(each.strip())]
-    formulas = (each for each in given if each.strip() not in named)
-    bodies = [re.sub(r"(?m)^", "    ", each.rstrip()) for each in formulas]
-    lemmas = [*_define_lemmas(proof, bodies, [each.name for each in found.lemmas]), *found.lemmas]
-    assumptions = "\n".join(f"ASSUME {each}" for each in found.assumptions)
-    declarations = [*filter(None, [assumptions]), *(each.text for each in lemmas)]
+    named = [lemma.strip() for lemma in given if model.has_definition(lemma.strip())]
+    formulas = (lemma for lemma in given if lemma.strip() not in named)
+    bodies = [re.sub(r"(?m)^", "    ", formula.rstrip()) for formula in formulas]
+    lemmas = [*_define_lemmas(proof, bodies, [lemma.name for lemma in repair.lemmas]), *repair.lemmas]
+    assumptions = "\n".join(f"ASSUME {formula}" for formula in repair.assumptions)
+    declarations = [*filter(None, [assumptions]), *(lemma.text for lemma in lemmas)]
     libraries = _missing_libraries(proof, "\n".join(declarations))
-    return Additions(libraries, declarations, replace(choice, lemmas=[*named, *(each.name for each in lemmas)]))
+    return Additions(libraries, declarations, replace(choice, lemmas=[*named, *(lemma.name for lemma in lemmas)]))
 
 
 def _missing_libraries(proof: ModuleProof, text: str) -> list[str]:
     """Return the standard modules whose operators a text uses, unless the module extends them or has their names."""
     model = proof.runs.translation.model
-    extended = {each.name for each in model.modules.bases(model.modules.root)}
+    extended = {base.name for base in model.modules.bases(model.modules.root)}
     extended |= {"Naturals"} if "Integers" in extended else set()
     return [
         name
         for name, pattern in _LIBRARY_OPERATORS.items()
-        if name not in extended and any(not model.has_definition(each) for each in re.findall(pattern, text))
+        if name not in extended and any(not model.has_definition(word) for word in re.findall(pattern, text))
     ]

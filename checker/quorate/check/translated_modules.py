@@ -40,7 +40,7 @@ class TranslatedCheck:
 
     def __init__(self, request: Request, reason: Exception, spec_watches: Sequence[str] = ()) -> None:
         self._instance_name = request.instance
-        self._reason = reason
+        self._why_not_direct = reason
         self._import = import_instead(request, reason)
         self._watcher = Watcher(self._import.loaded.spec, spec_watches) if spec_watches else None
         for expression in (*request.spec_invariants, *spec_watches):
@@ -80,7 +80,7 @@ class TranslatedCheck:
         keep: Callable[[KeptStates], None] | None = None,
     ) -> Verdict:
         if storage or keep:
-            raise self._reason
+            raise self._why_not_direct
         if options.symmetry is None:
             options = replace(options, symmetry=self.module.model.config.symmetry is not None)
 
@@ -101,7 +101,7 @@ class TranslatedCheck:
         return self._search_spec(options, lambda spec, decl, options: simulate(spec, decl, walks, options, progress))
 
     def stepping(self, options: Options) -> AbstractContextManager[Stepper]:
-        raise self._reason
+        raise self._why_not_direct
 
     def _search_spec(self, options: Options, search: Callable[[Spec, InstanceDecl, Options], Verdict]) -> Verdict:
         """Return the verdict of a search of the spec, in the terms of the module."""

@@ -98,7 +98,7 @@ def _verdict(spec: Spec, job: Job, threads: int | None, progress: Callable[[Prog
 
         jobs = threads or cores()
         return prove(spec, ProofOptions(explore=0.0, total=Budget(limits.timeout), jobs=jobs, left_out=job.left_out))
-    from quorate.check.instance import check_instance, with_look
+    from quorate.check.instance import check_and_look_beyond, check_instance
     from quorate.search.problem import Options
 
     decl = find_instance(spec, job.name)
@@ -111,7 +111,7 @@ def _verdict(spec: Spec, job: Job, threads: int | None, progress: Callable[[Prog
         return sample(spec, decl, limits.hunt, replace(options, depth=None), progress)
     options = replace(options, denies_warnings=job.denies_warnings)
     check = partial(check_instance, spec, decl, progress=progress)
-    return with_look(spec, decl, options, progress, check) if limits.look else check(options)
+    return check_and_look_beyond(spec, decl, options, progress, check) if limits.look else check(options)
 
 
 def _known(properties: Iterable[str], job: Job) -> frozenset[str]:

@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterator
 from dataclasses import field, replace
 from typing import TYPE_CHECKING, Any
 
-from quorate.check.steering.saved_runs import SavedRun, run_of
+from quorate.check.steering.saved_runs import SavedRun, run_from_trace
 from quorate.cli.output.console import Console
 from quorate.cli.output.output_files import save_document
 from quorate.cli.output.progress import SearchProgress
@@ -244,7 +244,7 @@ class Commands:
 
     def reload(self, _: str) -> None:
         old = self.session
-        run, watched = run_of(old.trace), old.watched
+        run, watched = run_from_trace(old.trace), old.watched
         self.session = self._opened()
         old.close()
         self._repeat(run)

@@ -61,9 +61,9 @@ class Looks:
     def _search(self, search: SearchBeyond, verdict: Verdict) -> Verdict:
         with SearchProgress(self.run.console, f"{verdict.spec} {verdict.instance}") as progress:
             if self.seconds is None:
-                verdict = search.look(verdict, progress)
+                verdict = search.add_short_look(verdict, progress)
             else:
-                verdict = search.grow(verdict, self.seconds, progress)
+                verdict = search.search_larger_instances(verdict, self.seconds, progress)
         if self.run.watches and verdict.look is not None:
             from quorate.interpret.watching import Watcher
 

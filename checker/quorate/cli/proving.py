@@ -123,9 +123,11 @@ def _prove_module(proof: ModuleProof, request: ProofRequest, console: Console) -
             line.prepare()
 
         with line.promptly(), ResourceGuard(None, tick=tick):
-            spec = current.prepared(options, limits.check)
-        shown = None if proof.has_identifier_sorts else current.verdicts().obligation  # another attempt may succeed
-        return current.verdict(spec, options, partial(_new_verdict, request=request, console=console, shown=shown))
+            spec = current.prepare_spec(options, limits.check)
+        shown = (
+            None if proof.has_identifier_sorts else current.verdict_translator().obligation
+        )  # another attempt may succeed
+        return current.run_prover(spec, options, partial(_new_verdict, request=request, console=console, shown=shown))
 
     def new_verdict() -> Verdict:
         with _profiled_options(request, console) as options:

@@ -45,13 +45,13 @@ def steering_options(body: Callable[..., Exit]) -> Callable[..., Exit]:
         if saved is not None or via or waypoints is not None:
             from quorate.check.steering.route import Route
             from quorate.check.steering.saved_runs import read_run
-            from quorate.check.steering.waypoints import of_texts, read_waypoints
+            from quorate.check.steering.waypoints import read_waypoints, waypoints_from_texts
 
             start = None if saved is None else read_run(saved, about, run.instances)
             listed = () if waypoints is None else read_waypoints(waypoints)
             given_as = [("--from", saved), ("--run", about), ("--waypoints", waypoints), *(("--via", v) for v in via)]
             words = tuple(word for option, value in given_as if value is not None for word in (option, value))
-            run = replace(run, route=Route(start, (*listed, *of_texts(via))), route_options=words)
+            run = replace(run, route=Route(start, (*listed, *waypoints_from_texts(via))), route_options=words)
         return body(run=run, **given)
 
     return command

@@ -12,7 +12,7 @@ from itertools import islice
 
 from quorate.bounds import Constraint
 from quorate.check.modules import ModuleInstance
-from quorate.check.steering.saved_runs import SavedRun, run_of
+from quorate.check.steering.saved_runs import SavedRun, run_from_trace
 from quorate.debugger.step_names import matching
 from quorate.debugger.until import COMPILED_STATES
 from quorate.debugger.walk import Disabled, NamedStep, Reasons, Walk, refusal
@@ -217,7 +217,7 @@ class ModuleSession(Walk[Successor]):
         """The first state with the fewest differences from a saved one."""
         best: tuple[int, Row] | None = None
         for row in rows:
-            (own,) = run_of(self._stepper.replay.traces.trace_of([row], ())).states
+            (own,) = run_from_trace(self._stepper.replay.traces.trace_of([row], ())).states
             differences = sum(saved.get(name, value) != value for name, value in own.items())
             best = (differences, row) if best is None or differences < best[0] else best
             if not differences:

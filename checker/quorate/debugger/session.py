@@ -10,8 +10,8 @@ from contextlib import AbstractContextManager
 from functools import cached_property
 from itertools import islice
 
-from quorate.check.steering.saved_runs import SavedRun, repeat
-from quorate.check.steering.waypoints import unrecorded
+from quorate.check.steering.saved_runs import SavedRun, replay_run
+from quorate.check.steering.waypoints import unrecorded_sent_errors
 from quorate.conform.stepping.single_step import Driver
 from quorate.debugger.step_names import actions_named
 from quorate.debugger.until import nearest
@@ -209,7 +209,7 @@ class Session(Walk[Taken]):
 
     def _expression(self, text: str, wanted: ty.Type | None = None) -> ir.Expr:
         expr = property_named(self.spec, text) or self._read_expression(text, wanted)
-        if errors := list(unrecorded(self.spec, expr, "Q0741")):
+        if errors := list(unrecorded_sent_errors(self.spec, expr, "Q0741")):
             raise SpecError(errors)
         return expr
 
@@ -217,13 +217,13 @@ class Session(Walk[Taken]):
 
     def adapted(self, run: SavedRun) -> SavedRun:
         """A saved run without the steps that only fair runs have."""
-        return run.for_spec(self.spec)
+        return run.without_fair_steps(self.spec)
 
     def repeat(self, run: SavedRun) -> int:
         """Repeat the steps of a saved run as far as possible, and return their number."""
-        done = repeat(self._interpreter, run)
+        done = replay_run(self._interpreter, run)
         self._start, self._taken, self.position = done.start, done.steps, len(done.steps)
-        self._cut_off = (done.start, done.steps) if done.leaves else None
+        self._cut_off = (done.start, done.steps) if done.is_cut_off else None
         return self.position
 
 

@@ -8,9 +8,9 @@ from random import Random
 
 from quorate.check.engines import engine
 from quorate.check.steering.hunting import hunt_along
-from quorate.check.steering.route import Route, follow
-from quorate.check.steering.saved_runs import run_of
-from quorate.check.steering.waypoints import of_texts
+from quorate.check.steering.route import Route, follow_route
+from quorate.check.steering.saved_runs import run_from_trace
+from quorate.check.steering.waypoints import waypoints_from_texts
 from quorate.hunt.rounds import Hunt
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter, Taken
@@ -33,7 +33,7 @@ def steering_agrees(case: Case) -> Finding | None:
     random = Random(case.text)
     clauses = [clause.span.text for p in case.spec.properties if p.kind == "invariant" for clause in p.clauses]
     waypoints = list(_waypoints(walk, random)) or [f"not ({random.choice(clauses or ['false'])})"]
-    route = Route(run_of(saved), of_texts(waypoints))
+    route = Route(run_from_trace(saved), waypoints_from_texts(waypoints))
     reference, comparable = _steered(case, route, "interpreter", symmetry=False)
     if wrong := _wrong(case, saved, reference):
         return Finding("steering", wrong, f"interpreter: {wrong}")
@@ -88,7 +88,7 @@ def _steered(case: Case, route: Route, name: str, *, symmetry: bool) -> tuple[Ve
         return answers[-1]
 
     options = Options(depth=2, stop_at_first=False, symmetry=symmetry, threads=2)
-    verdict = follow(case.spec, case.decl, route, [solve], options)
+    verdict = follow_route(case.spec, case.decl, route, [solve], options)
     faulty = any(found.subject == ERROR for answer in answers for found in answer.found)
     return verdict, not faulty and all(len(answer.found) < MOST_WITNESSES for answer in answers)
 

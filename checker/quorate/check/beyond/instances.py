@@ -19,19 +19,19 @@ from quorate.language.passes.limits import LIMITED, counts_action
 from quorate.search.agenda import open_results
 from quorate.support.frozen import frozen
 
-MORE = 3
+BOUND_INCREMENT = 3
 """What is added to each order and limit. One hunt with all of them finds more than one hunt for each."""
 
 Settings: TypeAlias = Mapping[str, int | None]
 """Values for `--set`. None removes a limit."""
 
 
-def as_texts(settings: Settings) -> dict[str, str]:
+def setting_texts(settings: Settings) -> dict[str, str]:
     return {name: "none" if value is None else str(value) for name, value in settings.items()}
 
 
-def as_words(settings: Settings) -> tuple[str, ...]:
-    return tuple(f"{name}={text}" for name, text in as_texts(settings).items())
+def setting_words(settings: Settings) -> tuple[str, ...]:
+    return tuple(f"{name}={text}" for name, text in setting_texts(settings).items())
 
 
 @frozen
@@ -46,14 +46,16 @@ class LargerSettings:
         return self.allowed.spec
 
     @property
-    def declared(self) -> dict[str, int]:
+    def declared_values(self) -> dict[str, int]:
         """The sizes, bounds and limits of the instance."""
         bounds = {each.name: each.most for each in given_bounds(self.spec, self.decl)}
         return all_sizes(self.spec, self.decl) | bounds | dict(self.decl.limits)
 
     def instance(self, settings: Settings, only: Collection[str] | None = None) -> ir.InstanceDecl:
         """Return the instance with these settings, and without its expectations. It checks `only` these properties."""
-        decl = replace(with_overrides(self.spec, self.decl, as_texts(settings)), expected=(), engine=None, view=None)
+        decl = replace(
+            with_overrides(self.spec, self.decl, setting_texts(settings)), expected=(), engine=None, view=None
+        )
         return decl if only is None else replace(decl, only=tuple(only))
 
     def higher_bounds(self, *, keep_observed: bool = False) -> Settings:
@@ -61,9 +63,11 @@ class LargerSettings:
 
         With `keep_observed`, an order whose end the steps can see keeps its length.
         """
-        limits = {name: most + MORE for name, most in self.decl.limits if most and self._has_effect(name)}
+        limits = {
+            name: most + BOUND_INCREMENT for name, most in self.decl.limits if most and self._limit_has_effect(name)
+        }
         settings: dict[str, int | None] = {name: most for name, most in limits.items() if name != "crashes"}
-        if "crashes" in limits and not self._has_stops:
+        if "crashes" in limits and not self._has_stop_actions:
             settings["crashes"] = None
         kept = observed_types(self.spec, self.spec.actions) if keep_observed else set()
         return self._longer(settings, filter(self._may_grow, self._orders - kept))
@@ -73,32 +77,32 @@ class LargerSettings:
 
         They only serve to test a run, so they need not keep the claims of the design.
         """
-        return self._grown(self._longer(settings, self._orders), dict.fromkeys({*sorts} - self._orders, 1))
+        return self._grow_sizes(self._longer(settings, self._orders), dict.fromkeys({*sorts} - self._orders, 1))
 
     def _longer(self, settings: Settings, orders: Iterable[str]) -> Settings:
         """Return the settings with longer orders and higher bounds of numbers, where the spec allows them."""
         for bound in given_bounds(self.spec, self.instance(settings)):
-            if self.allowed.is_allowed(self.instance(higher := {**settings, bound.name: bound.most + MORE})):
+            if self.allowed.is_allowed(self.instance(higher := {**settings, bound.name: bound.most + BOUND_INCREMENT})):
                 settings = higher
-        return self._grown(settings, dict.fromkeys(orders, MORE))
+        return self._grow_sizes(settings, dict.fromkeys(orders, BOUND_INCREMENT))
 
     def more_elements(self, settings: Settings) -> Settings:
         """Return the settings with one more element of each sort, where the spec allows it."""
-        sorts = all_sizes(self.spec, self.decl).keys() - self._orders - self._lone_roles
-        return self._grown(settings, dict.fromkeys(filter(self._may_grow, sorts), 1))
+        sorts = all_sizes(self.spec, self.decl).keys() - self._orders - self._single_node_roles
+        return self._grow_sizes(settings, dict.fromkeys(filter(self._may_grow, sorts), 1))
 
     def notes(self, settings: Settings) -> Iterator[str]:
         """Yield the reasons why the largest of the settings leave something as it is."""
-        if self._has_stops and dict(self.decl.limits).get("crashes"):
+        if self._has_stop_actions and dict(self.decl.limits).get("crashes"):
             yield "the limit on crashes was kept, because it also limits the nodes that stop for good"
         sizes = [name for name in all_sizes(self.spec, self.decl) if name not in {*settings, *self.spec.fixed_sizes}]
-        if lone := [name for name in sizes if name in self._lone_roles]:
+        if lone := [name for name in sizes if name in self._single_node_roles]:
             yield f"a role with one node may be meant to have only one; to try two, add `--set {lone[0]}=2`"
-        kept = [name for name in sizes if name not in lone]
-        if kept:
-            yield f"the size of {', '.join(kept)} was kept: a quorum, count, constant or assumption depends on it"
+        unchanged = [name for name in sizes if name not in lone]
+        if unchanged:
+            yield f"the size of {', '.join(unchanged)} was kept: a quorum, count, constant or assumption depends on it"
 
-    def _grown(self, settings: Settings, more: Mapping[str, int]) -> Settings:
+    def _grow_sizes(self, settings: Settings, more: Mapping[str, int]) -> Settings:
         before = self.instance(settings)
         after = self.allowed.grown(before, {name: n for name, n in more.items() if name not in self.spec.fixed_sizes})
         sizes = all_sizes(self.spec, before)
@@ -110,15 +114,15 @@ class LargerSettings:
         return {order.name for order in self.spec.orders} - node_orders(self.spec)
 
     @property
-    def _lone_roles(self) -> set[str]:
+    def _single_node_roles(self) -> set[str]:
         """The roles with one node, such as the leader."""
         return {role.name for role in self.spec.roles if dict(self.decl.sizes).get(role.name) == 1}
 
     @property
-    def _has_stops(self) -> bool:
+    def _has_stop_actions(self) -> bool:
         return any(action.kind == "stop" for action in self.spec.actions)
 
-    def _has_effect(self, limit: str) -> bool:
+    def _limit_has_effect(self, limit: str) -> bool:
         if limit in LIMITED:
             return any(counts_action(limit, action) for action in self.spec.actions)
         return bool(self.spec.messages)
@@ -138,7 +142,7 @@ class LargerSettings:
 
 def left_out_claims(spec: ir.Spec, decl: ir.InstanceDecl, known: Collection[str]) -> dict[str, str]:
     """Return the properties whose violation in a larger instance would be no news, each with the reason."""
-    alike = [*(each for each in spec.instances if _design(spec, each) == _design(spec, decl)), decl]
+    alike = [*(each for each in spec.instances if _design_constants(spec, each) == _design_constants(spec, decl)), decl]
     reasons = {
         name: f"instance {each.name} expects its violation" for each in alike for name in each.expected_violations
     }
@@ -150,8 +154,8 @@ def refutable_claims(spec: ir.Spec, decl: ir.InstanceDecl, *, deadlock: bool) ->
     return {p.name: p.kind for p in open_results(spec, decl, deadlock=deadlock) if p.kind != "reachable"}
 
 
-def _design(spec: ir.Spec, decl: ir.InstanceDecl) -> object:
-    """The quorums of an instance, and its constants that are neither sizes nor bounds."""
+def _design_constants(spec: ir.Spec, decl: ir.InstanceDecl) -> object:
+    """Return the constants of an instance that are neither sizes nor bounds."""
     sizes = {*all_sizes(spec, decl), *(each.name for each in given_bounds(spec, decl))}
     quorums = [(name, family) for name, family in decl.quorums if not isinstance(family, ir.Majorities)]
     return {name: canonical_form(value) for name, value in (*decl.constants, *quorums) if name not in sizes}

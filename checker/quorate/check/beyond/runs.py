@@ -7,8 +7,8 @@ from contextlib import suppress
 from dataclasses import replace
 
 from quorate.check.beyond.dependence import observed_types, pools
-from quorate.check.beyond.instances import MORE, LargerSettings, Settings, as_words
-from quorate.check.steering.saved_runs import SavedRun, repeat, run_of
+from quorate.check.beyond.instances import BOUND_INCREMENT, LargerSettings, Settings, setting_words
+from quorate.check.steering.saved_runs import SavedRun, replay_run, run_from_trace
 from quorate.hunt.growing import second_element_advice
 from quorate.hunt.hunt import question_of
 from quorate.interpret.evaluation_errors import EvaluationError
@@ -47,7 +47,7 @@ def find_objection(larger: LargerSettings, settings: Settings, violation: Proper
         before, after = (_last_actions(larger, each, violation.trace, options) for each in (settings, roomy))
         is_real = before is not None and after is not None and after <= before
     else:
-        is_real = _replay(larger, roomy, violation, options) is not None
+        is_real = _replay_with_settings(larger, roomy, violation, options) is not None
     return "" if is_real else f"{violation.name} fails only at the end of an order or a sort"
 
 
@@ -61,14 +61,18 @@ def reduce_run(
     assert violation.trace is not None
     for name in settings if violation.trace.repeats is None else ():
         others = {each: value for each, value in settings.items() if each != name}
-        declared = larger.declared[name]
+        declared = larger.declared_values[name]
         for value in _lower_values(declared, settings[name], violation.trace):
             lower = others if value == declared else {**settings, name: value}
-            if lower and not options.budget.is_late and (again := _replay(larger, lower, violation, options)):
+            if (
+                lower
+                and not options.budget.is_late
+                and (again := _replay_with_settings(larger, lower, violation, options))
+            ):
                 settings, violation = lower, again
                 break
         assert violation.trace is not None
-    spec, words = larger.spec, as_words(settings)
+    spec, words = larger.spec, setting_words(settings)
     arguments = _with_settings(options.arguments, words)
     if violation.kind == "liveness" and NO_DEADLOCK in checked_claims(spec, larger.decl, deadlock=options.deadlock):
         arguments.append("--no-deadlock")  # a run that stops can also be a deadlock, which would end the check first
@@ -91,17 +95,17 @@ def _ways_out(larger: LargerSettings, settings: Settings) -> Iterator[str]:
             advice = "if the design need not tolerate these crashes, say which it does with `fault crash where ...`"
             yield note_text(Note(NoteKind.OTHER, "", advice))
         elif name in observed or any(sort.name == name for sort in spec.sorts):
-            formula = f"size({name}) == {larger.declared[name]}"
-            advice = f"if the design is for exactly {larger.declared[name]}, write `assume {formula}`"
+            formula = f"size({name}) == {larger.declared_values[name]}"
+            advice = f"if the design is for exactly {larger.declared_values[name]}, write `assume {formula}`"
             yield note_text(Note(NoteKind.OTHER, "", advice, formula))
 
 
 def _last_actions(larger: LargerSettings, settings: Settings, trace: Trace, options: Options) -> set[str] | None:
     """The actions that have a step at the end of a run with these settings, or None if they do not have the run."""
-    saved = run_of(trace).for_spec(larger.spec)
+    saved = run_from_trace(trace).without_fair_steps(larger.spec)
     with suppress(SpecError, EvaluationError):
         interpreter = question_of(larger.spec, larger.instance(settings), options).interpreter
-        run = repeat(interpreter, saved)
+        run = replay_run(interpreter, saved)
         if len(run.steps) == len(saved.steps):
             steps = (each for each in interpreter.steps(run.states[-1]) if isinstance(each, Taken | CutStep))
             return {interpreter.spec.actions[step.action].qualified for step in steps}
@@ -109,45 +113,48 @@ def _last_actions(larger: LargerSettings, settings: Settings, trace: Trace, opti
 
 
 def _lower_values(declared: int, raised: int | None, trace: Trace) -> range:
-    """The values to try in place of a raised one, or of a limit that was removed."""
-    return range(declared, min(declared + 2 * MORE, len(trace.steps) + 1) if raised is None else raised)
+    """Return the values to try in place of a raised one, or of a limit that was removed."""
+    return range(declared, min(declared + 2 * BOUND_INCREMENT, len(trace.steps) + 1) if raised is None else raised)
 
 
 def _with_settings(arguments: Sequence[str], words: Sequence[str]) -> list[str]:
-    """The user's arguments with these settings, in place of earlier ones of the same names."""
+    """Return the user's arguments with these settings, in place of earlier ones of the same names."""
     names = {word.partition("=")[0] for word in words}
     replaced = {n for n, word in enumerate(arguments) if word == "--set" and arguments[n + 1].split("=")[0] in names}
     kept = [word for n, word in enumerate(arguments) if n not in replaced and n - 1 not in replaced]
     return [*kept, *(each for word in words for each in ("--set", word))]
 
 
-def _replay(
+def _replay_with_settings(
     larger: LargerSettings, settings: Settings, violation: PropertyResult, options: Options
 ) -> PropertyResult | None:
-    """The violation as the interpreter repeats it with other settings, or None. Of a fair run, it repeats the steps."""
+    """Replay a violation with other settings, and return its result or None. Of a fair run, only the steps count."""
     assert violation.trace is not None
-    spec, saved = larger.spec, _unrolled(violation.trace).for_spec(larger.spec)
+    spec, saved = larger.spec, _unroll_loop(violation.trace).without_fair_steps(larger.spec)
     with suppress(SpecError, EvaluationError):
         question = question_of(spec, larger.instance(settings), options)
-        run = repeat(question.interpreter, saved)
+        run = replay_run(question.interpreter, saved)
         if len(run.steps) < len(saved.steps):
             return None
         if violation.kind == "liveness":
-            return None if run.leaves or any(run.differences) else violation
+            return None if run.is_cut_off or any(run.differences) else violation
         goals = {goal.name: number for number, goal in enumerate(question.goals)}
         subject = ERROR if violation.is_error else DEADLOCK if violation.kind == "deadlock" else goals[violation.name]
         if question.shows(subject, run.states):
             answer = replace(nothing(question, End.FOUND), found=(Found(subject, tuple(run.states)),))
-            found = to_verdict(question, answer, Extent(Assurance.INCONCLUSIVE), keep_order=True).violations
-            replay_declared(spec, found)
-            return next((each for each in found if each.kind == violation.kind), None)
+            violations = to_verdict(question, answer, Extent(Assurance.INCONCLUSIVE), keep_order=True).violations
+            replay_declared(spec, violations)
+            return next((result for result in violations if result.kind == violation.kind), None)
     return None
 
 
-def _unrolled(trace: Trace) -> SavedRun:
-    """The run, with its loop so often that it exceeds each limit that is tried and that counts one of its steps."""
-    saved = run_of(trace)
+def _unroll_loop(trace: Trace) -> SavedRun:
+    """Return the run with its loop repeated.
+
+    It then exceeds each limit that is tried and that counts one of its steps.
+    """
+    saved = run_from_trace(trace)
     if (start := trace.loop_from) is None:
         return saved
-    steps, states = saved.steps[start:] * 3 * MORE, saved.states[start + 1 :] * 3 * MORE
+    steps, states = saved.steps[start:] * 3 * BOUND_INCREMENT, saved.states[start + 1 :] * 3 * BOUND_INCREMENT
     return replace(saved, steps=saved.steps + steps, states=saved.states + states)

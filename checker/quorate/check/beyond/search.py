@@ -8,7 +8,7 @@ from dataclasses import dataclass, field, replace
 from functools import cached_property
 
 from quorate.check.beyond import work
-from quorate.check.beyond.instances import LargerSettings, Settings, as_words, left_out_claims, refutable_claims
+from quorate.check.beyond.instances import LargerSettings, Settings, left_out_claims, refutable_claims, setting_words
 from quorate.check.beyond.known import KNOWN_RUN
 from quorate.check.engines import has_compiler
 from quorate.hunt.growing import AllowedSizes
@@ -26,7 +26,7 @@ from quorate.support.work import PER_SECOND, Meter, TooCostly
 from quorate.verdict import Assurance, Cut, Outcome, PropertyResult, Verdict
 from quorate.verdict.check import LargerRun, Look, Trial
 
-PATIENCE = 10.0
+LOOK_TIMEOUT_SECONDS = 10.0
 """The seconds after which a part of a short look is given up, if its work was counted far too low."""
 
 _STAGE = "the look beyond the instance"
@@ -56,7 +56,7 @@ class SearchBeyond:
     spec: ir.Spec
     decl: ir.InstanceDecl
     options: Options
-    meter: Meter = field(default_factory=lambda: Meter(work.LOOK))
+    meter: Meter = field(default_factory=lambda: Meter(work.LOOK_WORK))
     _trials: dict[tuple[str, ...], Trial] = field(default_factory=dict)
     _run: LargerRun | None = None
     _notes: list[str] = field(default_factory=list)
@@ -71,41 +71,43 @@ class SearchBeyond:
         """
         left = self.options.budget.seconds_left
         is_news = name in self._claims and name not in self._hunted and not self.decl.expected_violations
-        if is_news and (left is None or left > 6 * PATIENCE):
-            if progress is not None and self._bounds:
+        if is_news and (left is None or left > 6 * LOOK_TIMEOUT_SECONDS):
+            if progress is not None and self._higher_bounds:
                 warning = f"no run of the instance violates {name}; looking beyond its bounds"
                 progress(Progress(0, 0, 0, 0, 0.0, is_brief=True, warning=warning))
-            with self._briefly() as budget:
+            with self._short_budget() as budget:
                 self._hunt_fair_runs(name, budget, None)
             if self._cut == "interrupted":
                 raise KeyboardInterrupt
         return self._run is not None and self._run.violation.name == name
 
-    def look(self, verdict: Verdict, progress: OnProgress = None) -> Verdict:
+    def add_short_look(self, verdict: Verdict, progress: OnProgress = None) -> Verdict:
         """Return the verdict with a short look, unless there is nothing to look for. An interrupt ends only this."""
         if verdict.open_runs:  # it has a warning with a run already
             return verdict
         if can_look_beyond(verdict):
-            with self._briefly() as budget:
-                self._look(verdict, budget, in_stage(progress, _STAGE))
+            with self._short_budget() as budget:
+                self._run_short_look(verdict, budget, in_stage(progress, _STAGE))
                 self._look_for_known(verdict, budget, in_stage(progress, _STAGE))
         return verdict if self._result == Look() else replace(verdict, look=self._result)
 
-    def grow(self, verdict: Verdict, seconds: float, progress: OnProgress = None) -> Verdict:
+    def search_larger_instances(self, verdict: Verdict, seconds: float, progress: OnProgress = None) -> Verdict:
         """Return the verdict of a larger instance with a violation, or else this one with what was tried."""
         if not can_look_beyond(verdict):
             return verdict if self._run is None else replace(verdict, look=self._result)
         budget = Budget(seconds, self.options.budget.memory)
         self._notes += (f"{name} was left out, because {why}" for name, why in self._left_out.items())
         try:
-            self._look(verdict, budget, in_stage(progress, _STAGE))
-            larger = replace(self._larger, allowed=AllowedSizes(self.spec, listing_work=PER_SECOND))
+            self._run_short_look(verdict, budget, in_stage(progress, _STAGE))
+            larger = replace(self._larger_settings, allowed=AllowedSizes(self.spec, listing_work=PER_SECOND))
             largest = larger.more_elements(bounds := larger.higher_bounds())
             self._notes += larger.notes(largest)
             planned = [*filter(None, [bounds] if largest == bounds else [bounds, largest])]
             for number, settings in enumerate(planned):
                 turn = budget.turn((budget.seconds_left or 0) / (len(planned) - number))
-                self._search_for_long(settings, verdict, turn, in_stage(progress, ", ".join(as_words(settings))))
+                self._search_until_timeout(
+                    settings, verdict, turn, in_stage(progress, ", ".join(setting_words(settings)))
+                )
             self._drop_needless_sorts(largest, [name for name in largest if name not in bounds], verdict, budget)
         except STOPS as stop:
             self._cut = "" if cause_of(stop) == "time" else cause_of(stop)
@@ -119,12 +121,12 @@ class SearchBeyond:
         return Look(tuple(self._trials.values()), self._run, tuple(self._notes), self._cut)
 
     @cached_property
-    def _larger(self) -> LargerSettings:
-        return LargerSettings(AllowedSizes(self.spec, listing_work=work.INTERPRETED // 4), self.decl)
+    def _larger_settings(self) -> LargerSettings:
+        return LargerSettings(AllowedSizes(self.spec, listing_work=work.INTERPRETER_WORK // 4), self.decl)
 
     @cached_property
-    def _bounds(self) -> Settings:
-        return self._larger.higher_bounds(keep_observed=True)
+    def _higher_bounds(self) -> Settings:
+        return self._larger_settings.higher_bounds(keep_observed=True)
 
     @cached_property
     def _claims(self) -> dict[str, str]:
@@ -138,7 +140,7 @@ class SearchBeyond:
         return {name: reasons[name] for name in claims if name in reasons}
 
     @cached_property
-    def _size(self) -> int:
+    def _model_size(self) -> int:
         return work.model_size(self.spec)
 
     def _options(self, budget: Budget, threads: int | None = 1) -> Options:
@@ -147,33 +149,40 @@ class SearchBeyond:
     # --- the short look -----------------------------------------------------------------------------
 
     @contextmanager
-    def _briefly(self) -> Iterator[Budget]:
-        """A block with a time limit, which only a very slow machine or model reaches. No exception leaves it."""
+    def _short_budget(self) -> Iterator[Budget]:
+        """Run a block with a time limit, which only a very slow machine or model reaches. No exception leaves it."""
         try:
-            with strictly_within(budget := self.options.budget.turn(PATIENCE)):
+            with strictly_within(budget := self.options.budget.turn(LOOK_TIMEOUT_SECONDS)):
                 yield budget
         except STOPS as stop:
             self._cut = cause_of(stop)
         except Exception as error:  # the verdict does not depend on the look
             self._notes.append(f"{_STAGE} ended with an internal error, which `--grow` shows too: {error!r}")
 
-    def _look(self, verdict: Verdict, budget: Budget, progress: OnProgress) -> None:
+    def _run_short_look(self, verdict: Verdict, budget: Budget, progress: OnProgress) -> None:
         """Search with higher bounds: briefly in the interpreter, and then for safety and for each liveness property."""
         safety = [name for name, kind in self._claims.items() if kind != "liveness"]
         liveness = [p.name for p in verdict.properties if p.only_within_bounds and p.name in self._claims]
         has_safety = bool(safety) or has_assertions(self.spec)
-        if self._run or not (has_safety or liveness) or self.meter.left < work.INTERPRETED or not self._bounds:
+        if (
+            self._run
+            or not (has_safety or liveness)
+            or self.meter.left < work.INTERPRETER_WORK
+            or not self._higher_bounds
+        ):
             return
         if verdict.census.states <= _FEW_STATES or not has_compiler():
-            spent = work.INTERPRETED if has_compiler() else self.meter.left // 2
+            spent = work.INTERPRETER_WORK if has_compiler() else self.meter.left // 2
             self.meter.spent_already(spent)
             degree = 1 + verdict.census.transitions // max(1, verdict.census.states)
-            states = work.affordable_steps(self._size, spent) // degree
+            states = work.affordable_steps(self._model_size, spent) // degree
             options, stages = replace(self._options(budget), states=max(1, states)), work.limit_stages(spent, progress)
-            if self._explore(self._bounds, [*safety, *liveness], options, stages, work.metered_interpreter(spent)):
+            if self._explore(
+                self._higher_bounds, [*safety, *liveness], options, stages, work.metered_interpreter(spent)
+            ):
                 return
-        if has_safety and self._can_afford_hunt(1):
-            self._hunt(self._bounds, safety, self._options(budget), work.limit_slow_steps(progress), _ROUNDS)
+        if has_safety and self._try_charge_hunt(1):
+            self._hunt(self._higher_bounds, safety, self._options(budget), work.limit_slow_steps(progress), _ROUNDS)
         for name in liveness:
             self._hunt_fair_runs(name, budget, progress)
 
@@ -181,12 +190,12 @@ class SearchBeyond:
         """Look again as if no violation were known, to tell whether a baseline has an effect."""
         if self.options.known and self._run is None:
             plain = SearchBeyond(self.spec, self.decl, replace(self.options, known=frozenset()))
-            plain._look(verdict, budget, progress)
+            plain._run_short_look(verdict, budget, progress)
             self._notes += [KNOWN_RUN] if plain._run else []
 
-    def _can_afford_hunt(self, models: int) -> bool:
-        """Whether a short hunt with the work of so many models is still useful and possible. It is then counted."""
-        cost = models * work.compile_work(self._size) + work.WALKS
+    def _try_charge_hunt(self, models: int) -> bool:
+        """Charge the work of a short hunt with so many models, if it is useful and possible. Return whether it is."""
+        cost = models * work.compile_work(self._model_size) + work.WALK_WORK
         if self._run or cost > self.meter.left or not has_compiler():
             return False
         self.meter.spend(cost)
@@ -195,28 +204,28 @@ class SearchBeyond:
     def _hunt_fair_runs(self, name: str, budget: Budget, progress: OnProgress) -> None:
         is_new = name not in self._hunted
         self._hunted.add(name)
-        if not (is_new and self._bounds and self._can_afford_hunt(2)):
+        if not (is_new and self._higher_bounds and self._try_charge_hunt(2)):
             return
         from quorate.hunt.liveness import LivenessHunt
         from quorate.hunt.rounds import Hunt
 
-        plan = Hunt(0, _FAIR_ROUNDS, _STEPS, offers=work.affordable_offers(self._size), follows_leads=False)
-        decl = self._larger.instance(self._bounds, [name])
+        plan = Hunt(0, _FAIR_ROUNDS, _STEPS, offers=work.affordable_offers(self._model_size), follows_leads=False)
+        decl = self._larger_settings.instance(self._higher_bounds, [name])
         hunt = LivenessHunt(self.spec, decl, plan, self._options(budget), work.limit_slow_steps(progress))
         try:
             with _until_superseded():
                 while not hunt.is_over:
                     hunt.take_turn()
         except SpecError as error:
-            self._record(self._bounds, 0, error.diagnostics[0].message)
+            self._record_trial(self._higher_bounds, 0, error.diagnostics[0].message)
         else:
-            self._judge(self._bounds, hunt.steps, hunt.violated.values(), budget)
+            self._record_violations(self._higher_bounds, hunt.steps, hunt.violated.values(), budget)
 
     # --- the long search ----------------------------------------------------------------------------
 
-    def _search_for_long(self, settings: Settings, verdict: Verdict, budget: Budget, progress: OnProgress) -> None:
+    def _search_until_timeout(self, settings: Settings, verdict: Verdict, budget: Budget, progress: OnProgress) -> None:
         """Search until the budget ends. After a run that is not shown, go on without its property."""
-        is_same_system = settings.keys() <= self._bounds.keys()
+        is_same_system = settings.keys() <= self._higher_bounds.keys()
         proved = {p.name for p in verdict.properties if p.kind == "liveness" and not p.only_within_bounds}
         names = [name for name in self._claims if not (is_same_system and name in proved)]
         while self._run is None and (names or has_assertions(self.spec)) and not budget.is_late:
@@ -236,7 +245,7 @@ class SearchBeyond:
             if (run := self._run) and len(run.settings) > 1 and f"{name}={settings[name]}" in run.settings:
                 lower = {each: value for each, value in settings.items() if each != name}
                 again = SearchBeyond(self.spec, self.decl, self.options)
-                again._search_for_long(lower, verdict, budget.turn(PATIENCE / 5), None)
+                again._search_until_timeout(lower, verdict, budget.turn(LOOK_TIMEOUT_SECONDS / 5), None)
                 if again._run:
                     settings, self._run = lower, again._run
 
@@ -248,11 +257,13 @@ class SearchBeyond:
         """Let the interpreter explore an instance. Return whether no hunt can add to this."""
         try:
             with _until_superseded(), suppress(TooCostly):
-                found = check(self.spec, self._larger.instance(settings, names), options, progress, engine=engine)
-                self._conclude(settings, found, options.budget)
-                return bool(found.violations) or not found.cut
+                verdict = check(
+                    self.spec, self._larger_settings.instance(settings, names), options, progress, engine=engine
+                )
+                self._record_verdict(settings, verdict, options.budget)
+                return bool(verdict.violations) or not verdict.cut
         except SpecError as error:
-            self._record(settings, 0, error.diagnostics[0].message)
+            self._record_trial(settings, 0, error.diagnostics[0].message)
             return True
         return False
 
@@ -263,37 +274,39 @@ class SearchBeyond:
         from quorate.hunt.hunt import hunt
         from quorate.hunt.rounds import Hunt
 
-        plan = Hunt(0, rounds, _STEPS, offers=work.affordable_offers(self._size)) if rounds else Hunt(seed=1)
+        plan = Hunt(0, rounds, _STEPS, offers=work.affordable_offers(self._model_size)) if rounds else Hunt(seed=1)
         try:
-            found = hunt(self.spec, self._larger.instance(settings, names), plan, options, progress)
+            verdict = hunt(self.spec, self._larger_settings.instance(settings, names), plan, options, progress)
         except SpecError as error:
-            self._record(settings, 0, error.diagnostics[0].message)
+            self._record_trial(settings, 0, error.diagnostics[0].message)
             return set()
-        self._conclude(settings, found, options.budget)
-        return {p.name for p in (*found.violations, *found.doubts)}
+        self._record_verdict(settings, verdict, options.budget)
+        return {p.name for p in (*verdict.violations, *verdict.doubts)}
 
-    def _conclude(self, settings: Settings, found: Verdict, budget: Budget) -> None:
-        if found.cut == "interrupted":
-            self._record(settings, found.census.transitions)
-            raise stop_for(found.cut)
-        self._judge(settings, found.census.transitions, found.violations, budget)
+    def _record_verdict(self, settings: Settings, verdict: Verdict, budget: Budget) -> None:
+        if verdict.cut == "interrupted":
+            self._record_trial(settings, verdict.census.transitions)
+            raise stop_for(verdict.cut)
+        self._record_violations(settings, verdict.census.transitions, verdict.violations, budget)
 
-    def _judge(self, settings: Settings, steps: int, violations: Collection[PropertyResult], budget: Budget) -> None:
+    def _record_violations(
+        self, settings: Settings, steps: int, violations: Collection[PropertyResult], budget: Budget
+    ) -> None:
         """Keep the first violation that can be shown, or else the reason why one is not."""
-        self._record(settings, steps)
-        for each in (p for p in violations if p.trace is not None and p.name not in self.options.known):
+        self._record_trial(settings, steps)
+        for violation in (p for p in violations if p.trace is not None and p.name not in self.options.known):
             from quorate.check.beyond.runs import find_objection, reduce_run
 
-            options = self._options(Budget(PATIENCE / 2, budget.memory))
-            if each.kind == "range":
-                self._record(settings, 0, f"a range is too small for these settings: {each.message}")
-            elif objection := find_objection(self._larger, settings, each, options):
-                self._record(settings, 0, objection)
+            options = self._options(Budget(LOOK_TIMEOUT_SECONDS / 2, budget.memory))
+            if violation.kind == "range":
+                self._record_trial(settings, 0, f"a range is too small for these settings: {violation.message}")
+            elif objection := find_objection(self._larger_settings, settings, violation, options):
+                self._record_trial(settings, 0, objection)
             else:
-                self._run = reduce_run(self._larger, settings, each, options, go_on=bool(self._left_out))
+                self._run = reduce_run(self._larger_settings, settings, violation, options, go_on=bool(self._left_out))
                 return
 
-    def _record(self, settings: Settings, steps: int, remark: str = "") -> None:
-        words = as_words(settings)
+    def _record_trial(self, settings: Settings, steps: int, note: str = "") -> None:
+        words = setting_words(settings)
         before = self._trials.get(words, Trial(words, 0))
-        self._trials[words] = Trial(words, before.steps + steps, remark or before.remark)
+        self._trials[words] = Trial(words, before.steps + steps, note or before.remark)

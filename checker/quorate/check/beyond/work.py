@@ -15,17 +15,17 @@ from quorate.search.progress import BETWEEN_REPORTS, OnProgress, Progress, WorkP
 from quorate.support.budget import Stopped, Stopwatch
 from quorate.support.work import PER_SECOND, Meter
 
-LOOK = 1_200_000
+LOOK_WORK = 1_200_000
 """All work of a short look at one file."""
 
-WALKS = PER_SECOND // 5
+WALK_WORK = PER_SECOND // 5
 """The work for the walks of one hunt."""
 
-INTERPRETED = PER_SECOND // 5
+INTERPRETER_WORK = PER_SECOND // 5
 """The work for the steps of the interpreter, and again for its search for endless runs."""
 
-_MOST_SECONDS = 0.9
-_PER_MODEL, _PER_PART = 60_000, 70  # to generate and compile a model
+_MAX_SECONDS = 0.9
+_WORK_PER_MODEL, _WORK_PER_PART = 60_000, 70  # to generate and compile a model
 _PARTS_PER_OFFER, _PARTS_PER_STEP = 1_500, 5  # the size of a model for which these cost one unit
 
 
@@ -35,12 +35,12 @@ def model_size(spec: ir.Spec) -> int:
 
 
 def compile_work(size: int) -> int:
-    return _PER_MODEL + _PER_PART * size
+    return _WORK_PER_MODEL + _WORK_PER_PART * size
 
 
 def affordable_offers(size: int) -> int:
-    """The enabled steps that a compiled model can list with the work for `WALKS`."""
-    return WALKS * _PARTS_PER_OFFER // (size + 500)
+    """The enabled steps that a compiled model can list with the work for `WALK_WORK`."""
+    return WALK_WORK * _PARTS_PER_OFFER // (size + 500)
 
 
 def affordable_steps(size: int, work: int) -> int:
@@ -68,7 +68,7 @@ def limit_slow_steps(progress: OnProgress) -> OnProgress:
     def report(now: Progress) -> None:
         if progress is not None:
             progress(now)
-        if not now.found and clock.processor_seconds > _MOST_SECONDS:
+        if not now.found and clock.processor_seconds > _MAX_SECONDS:
             raise Stopped("superseded")
 
     return report

@@ -73,8 +73,8 @@ class EnginePool:
 
     def schedule(self, undecided: Collection[str]) -> list[EngineSlot]:
         """Stop the processes that are obsolete or use too much memory. Return the runnable slots, the next first."""
-        free, able = self.results.options.budget.memory_left, set()
-        for slot in sorted(self.slots, key=lambda each: (each.process is None, each.memory)):
+        free, runnable = self.results.options.budget.memory_left, set()
+        for slot in sorted(self.slots, key=lambda candidate: (candidate.process is None, candidate.memory)):
             if not self._is_needed(slot, undecided):
                 slot.close()
                 continue
@@ -87,9 +87,9 @@ class EnginePool:
                 slot.close()
                 slot.lacks_memory = True
             if not slot.lacks_memory and (slot.process is not None or free >= self.policy.min_free_bytes):
-                able.add(slot)
+                runnable.add(slot)
             free -= slot.memory
-        return sorted((slot for slot in self.slots if slot in able), key=lambda slot: slot.weighted_seconds)
+        return sorted((slot for slot in self.slots if slot in runnable), key=lambda slot: slot.weighted_seconds)
 
     def _has_witnessed_all(self, slot: EngineSlot, undecided: Collection[str]) -> bool:
         """Return whether a hunt has a witness for each undecided property, while errors are already excluded."""
@@ -110,19 +110,19 @@ class EnginePool:
         """Run a slot from `schedule` for at most `seconds`, and record its result if it finishes."""
         clock = Stopwatch()
         try:
-            end = self._ensure_process(slot, undecided).run_for(seconds)
+            result = self._ensure_process(slot, undecided).run_for(seconds)
         except (OSError, RecursionError) as error:
-            end = NoVerdict(f"it cannot be started: {error}")
+            result = NoVerdict(f"it cannot be started: {error}")
         finally:
             slot.seconds += clock.seconds
             self._charge_head_start(slot, clock.seconds)
             slot.weighted_seconds += clock.seconds / self.policy.scheduling_weight(
                 slot.engine, slot.head_start_used, slot.heartbeat.progress
             )
-        if isinstance(end, NoVerdict) and end.error:
-            self.notes.append(f"the engine `{slot.engine.name}` failed: {end.error}")
-        if end is not None:
-            self._record_result(slot, end)
+        if isinstance(result, NoVerdict) and result.error:
+            self.notes.append(f"the engine `{slot.engine.name}` failed: {result.error}")
+        if result is not None:
+            self._record_result(slot, result)
 
     @contextmanager
     def run_in_background(self, slot: EngineSlot, undecided: Collection[str]) -> Iterator[None]:
@@ -138,10 +138,12 @@ class EnginePool:
         """Return the slot's process, after starting one if necessary. Raises OSError and RecursionError."""
         if slot.process is None:
             slot.property_names, options = self._next_task_properties(slot, undecided), self.results.options
-            known = frozenset(
+            violated = frozenset(
                 name for name, (p, _) in self.results.decided_results.items() if p.status is Status.VIOLATED
             )
-            options = replace(options, budget=Budget(memory=options.budget.memory_left), known=known, is_refuted=None)
+            options = replace(
+                options, budget=Budget(memory=options.budget.memory_left), known=violated, is_refuted=None
+            )
             slot.process = EngineProcess(Task(slot.engine, self.spec, self.results.decl, slot.property_names, options))
         return slot.process
 
@@ -163,23 +165,23 @@ class EnginePool:
                 slot.close()
         while not grace.is_late and any(slot.process for slot in self.slots):
             for slot in self.slots:
-                if slot.process is not None and (end := slot.process.run_for(self.policy.slice_seconds)) is not None:
-                    self._record_result(slot, end)
+                if slot.process is not None and (result := slot.process.run_for(self.policy.slice_seconds)) is not None:
+                    self._record_result(slot, result)
 
     def close(self) -> None:
         for slot in self.slots:
             slot.close()
 
-    def _record_result(self, slot: EngineSlot, end: Verdict | NoVerdict) -> None:
+    def _record_result(self, slot: EngineSlot, result: Verdict | NoVerdict) -> None:
         """Store a result and close the process. The engine gets another task only if it decided a new property."""
         slot.has_given_up = True
-        if isinstance(end, Verdict):
-            self.results.add(slot.engine, end)
+        if isinstance(result, Verdict):
+            self.results.add(slot.engine, result)
             decided = {p.name for p in self.results.verdicts[-1].properties if p.status is not Status.UNKNOWN}
-            slot.lacks_memory = end.cut == "memory"
+            slot.lacks_memory = result.cut == "memory"
             slot.has_given_up = not slot.lacks_memory and decided.intersection(slot.property_names) <= slot.decided
             slot.decided |= decided
-            slot.has_given_up |= bool(end.doubts)
+            slot.has_given_up |= bool(result.doubts)
         slot.close()
 
     def _next_task_properties(self, slot: EngineSlot, undecided: Collection[str]) -> tuple[str, ...]:

@@ -6,7 +6,7 @@ from contextlib import AbstractContextManager, closing, nullcontext, suppress
 from dataclasses import dataclass, field, replace
 from math import inf
 
-from quorate.check.engines import automatic, has_compiler
+from quorate.check.engines import automatic_engine, has_compiler
 from quorate.check.portfolio.merge import PortfolioResults, error_free_properties
 from quorate.check.portfolio.plain_search import NextStage, PlainSearch
 from quorate.check.portfolio.policy import LARGE_INSTANCE_STATES, Policy, is_large
@@ -37,12 +37,14 @@ def run_portfolio(
     )
     if results.has_liveness:
         policy = policy.adapt_to_liveness()
-    search = PlainSearch(lambda report, on_boundary: check(spec, decl, options, report, engine=automatic(on_boundary)))
+    search = PlainSearch(
+        lambda report, on_boundary: check(spec, decl, options, report, engine=automatic_engine(on_boundary))
+    )
     with closing(EnginePool(spec, results, policy)) as pool, closing(search):
         scheduler = _Scheduler(search, pool, results, policy, progress)
         try:
             while not scheduler.has_answer():
-                ready = scheduler.schedule()  # also ends the attempts whose memory the plain search needs
+                ready = scheduler.schedule()  # also ends the processes whose memory the plain search needs
                 if ready and (seconds := scheduler.seconds_owed_to_secondaries()) > 0:
                     pool.run_slice(ready[0], scheduler.undecided_properties(), min(seconds, policy.slice_seconds))
                 elif search.verdict is None:
@@ -59,6 +61,8 @@ def run_portfolio(
 
 @dataclass
 class _Scheduler:
+    """Decides which engine gets the next time slice, and when the check ends."""
+
     plain: PlainSearch
     pool: EnginePool
     results: PortfolioResults
@@ -98,6 +102,7 @@ class _Scheduler:
         return nullcontext()
 
     def enable_secondaries_if_due(self) -> None:
+        """Enable the secondary engines if the plain search is long, lacks memory, or gives them a head start."""
         plain, now = self.plain, self.plain.progress
         if plain.verdict is not None:
             is_long = plain.verdict.cut == "memory"
@@ -144,11 +149,12 @@ class _Scheduler:
     # --- the state of the properties ----------------------------------------------------------------
 
     def _decisions(self) -> dict[str, Decision]:
+        """Return the decision on each property so far, with the early results of the running plain search."""
         plain, parts = self.plain, [*self.results.verdicts, *filter(None, [self.plain.verdict])]
         decided = replace(self.results, verdicts=parts).decided_results.items()
         early = plain.progress.results if plain.verdict is None and plain.progress is not None else ()
-        found = (*(Decision(name, result.status, source.engine) for name, (result, source) in decided), *early)
-        return {each.name: each for each in found}
+        decisions = (*(Decision(name, result.status, source.engine) for name, (result, source) in decided), *early)
+        return {decision.name: decision for decision in decisions}
 
     def undecided_properties(self) -> tuple[str, ...]:
         decided = self._decisions()

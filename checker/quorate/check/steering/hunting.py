@@ -8,7 +8,7 @@ from dataclasses import replace
 from functools import partial
 from random import Random
 
-from quorate.check.steering.route import Route, follow
+from quorate.check.steering.route import Route, follow_route
 from quorate.check.steering.searches import Solve
 from quorate.hunt.hunt import concluded, question_for, uncompiled
 from quorate.hunt.rounds import Hunt, search
@@ -29,23 +29,25 @@ def hunt_along(
     progress: OnProgress = None,
     witnesses: Collection[str] = (),
 ) -> Verdict:
-    """Like `hunt`, along a route. Also raises SpecError like `follow`."""
-    attempts = _attempts(plan) if route.waypoints else [partial(_search, plan)]
+    """Hunt along a route, and return the verdict as `hunt` does. Also raises SpecError like `follow_route`."""
+    attempts = _hunt_attempts(plan) if route.waypoints else [partial(_run_hunt, plan)]
     try:
-        verdict = follow(spec, decl, route, attempts, options, progress, partial(question_for, witnesses=witnesses))
+        verdict = follow_route(
+            spec, decl, route, attempts, options, progress, partial(question_for, witnesses=witnesses)
+        )
     except Unavailable as reason:
         raise uncompiled(reason) from None
     verdict = replace(verdict, seed=plan.seed)
     return concluded(verdict, spec, decl) if verdict.violations else verdict
 
 
-def _attempts(plan: Hunt) -> Iterator[Solve]:
-    """Hunts with new seeds, which reach each waypoint in other states, and with ever more rounds for each."""
+def _hunt_attempts(plan: Hunt) -> Iterator[Solve]:
+    """Yield hunts with ever more rounds, and with new seeds, so that they reach each waypoint in other states."""
     seeds = Random(plan.seed)
     for number in itertools.count(1) if plan.rounds is None else [1]:
         rounds = plan.rounds or number * len(plan.portfolio)
-        yield partial(_search, replace(plan, seed=seeds.getrandbits(64), rounds=rounds))
+        yield partial(_run_hunt, replace(plan, seed=seeds.getrandbits(64), rounds=rounds))
 
 
-def _search(plan: Hunt, question: Problem, options: Options, progress: OnProgress) -> Answer:
-    return search(question, plan, options, progress)
+def _run_hunt(plan: Hunt, problem: Problem, options: Options, progress: OnProgress) -> Answer:
+    return search(problem, plan, options, progress)

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import replace
 
-from quorate.check.steering.saved_runs import Repeated, SavedRun, repeat
+from quorate.check.steering.saved_runs import ReplayedRun, SavedRun, replay_run
 from quorate.check.steering.searches import Solve, SteeredSearch
-from quorate.check.steering.waypoints import goals_of, names_elements
+from quorate.check.steering.waypoints import names_elements, waypoint_goals
 from quorate.interpret.evaluation_errors import shallow
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter
@@ -36,7 +36,7 @@ class Route:
     waypoints: tuple[Source, ...] = ()
 
 
-def follow(
+def follow_route(
     spec: ir.Spec,
     decl: ir.InstanceDecl,
     route: Route,
@@ -45,79 +45,88 @@ def follow(
     progress: OnProgress = None,
     ask: Callable[[Interpreter, Options], Problem] = problem,
 ) -> Verdict:
-    """The verdict of a steered search, which is violated or inconclusive. The limit of depth applies to each search.
+    """Search along a route, and return a verdict that is violated or inconclusive.
 
-    The first of the `attempts` does the searches; for the others, see `SteeredSearch.travel`. `ask` gives the goals.
-    Raises SpecError if the run does not fit (Q0742), or if a waypoint has errors or is undefined in a state.
+    The limit of depth applies to each search. The first of the `attempts` does the searches; for the others, see
+    `SteeredSearch.run_attempts`. `ask` gives the goals. Raises SpecError if the run does not fit (Q0742), or if a
+    waypoint has errors or is undefined in a state.
     """
     with shallow(spec):
         instantiate(spec, decl)  # waypoints need valid sizes
-        waypoints = goals_of(spec, decl, route.waypoints)
-        written = next((each for each in spec.instances if each.name == decl.name), decl)
+        waypoints = waypoint_goals(spec, decl, route.waypoints)
+        written = next((instance for instance in spec.instances if instance.name == decl.name), decl)
         counts = [e.count for e in written.expected if isinstance(e, ir.ExpectStates)]
-        said = [f"`expect states {states}` is not compared: the search is steered" for states in counts]
+        initial_notes = [f"`expect states {states}` is not compared: the search is steered" for states in counts]
         decl = replace(decl, expected=tuple(e for e in decl.expected if not isinstance(e, ir.ExpectStates)))
-        question = ask(interpreter_for(spec, decl, waypoints), options)
-        question = replace(question, goals=tuple(goal for goal in question.goals if goal.kind != "probe"))
+        search_problem = ask(interpreter_for(spec, decl, waypoints), options)
+        search_problem = replace(
+            search_problem, goals=tuple(goal for goal in search_problem.goals if goal.kind != "probe")
+        )
         if names_elements(waypoints):
-            said += ["symmetry reduction is not used: a waypoint names an element"] * bool(options.symmetry)
+            initial_notes += ["symmetry reduction is not used: a waypoint names an element"] * bool(options.symmetry)
             options = replace(options, symmetry=False)
-        search = SteeredSearch(question, waypoints, options, progress, said)
+        search = SteeredSearch(search_problem, waypoints, options, progress, initial_notes)
         saved: tuple[Step, ...] = ()
         if route.start is not None:
-            done, remarks = _repeated(question.interpreter, route.start)
-            if done.leaves:  # the search checks this state again, and must not go on from it
-                done = replace(done, steps=done.steps[:-1])
-            saved = trace_of_steps(question.interpreter, done.start, done.steps).steps
-            search.notes += remarks
-            search.begin_with(done.states)
+            replayed, run_notes = _replay_saved_run(search_problem.interpreter, route.start)
+            if replayed.is_cut_off:  # the search checks this state again, and must not go on from it
+                replayed = replace(replayed, steps=replayed.steps[:-1])
+            saved = trace_of_steps(search_problem.interpreter, replayed.start, replayed.steps).steps
+            search.notes += run_notes
+            search.begin_with(replayed.states)
         else:
-            search.found = {each.subject: each.run for each in left_out(question, options).found}
-        reach = search.travel(attempts)
+            search.findings = {finding.subject: finding.run for finding in left_out(search_problem, options).found}
+        extent = search.run_attempts(attempts)
         wanted = checked_liveness(spec, decl)
         liveness = LivenessResults(tuple(unknown(p, "not checked: the search is steered") for p in wanted))
-        answer = search.answer()
-        verdict = to_verdict(question, answer, reach, liveness, keep_order=True)
-    results = tuple(_beginning_with(saved, result) for result in verdict.properties)
-    notes = (*answer.notes, *unchecked_history(spec, decl, question.interpreter.spec))
+        answer = search.combined_answer()
+        verdict = to_verdict(search_problem, answer, extent, liveness, keep_order=True)
+    results = tuple(_with_saved_steps(saved, result) for result in verdict.properties)
+    notes = (*answer.notes, *unchecked_history(spec, decl, search_problem.interpreter.spec))
     return replace(verdict, properties=results, steered=True, notes=notes)
 
 
-def _beginning_with(saved: tuple[Step, ...], result: PropertyResult) -> PropertyResult:
-    """The result with the saved steps, where the replay has chosen others between the same states."""
+def _with_saved_steps(saved: tuple[Step, ...], result: PropertyResult) -> PropertyResult:
+    """Return the result with the saved steps at the start of its trace.
+
+    Its replay may have chosen other steps between the same states.
+    """
     if (trace := result.trace) is None:
         return result
     return replace(result, trace=replace(trace, steps=(*saved, *trace.steps[len(saved) :])[: len(trace.steps)]))
 
 
 def interpreter_for(spec: ir.Spec, decl: ir.InstanceDecl, goals: Sequence[Goal]) -> Interpreter:
-    """The interpreter for a search of the instance, with the ghost state that these additional goals read."""
+    """Return the interpreter for a search of the instance, with the ghost state that these additional goals read."""
     readers = (ir.Property(goal.name, goal.span, "reachable", goal.clauses) for goal in goals)
     only = None if decl.only is None else (*decl.only, *(goal.name for goal in goals))
     finite = for_instance(
         replace(without_liveness(spec), properties=(*spec.properties, *readers)), replace(decl, only=only)
     )
-    own = tuple(p for p in finite.properties if p.name not in {goal.name for goal in goals})
-    return Interpreter(instantiate(replace(finite, properties=own), decl))
+    original_properties = tuple(p for p in finite.properties if p.name not in {goal.name for goal in goals})
+    return Interpreter(instantiate(replace(finite, properties=original_properties), decl))
 
 
-def _repeated(interpreter: Interpreter, saved: SavedRun) -> tuple[Repeated, list[str]]:
-    """The steps of a saved run, and notes about it. Raises SpecError (Q0742) if it is not a run of the instance."""
-    saved = saved.for_spec(interpreter.spec)
-    done, instance = repeat(interpreter, saved), interpreter.instance
-    steps = len(done.steps)
-    if done.differences[0]:
-        why = f"no initial state has its value of `{done.differences[0][0]}`"
-    elif done.leaves and not steps:
+def _replay_saved_run(interpreter: Interpreter, saved: SavedRun) -> tuple[ReplayedRun, list[str]]:
+    """Replay a saved run, and return it with notes about it.
+
+    Raises SpecError (Q0742) if it is not a run of the instance.
+    """
+    saved = saved.without_fair_steps(interpreter.spec)
+    replayed, instance = replay_run(interpreter, saved), interpreter.instance
+    steps = len(replayed.steps)
+    if replayed.differences[0]:
+        why = f"no initial state has its value of `{replayed.differences[0][0]}`"
+    elif replayed.is_cut_off and not steps:
         why = "its only state is outside of a constraint"
     elif steps < len(saved.steps):
         why = f"step {steps + 1}, `{saved.steps[steps]}`, is not enabled"
     else:
         about = f" for {saved.about}" if saved.about else ""
-        remarks = [f"the search starts after the {count(steps, 'step')} of the saved run{about}"]
-        for n, names in [(n, names) for n, names in enumerate(done.differences) if names][:1]:
-            remarks.append(f"the saved steps now lead to other states: `{names[0]}` differs after step {n}")
-        return done, remarks
+        notes = [f"the search starts after the {count(steps, 'step')} of the saved run{about}"]
+        for n, names in [(n, names) for n, names in enumerate(replayed.differences) if names][:1]:
+            notes.append(f"the saved steps now lead to other states: `{names[0]}` differs after step {n}")
+        return replayed, notes
     sizes = dict(instance.sizes)
     other = ", ".join(f"{name} = {size}" for name, size in saved.sizes if sizes.get(name, size) != size)
     hint = f"the run was saved with {other}" if other else "`quorate explore SPEC --from FILE` shows how far it fits"

@@ -41,8 +41,11 @@ class SavedRun:
     instance: str = ""
     sizes: tuple[tuple[str, str], ...] = ()
 
-    def for_spec(self, spec: ir.Spec) -> SavedRun:
-        """The run without the steps that only the fair runs of the spec have. A lost message is never received."""
+    def without_fair_steps(self, spec: ir.Spec) -> SavedRun:
+        """Return the run without the steps that only the fair runs of the spec have.
+
+        A loss can be left out, since a lost message is never received.
+        """
         kinds = [decl.name for decl in spec.messages if is_fair_set(spec.network_of(decl.name))]
         added = FAULTS_END, SLOWING
         kept = [n for n, name in enumerate(self.steps) if name not in added and lost_in(name) not in kinds]
@@ -50,12 +53,12 @@ class SavedRun:
         return replace(self, steps=tuple(self.steps[n] for n in kept), states=states)
 
     def instance_in(self, spec: ir.Spec, name: str | None, overrides: Mapping[str, str]) -> ir.InstanceDecl:
-        """The instance of this name, or else that of the run, or else the first.
+        """Return the instance of this name, or else that of the run, or else the first.
 
         It has the sizes of the run, except for the `overrides`. Raises SpecError.
         """
-        known = {each.name for each in (*spec.sorts, *spec.orders, *spec.constants)} | set(LIMITS)
-        sizes = {each: size for each, size in self.sizes if each in known and size.isdecimal()}
+        settable = {decl.name for decl in (*spec.sorts, *spec.orders, *spec.constants)} | set(LIMITS)
+        sizes = {size_name: size for size_name, size in self.sizes if size_name in settable and size.isdecimal()}
         if name is None and self.instance in [decl.name for decl in spec.instances]:
             name = self.instance
         return selected_instances(spec, [] if name is None else [name], {**sizes, **overrides})[0]
@@ -65,35 +68,38 @@ class SavedRun:
 
 
 def read_run(file: str, about: str | None = None, instances: Collection[str] = ()) -> SavedRun:
-    """The run in a file with verdicts, a trace, or a trace in ITF; see `chosen_run`. Raises SpecError."""
+    """Read a file with verdicts, a trace, or a trace in ITF, and return the run that `choose_run` selects.
+
+    Raises SpecError.
+    """
     match data := read_json(file):
         case {"vars": _, "states": list(states), **rest}:
-            runs: Iterable[SavedRun] = [_of_itf(file, rest.get("#meta"), states)]
+            runs: Iterable[SavedRun] = [_run_from_itf(file, rest.get("#meta"), states)]
         case _:
             runs = runs_in(saved_results(file, data))
-    return chosen_run(runs, f"`{file}`", about, instances)
+    return choose_run(runs, f"`{file}`", about, instances)
 
 
-def runs_in(found: Sequence[Verdict] | Trace) -> Iterator[SavedRun]:
-    """The runs of verdicts, first the counterexamples and then the witnesses; or that of a trace."""
-    if isinstance(found, Trace):
-        yield run_of(found)
+def runs_in(saved: Sequence[Verdict] | Trace) -> Iterator[SavedRun]:
+    """Yield the run of a trace, or the runs of verdicts: first the counterexamples, and then the witnesses."""
+    if isinstance(saved, Trace):
+        yield run_from_trace(saved)
         return
-    results = [(p, verdict) for verdict in found for p in verdict.properties]
+    results = [(p, verdict) for verdict in saved for p in verdict.properties]
     for p, verdict in sorted(results, key=lambda pair: pair[0] not in pair[1].violations):
         if p.trace is not None:
-            yield replace(run_of(p.trace), about=p.name, instance=verdict.instance, sizes=verdict.sizes)
+            yield replace(run_from_trace(p.trace), about=p.name, instance=verdict.instance, sizes=verdict.sizes)
 
 
-def run_of(trace: Trace) -> SavedRun:
+def run_from_trace(trace: Trace) -> SavedRun:
     names = [variable.full_name for variable in trace.variables]
     states = [dict(zip(names, map(value_to_itf, state), strict=True)) for state in trace.states]
     states[0] |= {name: value_to_itf(value) for name, value in trace.constants}
     return SavedRun(tuple(map(stored_event, trace.steps)), tuple(states))
 
 
-def chosen_run(runs: Iterable[SavedRun], place: str, about: str | None, instances: Collection[str]) -> SavedRun:
-    """The first run that is `about` a property, or about any; if possible, one of these instances.
+def choose_run(runs: Iterable[SavedRun], place: str, about: str | None, instances: Collection[str]) -> SavedRun:
+    """Return the first run that is `about` a property (any, for None), preferring runs of these instances.
 
     Raises SpecError (Q0717), whose message calls the origin of the runs `place`.
     """
@@ -105,13 +111,15 @@ def chosen_run(runs: Iterable[SavedRun], place: str, about: str | None, instance
         hint = "save one with `quorate check --json=FILE`, or with `save FILE` in `quorate explore`"
         raise SpecError([Diagnostic("Q0717", f"{place} does not contain a counterexample or a witness", hint=hint)])
     names = list(dict.fromkeys(run.about for run in ordered if run.about))
-    known = f"it has runs for {', '.join(f'`{name}`' for name in names)}" if names else "its only run has no name"
+    available_text = (
+        f"it has runs for {', '.join(f'`{name}`' for name in names)}" if names else "its only run has no name"
+    )
     raise SpecError(
-        [Diagnostic("Q0717", f"{place} has no run for `{about}`", hint=did_you_mean(about, names) or known)]
+        [Diagnostic("Q0717", f"{place} has no run for `{about}`", hint=did_you_mean(about, names) or available_text)]
     )
 
 
-def _of_itf(file: str, meta: object, states: Sequence[object]) -> SavedRun:
+def _run_from_itf(file: str, meta: object, states: Sequence[object]) -> SavedRun:
     values = tuple(state for state in states if isinstance(state, dict))
     steps = []
     for state in values[1:]:
@@ -131,45 +139,47 @@ def _of_itf(file: str, meta: object, states: Sequence[object]) -> SavedRun:
 
 
 @frozen
-class Repeated(Run):
+class ReplayedRun(Run):
     """The steps of a saved run, as far as they are enabled. `differences` has, for each state, the variables and
-    constants whose values are not the saved ones. `leaves`: a constraint cuts the last state off."""
+    constants whose values are not the saved ones. `is_cut_off`: a constraint cuts the last state off."""
 
     differences: tuple[tuple[str, ...], ...] = ()
-    leaves: bool = False
+    is_cut_off: bool = False
 
 
-def repeat(interpreter: Interpreter, run: SavedRun) -> Repeated:
+def replay_run(interpreter: Interpreter, run: SavedRun) -> ReplayedRun:
     """Repeat the steps of a run as far as possible. The instance must have an initial state."""
-    start, first = _closest(interpreter, interpreter.initial(), run.states[0])
-    if first and not run.steps and interpreter.beyond is not None:
-        left_out, others = _closest(interpreter, chain([start], interpreter.beyond.initial()), run.states[0])
-        return Repeated(left_out, (), (others,), leaves=left_out != start)
-    state, taken, differences, leaves = start, list[Taken](), [first], False
+    start, start_differences = _closest_state(interpreter, interpreter.initial(), run.states[0])
+    if start_differences and not run.steps and interpreter.beyond is not None:
+        left_out, others = _closest_state(interpreter, chain([start], interpreter.beyond.initial()), run.states[0])
+        return ReplayedRun(left_out, (), (others,), is_cut_off=left_out != start)
+    state, taken, differences, is_cut_off = start, list[Taken](), [start_differences], False
     writer = TraceWriter(interpreter, start)
     for name, saved in zip(run.steps, run.states[1:], strict=True):
         cut = list(interpreter.steps_beyond(state)) if len(taken) + 1 == len(run.steps) else []
-        enabled = (each for each in chain(interpreter.steps(state), cut) if isinstance(each, Taken))
-        named = [each for each in enabled if stored_event(writer.step(state, each)) == name]
+        enabled = (step for step in chain(interpreter.steps(state), cut) if isinstance(step, Taken))
+        named = [step for step in enabled if stored_event(writer.step(state, step)) == name]
         if not named:
             break
-        state, different = _closest(interpreter, (each.state for each in named), saved)
-        taken.append(next(each for each in named if each.state == state))
+        state, different = _closest_state(interpreter, (step.state for step in named), saved)
+        taken.append(next(step for step in named if step.state == state))
         differences.append(different)
-        leaves = taken[-1] in cut
-    return Repeated(start, tuple(taken), tuple(differences), leaves)
+        is_cut_off = taken[-1] in cut
+    return ReplayedRun(start, tuple(taken), tuple(differences), is_cut_off)
 
 
-def _closest(
+def _closest_state(
     interpreter: Interpreter, states: Iterable[State], saved: Mapping[str, object]
 ) -> tuple[State, tuple[str, ...]]:
-    """The first state with the fewest differences from a saved one, and the names that differ."""
+    """Return the first state with the fewest differences from a saved one, and the names that differ."""
     best = None
     for state in states:
         writer, constants = TraceWriter(interpreter, state), interpreter.instance.constants(interpreter.world(state))
         shown = dict(zip((variable.full_name for variable in writer.variables), writer.state(state), strict=True))
         shown |= {name: writer.constant(name, value) for name, value in constants}
-        different = tuple(name for name, value in shown.items() if name in saved and not _same(value, saved[name]))
+        different = tuple(
+            name for name, value in shown.items() if name in saved and not _matches_saved(value, saved[name])
+        )
         if best is None or len(different) < len(best[1]):
             best = state, different
         if not different:
@@ -178,11 +188,13 @@ def _closest(
     return best
 
 
-def _same(value: ShownValue, saved: object) -> bool:
-    """Whether a value is the saved one. A map can have other keys, if the instance has another size."""
+def _matches_saved(value: ShownValue, saved: object) -> bool:
+    """Return whether a value is the saved one. A map can have other keys, if the instance has another size."""
     match value, saved:
         case MapValue(entries, sparse=False), {"#map": list(pairs)}:
-            known = {repr(pair[0]): pair[1] for pair in pairs if isinstance(pair, list) and len(pair) == 2}
-            return all(_same(item, known[key]) for at, item in entries if (key := repr(value_to_itf(at))) in known)
+            by_key = {repr(pair[0]): pair[1] for pair in pairs if isinstance(pair, list) and len(pair) == 2}
+            return all(
+                _matches_saved(item, by_key[key]) for at, item in entries if (key := repr(value_to_itf(at))) in by_key
+            )
         case _:
             return bool(value_to_itf(value) == saved)

@@ -29,7 +29,7 @@ from quorate.verdict import Assurance
 Solve: TypeAlias = Callable[[Problem, Options, OnProgress], Answer]
 _Run: TypeAlias = tuple[State, ...]
 
-DEAD_ENDS = 16
+MAX_DEAD_ENDS = 16
 """The most attempts that may end with all states after a waypoint explored."""
 
 
@@ -37,19 +37,20 @@ DEAD_ENDS = 16
 class SteeredSearch:
     """The state of a steered search. `runs` lead to the states in which the next search begins, from an initial state.
 
-    `found` has a whole run for each subject. The run of a later search replaces an earlier one, since it passes more
-    waypoints. `early` has those whose run ends before the last waypoint. `passed` has the steps to each waypoint.
+    `findings` has a whole run for each subject. The run of a later search replaces an earlier one, since it passes more
+    waypoints. `early_subjects` has those whose run ends before the last waypoint. `passed` has the steps to each
+    waypoint.
     """
 
-    question: Problem
+    problem: Problem
     waypoints: tuple[Goal, ...]
     options: Options
     progress: OnProgress
     notes: list[str]
     clock: Stopwatch = field(default_factory=Stopwatch)
     runs: dict[State, _Run] = field(default_factory=dict)
-    found: dict[int, _Run] = field(default_factory=dict)
-    early: set[int] = field(default_factory=set)
+    findings: dict[int, _Run] = field(default_factory=dict)
+    early_subjects: set[int] = field(default_factory=set)
     answers: list[Answer] = field(default_factory=list)
     passed: list[int] = field(default_factory=list)
     depth: int = 0
@@ -57,14 +58,14 @@ class SteeredSearch:
     def begin_with(self, run: _Run) -> None:
         """Start at the end of a run, and check the properties on it."""
         self.runs, self.depth = {run[-1]: run}, len(run) - 1
-        self.found = _findings(self.question, run, range(len(self.question.goals)))
+        self.findings = _shortest_prefixes(self.problem, run, range(len(self.problem.goals)))
 
-    def travel(self, attempts: Iterable[Solve]) -> Extent:
+    def run_attempts(self, attempts: Iterable[Solve]) -> Extent:
         """Follow the route. If an attempt gets stuck without a violation, the next one starts from the beginning.
 
         A random search needs this, since it may reach a waypoint in a state that leads nowhere.
         """
-        if self.question.last_level(self.found) is not None:
+        if self.problem.last_level(self.findings) is not None:
             self.notes += ["the saved run itself shows the violation; `--continue` searches beyond it"] * bool(
                 self.runs
             )
@@ -72,32 +73,34 @@ class SteeredSearch:
         start, furthest, dead_ends = self.runs, self.passed, 0
         for solve in attempts:
             self.runs, self.passed = start, []
-            end = self._attempt(solve).end
-            if self.question.last_level(self.found) is not None:
+            end = self._run_attempt(solve).end
+            if self.problem.last_level(self.findings) is not None:
                 break
             furthest = self.passed = max(self.passed, furthest, key=len)
             dead_ends += end is End.COMPLETE
-            if end is not End.STATES and not (end is End.COMPLETE and self.passed and dead_ends < DEAD_ENDS):
+            if end is not End.STATES and not (end is End.COMPLETE and self.passed and dead_ends < MAX_DEAD_ENDS):
                 break
-        return self._coverage(self.answers[-1])
+        return self._final_extent(self.answers[-1])
 
-    def _attempt(self, solve: Solve) -> Answer:
+    def _run_attempt(self, solve: Solve) -> Answer:
         """Search for each waypoint and then for violations, until a search fails. Returns the last answer."""
-        question = replace(self.question, goals=(*self.question.goals, *self.waypoints))
-        for target, waypoint in enumerate(self.waypoints, start=len(self.question.goals)):
-            leg = replace(question, target=target, stop_on=question.stop_on & {ERROR} | {target}, enough=frozenset())
-            answer = self._search(solve, leg, f"to {waypoint.name} of {len(self.waypoints)}")
-            arrived = [self._whole(each.run) for each in answer.found if each.subject == target]
+        problem = replace(self.problem, goals=(*self.problem.goals, *self.waypoints))
+        for target, waypoint in enumerate(self.waypoints, start=len(self.problem.goals)):
+            leg = replace(problem, target=target, stop_on=problem.stop_on & {ERROR} | {target}, enough=frozenset())
+            answer = self._run_search(solve, leg, f"to {waypoint.name} of {len(self.waypoints)}")
+            arrived = [self._run_from_start(finding.run) for finding in answer.found if finding.subject == target]
             if arrived:
                 self.runs = {run[-1]: run for run in arrived}
                 self.passed.append(len(arrived[0]) - 1)
-            if not arrived or answer.end is End.INTERRUPTED or ERROR in question.stop_on & self.found.keys():
+            if not arrived or answer.end is End.INTERRUPTED or ERROR in problem.stop_on & self.findings.keys():
                 return answer
-        witnessed = {i for i in self.found if i >= 0 and not question.goals[i].is_violation}
-        return self._search(solve, replace(question, enough=question.enough - witnessed), f"after {self._place()}")
+        witnessed = {i for i in self.findings if i >= 0 and not problem.goals[i].is_violation}
+        return self._run_search(
+            solve, replace(problem, enough=problem.enough - witnessed), f"after {self._position_text()}"
+        )
 
-    def _search(self, solve: Solve, question: Problem, stage: str) -> Answer:
-        """The answer of one search from the current states. Its findings are recorded."""
+    def _run_search(self, solve: Solve, problem: Problem, stage: str) -> Answer:
+        """Run one search from the current states, record its findings, and return its answer."""
         spent, before = self.clock.seconds, len(next(iter(self.runs.values()), [None])) - 1
         if names := self._early_violations():
             stage += f" (violated on the way: {names})"
@@ -108,38 +111,42 @@ class SteeredSearch:
                 sums = replace(now, states=states + now.states, transitions=steps + now.transitions)
                 self.progress(replace(sums, depth=before + now.depth, seconds=spent + now.seconds, stage=stage))
 
-        answer = solve(replace(question, starts=tuple(self.runs)), self.options, report)
+        answer = solve(replace(problem, starts=tuple(self.runs)), self.options, report)
         self.answers.append(answer)
         self.depth = max(self.depth, before + answer.depth)
-        for each in answer.found:
-            if each.subject == ERROR and question.target is not None:
-                _check_defined(question.interpreter, question.goals[question.target], each.run)
-            if each.subject != question.target:
-                self._record(each.subject, self._whole(each.run), early=question.target is not None)
+        for finding in answer.found:
+            if finding.subject == ERROR and problem.target is not None:
+                _check_defined(problem.interpreter, problem.goals[problem.target], finding.run)
+            if finding.subject != problem.target:
+                self._record_finding(
+                    finding.subject, self._run_from_start(finding.run), early=problem.target is not None
+                )
         return answer
 
-    def _whole(self, run: _Run) -> _Run:
+    def _run_from_start(self, run: _Run) -> _Run:
+        """Return a run of the current search, preceded by the run that leads to its first state."""
         return (*self.runs[run[0]][:-1], *run) if self.runs else run
 
-    def _record(self, subject: int, run: _Run, *, early: bool) -> None:
+    def _record_finding(self, subject: int, run: _Run, *, early: bool) -> None:
         """Keep a run for a subject. If it has been violated before, the run is cut after its first violation."""
-        again = subject >= 0 and subject in self.found and self.question.goals[subject].is_violation
-        self.found[subject] = _findings(self.question, run, [subject]).get(subject, run) if again else run
-        self.early.discard(subject)
-        if early or (self.passed and len(self.found[subject]) <= self.passed[-1]):
-            self.early.add(subject)
+        again = subject >= 0 and subject in self.findings and self.problem.goals[subject].is_violation
+        self.findings[subject] = _shortest_prefixes(self.problem, run, [subject]).get(subject, run) if again else run
+        self.early_subjects.discard(subject)
+        if early or (self.passed and len(self.findings[subject]) <= self.passed[-1]):
+            self.early_subjects.add(subject)
 
     def _early_violations(self) -> str:
-        names = {i: goal.name for i, goal in enumerate(self.question.goals) if goal.is_violation}
-        return ", ".join(name for i, name in {**names, DEADLOCK: "Deadlock"}.items() if i in self.early)
+        """Return the names of the properties that are violated before the last waypoint, as one text."""
+        names = {i: goal.name for i, goal in enumerate(self.problem.goals) if goal.is_violation}
+        return ", ".join(name for i, name in {**names, DEADLOCK: "Deadlock"}.items() if i in self.early_subjects)
 
-    def _place(self) -> str:
+    def _position_text(self) -> str:
         return f"waypoint {len(self.passed)}" if self.passed else "the saved run" if self.runs else "the start"
 
-    def _coverage(self, answer: Answer) -> Extent:
-        """The coverage after the last search, with the first waypoint that is not reached."""
+    def _final_extent(self, answer: Answer) -> Extent:
+        """Return the extent of the whole steered search. Its reason names the first waypoint that is not reached."""
         missed = next(iter(self.waypoints[len(self.passed) :]), None)
-        reach, place = extent(answer, self.options), self._place()
+        reach, place = extent(answer, self.options), self._position_text()
         within = f"within {count(reach.depth or 0, 'step')} " if answer.end is End.DEPTH else ""
         covered = answer.end in (End.COMPLETE, End.DEPTH)
         if missed is None:
@@ -155,9 +162,9 @@ class SteeredSearch:
             )
         return Extent(Assurance.INCONCLUSIVE, reason, cut=reach.cut)
 
-    def answer(self) -> Answer:
-        """All searches as one. A state counts once for each search that has seen it."""
-        answers, none = self.answers, (0,) * len(self.question.interpreter.spec.actions)
+    def combined_answer(self) -> Answer:
+        """Return the answers of all searches as one. A state counts once for each search that has seen it."""
+        answers, zeros = self.answers, (0,) * len(self.problem.interpreter.spec.actions)
         last = answers[-1] if answers else None
         passed = ", ".join(f"{n} after {count(steps, 'step')}" for n, steps in enumerate(self.passed, start=1))
         route = [f"waypoints reached: {passed}"] if passed else []
@@ -169,10 +176,10 @@ class SteeredSearch:
             transitions=sum(a.transitions for a in answers),
             depth=self.depth,
             frontier=last.frontier if last else 0,
-            taken=tuple(map(sum, zip(none, *(a.taken for a in answers), strict=True))),
-            discovered=tuple(map(sum, zip(none, *(a.discovered for a in answers), strict=True))),
+            taken=tuple(map(sum, zip(zeros, *(a.taken for a in answers), strict=True))),
+            discovered=tuple(map(sum, zip(zeros, *(a.discovered for a in answers), strict=True))),
             bounds=sum((Counter(a.bounds) for a in answers), Counter()),
-            found=tuple(Found(subject, run) for subject, run in self.found.items()),
+            found=tuple(Found(subject, run) for subject, run in self.findings.items()),
             seconds=self.clock.seconds,
             engine=last.engine if last else "interpreter",
             notes=tuple(dict.fromkeys((*self.notes, *route, *(note for a in answers for note in a.notes)))),
@@ -181,18 +188,21 @@ class SteeredSearch:
         )
 
 
-def _findings(question: Problem, run: _Run, subjects: Iterable[int]) -> dict[int, _Run]:
-    """For each of these goals that a run shows, and for an undefined one, the shortest prefix that shows it."""
-    found: dict[int, _Run] = {}
+def _shortest_prefixes(problem: Problem, run: _Run, subjects: Iterable[int]) -> dict[int, _Run]:
+    """Return, for each of these subjects, the shortest prefix of a run that shows it.
+
+    An undefined goal gives `ERROR`.
+    """
+    prefixes: dict[int, _Run] = {}
     wanted = tuple(subjects)
     for end in range(1, len(run) + 1):
-        for subject in question.findings(run[:end], [each for each in wanted if each not in found]):
-            found.setdefault(subject, run[:end])
-    return found
+        for subject in problem.findings(run[:end], [candidate for candidate in wanted if candidate not in prefixes]):
+            prefixes.setdefault(subject, run[:end])
+    return prefixes
 
 
 def _check_defined(interpreter: Interpreter, waypoint: Goal, run: _Run) -> None:
-    """Raises SpecError if a waypoint is undefined at the end of a run, which is not an error of the spec."""
+    """Raise SpecError if a waypoint is undefined at the end of a run. That is a mistake in it, not in the spec."""
     try:
         if not interpreter.is_cut_off(run):
             interpreter.holds(waypoint.clauses, run[-1])

@@ -113,7 +113,7 @@ def command(
     the verdict says otherwise. If the plain search takes long, the reduced search and a hunt take turns with it. A
     search that is steered by --from, --via or --waypoints covers only some states. FILE can also be a TLA+ module.
     """
-    from quorate.check.instance import check_instance, require_compatible, require_plain_search, unsteerable
+    from quorate.check.instance import check_instance, require_compatible, require_plain_search, steering_conflict_error
     from quorate.cli.output import state_dump
     from quorate.search.agenda import open_results
     from quorate.search.problem import Options
@@ -122,7 +122,7 @@ def command(
         raise usage("Q0713", "`--by` needs `--dot` or `--graph`", "add one of them, to write a state graph")
     wanted = Graphs(dot, graph, by)
     if run.route is not None and wanted.option:
-        raise unsteerable(wanted.option)
+        raise steering_conflict_error(wanted.option)
     require_compatible(engine, run.route, storage, coverage=options["coverage"])  # one error, not one for each instance
     if dump is not None:
         require_plain_search("--dump", engine, run.route, storage, hashed=options["hash_compact"])
@@ -130,7 +130,7 @@ def command(
     if grow is not None:
         refuse_for_modules(run.files, {"--grow": True}, "run `quorate hunt` with larger constants, such as `--set N=4`")
         if run.route is not None:
-            raise unsteerable("--grow")
+            raise steering_conflict_error("--grow")
         if options["depth"] is not None:
             raise usage("Q0713", "`--grow` does not work with `--depth`", "remove `--depth`")
     looks = Looks(run, grow) if look or grow is not None else None
