@@ -13,13 +13,13 @@ from typing import Any
 
 import pytest
 
-from quorate.ci.checked import Checked
-from quorate.ci.job_results import is_failure, result_of
+from quorate.ci.checked import JobVerdict
+from quorate.ci.job_results import is_failure, job_result
 from quorate.ci.jobs import Job
 from quorate.ci.model_jobs import plan_models
 from quorate.ci.models import ProjectModel, listed_models, models_of
-from quorate.ci.plan import plan
-from quorate.ci.run_job import agenda, perform
+from quorate.ci.plan import plan_specs
+from quorate.ci.run_job import job_agenda, perform_job
 from quorate.ci.settings import find_settings
 from quorate.ci.spec_files import shown_path
 from quorate.language import ir
@@ -71,14 +71,14 @@ class SharedResults:
         if job.key in self.results:
             return self.results[job.key]
         with _locked(self.cache.place, job.key):
-            known = Checked.cached(self.cache, job.key)
+            known = JobVerdict.from_cache(self.cache, job.key)
             try:
-                answer = perform(job, self.threads) if known is None else known
+                answer = perform_job(job, self.threads) if known is None else known
             except SpecError as error:
-                result = result_of(self.settings, job, error)
+                result = job_result(self.settings, job, error)
             else:
-                result = result_of(self.settings, job, answer, cached=known is not None)
-                answer.keep(self.cache, job.key, result.known)
+                result = job_result(self.settings, job, answer, cached=known is not None)
+                answer.store_if_final(self.cache, job.key, result.known)
                 self.warnings[job.key] = answer.warnings
         if result.outcome is Outcome.INTERRUPTED:
             raise KeyboardInterrupt
@@ -133,7 +133,7 @@ class SpecFile(pytest.File):
             spec = load(path).spec
         except SpecError as error:
             raise self.CollectError(clean("\n".join(d.render() for d in error.diagnostics))) from None
-        planned = plan(session.settings, [path], session.cache)
+        planned = plan_specs(session.settings, [path], session.cache)
         for refused in planned.refused:
             raise self.CollectError(clean(refused.message))
         for job in planned.jobs:
@@ -194,7 +194,7 @@ class LeftOut(pytest.Item):
 def _names(spec: ir.Spec, job: Job) -> dict[str, int]:
     """The names of the tests of a job, each with its line in the spec."""
     line = spec.span.line if job.place is None else job.place.line
-    lines = {item.name: item.place.line if item.place else line for item in agenda(spec, job)}
+    lines = {item.name: item.place.line if item.place else line for item in job_agenda(spec, job)}
     return lines | {p.name: p.span.line for p in spec.liveness if p.name in job.left_out} | {WHOLE: line}
 
 
@@ -219,7 +219,7 @@ class InstanceTests(pytest.Collector):
         if name == WHOLE:
             return [*(case for case in mine if case.type != NOT_DECIDED), whole(result)]
         if any(case.type == NOT_DECIDED for case in mine) and not self._fails(result):
-            mine = self._cases(session.result(self.job.thorough), name)
+            mine = self._cases(session.result(self.job.with_full_search), name)
             mine = [replace(case, answer="error") if case.type == NOT_DECIDED else case for case in mine]
         return mine or [replace(whole(result), answer="error")]
 

@@ -7,11 +7,11 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
-from quorate.ci.checked import Checked
-from quorate.ci.git_changes import changed_since
-from quorate.ci.job_results import result_of
-from quorate.ci.plan import plan
-from quorate.ci.run_job import perform
+from quorate.ci.checked import JobVerdict
+from quorate.ci.git_changes import files_changed_since
+from quorate.ci.job_results import job_result
+from quorate.ci.plan import plan_specs
+from quorate.ci.run_job import perform_job
 from quorate.ci.settings import ProjectSettings
 from quorate.report.formats.cache import VerdictCache
 from quorate.report.results import Result
@@ -49,11 +49,11 @@ def project(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Project:
 def result(file: str, cache: VerdictCache, *baseline: str) -> Result:
     """Return the result of `quorate ci` for the only instance of a file."""
     settings = replace(ProjectSettings(Path.cwd()), baseline=baseline)
-    (job,) = plan(settings, [file], cache).jobs
+    (job,) = plan_specs(settings, [file], cache).jobs
     known = cache.verdict(job.key)
-    verdict = perform(job).verdict if known is None else known
+    verdict = perform_job(job).verdict if known is None else known
     cache.keep_verdict(job.key, verdict)
-    return result_of(settings, job, Checked(verdict), cached=known is not None)
+    return job_result(settings, job, JobVerdict(verdict), cached=known is not None)
 
 
 def test_a_change_in_an_extended_file_invalidates_the_verdict(project: Project) -> None:
@@ -66,7 +66,7 @@ def test_a_change_in_an_extended_file_invalidates_the_verdict(project: Project) 
     again = result("top.spec", cache)
     assert again.cached and again.outcome is Outcome.PASSED
     (project.root / "base.spec").unlink()
-    assert [r.file for r in plan(ProjectSettings(project.root), ["top.spec"], cache).refused] == ["top.spec"]
+    assert [r.file for r in plan_specs(ProjectSettings(project.root), ["top.spec"], cache).refused] == ["top.spec"]
 
 
 def test_projects_with_an_identical_file_do_not_share_verdicts(
@@ -87,11 +87,11 @@ def test_changed_covers_extended_renamed_and_ignored_files(project: Project, suf
     """`--changed` used to compare only the extending file."""
 
     def affected() -> list[str]:
-        found = plan(
+        found = plan_specs(
             ProjectSettings(project.root),
             ["top.spec", f"other{suffix}"],
             VerdictCache(None),
-            changed_since("main", project.root),
+            files_changed_since("main", project.root),
         )
         return [*(job.file for job in found.jobs), *(f"{r.file}: refused" for r in found.refused)]
 

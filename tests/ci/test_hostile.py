@@ -13,8 +13,8 @@ from pathlib import Path
 from typing import Any, Literal
 
 import pytest
-from quorate.ci.digests import digest_of
-from quorate.ci.git_changes import changed_since
+from quorate.ci.digests import file_digest
+from quorate.ci.git_changes import files_changed_since
 from quorate.ci.plan import find_specs
 from quorate.ci.settings import ProjectSettings
 from quorate.ci.spec_files import looks_like_spec
@@ -196,7 +196,7 @@ def test_planted_files_do_not_hide_specs(project: Project) -> None:
 
 def test_a_link_to_a_device_is_not_read_forever(tmp_path: Path) -> None:
     (tmp_path / "a.spec").symlink_to("/dev/zero")
-    assert digest_of(tmp_path / "a.spec") == digest("\0" * (1 << 23)) and not looks_like_spec(tmp_path / "a.spec")
+    assert file_digest(tmp_path / "a.spec") == digest("\0" * (1 << 23)) and not looks_like_spec(tmp_path / "a.spec")
 
 
 @pytest.mark.every_commit
@@ -209,7 +209,7 @@ def test_a_planted_repository_does_not_determine_the_changes(project: Project) -
     project.git("-C", "specs", "symbolic-ref", "HEAD", "refs/heads/main")
     project.git("-C", "specs", "commit", "-q", "--allow-empty", "-m", "nothing changed")
     with pytest.raises(SpecError, match="bareRepository"):
-        changed_since("main", project.root / "specs")
+        files_changed_since("main", project.root / "specs")
 
 
 # --- output -----------------------------------------------------------------------------------------

@@ -11,11 +11,11 @@ from pathlib import Path
 
 import jsonschema
 import pytest
-from quorate.ci.checked import Checked
+from quorate.ci.checked import JobVerdict
 from quorate.ci.job_events import Overrun
-from quorate.ci.job_results import result_of
-from quorate.ci.plan import plan
-from quorate.ci.run_job import perform
+from quorate.ci.job_results import job_result
+from quorate.ci.plan import plan_specs
+from quorate.ci.run_job import perform_job
 from quorate.ci.settings import JobLimits, Override, ProjectSettings
 from quorate.cli import run
 from quorate.cli.next_command import _useful_proof
@@ -88,14 +88,14 @@ def here(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
 
 def planned(text: str, **settings):
     Path("a.spec").write_text(text)
-    return plan(ProjectSettings(**settings), ["a.spec"], VerdictCache(None))
+    return plan_specs(ProjectSettings(**settings), ["a.spec"], VerdictCache(None))
 
 
 def judge(text: str, name: str, **settings) -> Callable[..., Result]:
     """Run a job once, and return its result for each baseline."""
     (job,) = (job for job in planned(text, baseline=("a.spec",), **settings).jobs if job.name == name)
-    verdict = perform(job, 1)
-    return lambda *names: result_of(
+    verdict = perform_job(job, 1)
+    return lambda *names: job_result(
         ProjectSettings(baseline=tuple(f"a.spec:{name}:{each}" for each in names)), job, verdict
     )
 
@@ -238,9 +238,9 @@ def test_a_baseline_excuses_undecided_liveness_but_no_limit() -> None:
     assert_is_excused(result("Ends"))
     assert (result("Low").outcome, result("Low").message) == (Outcome.UNKNOWN, "`baseline` does not list Ends")
     settings = ProjectSettings(baseline=("a.spec",))
-    (job,) = plan(settings, ["a.spec"], VerdictCache(None)).jobs
-    for answer in (Checked(replace(result().verdict, cut="time")), Overrun("out of time")):
-        late = result_of(settings, job, answer)
+    (job,) = plan_specs(settings, ["a.spec"], VerdictCache(None)).jobs
+    for answer in (JobVerdict(replace(result().verdict, cut="time")), Overrun("out of time")):
+        late = job_result(settings, job, answer)
         assert late.outcome is Outcome.BUDGET and "cannot excuse a limit" in late.message
 
 
@@ -249,9 +249,9 @@ def test_a_baseline_excuses_liveness_that_may_be_violated() -> None:
     (witness,) = (p.trace for p in verdict.properties if p.name == "One")
     properties = tuple(replace(p, trace=witness) if p.name == "Ends" else p for p in verdict.properties)
     doubted, settings = replace(verdict, properties=properties), ProjectSettings(baseline=("a.spec:one:Ends",))
-    (job,) = plan(settings, ["a.spec"], VerdictCache(None)).jobs
+    (job,) = plan_specs(settings, ["a.spec"], VerdictCache(None)).jobs
     assert doubted.doubts
-    assert_is_excused(result_of(settings, job, Checked(doubted)))
+    assert_is_excused(job_result(settings, job, JobVerdict(doubted)))
 
 
 @pytest.mark.every_commit

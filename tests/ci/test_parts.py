@@ -7,14 +7,14 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
-from quorate.ci.checked import Checked
-from quorate.ci.job_events import Crash, Finished, Interrupted, Overrun
-from quorate.ci.job_results import result_of
+from quorate.ci.checked import JobVerdict
+from quorate.ci.job_events import Crash, JobFinished, JobInterrupted, Overrun
+from quorate.ci.job_results import job_result
 from quorate.ci.jobs import Job
-from quorate.ci.plan import find_specs, in_order, plan
+from quorate.ci.plan import find_specs, order_jobs, plan_specs
 from quorate.ci.pool import Pool
-from quorate.ci.run_job import perform
-from quorate.ci.settings import JobLimits, ProjectSettings, find_settings, matches
+from quorate.ci.run_job import perform_job
+from quorate.ci.settings import JobLimits, ProjectSettings, find_settings, matches_pattern
 from quorate.ci.spec_files import looks_like_spec
 from quorate.report.formats.cache import VerdictCache, is_answer
 from quorate.support.digests import digest
@@ -38,7 +38,7 @@ def jobs(
     here: Path, text: str, cache: VerdictCache | None = None, settings: ProjectSettings | None = None
 ) -> tuple[Job, ...]:
     (here / "a.spec").write_text(text)
-    return plan(settings or ProjectSettings(here), ["a.spec"], cache or VerdictCache(None)).jobs
+    return plan_specs(settings or ProjectSettings(here), ["a.spec"], cache or VerdictCache(None)).jobs
 
 
 @pytest.mark.parametrize(
@@ -72,12 +72,12 @@ def test_specs_in_hidden_or_foreign_directories_are_ignored(here: Path) -> None:
 
 
 def test_patterns_match_files_instances_and_violations() -> None:
-    assert matches("specs/*", "specs/a/b.spec", "small")
-    assert matches("specs/a.spec", "specs/a.spec", "proof", "Safe")
-    assert matches("specs/a.spec:small", "specs/a.spec", "small", "Safe")
-    assert not matches("specs/a.spec:small", "specs/a.spec", "smaller")
-    assert not matches("specs/a.spec:small:Safe", "specs/a.spec", "small", "Other")
-    assert not matches("a:b:c:d", "a", "b", "c")
+    assert matches_pattern("specs/*", "specs/a/b.spec", "small")
+    assert matches_pattern("specs/a.spec", "specs/a.spec", "proof", "Safe")
+    assert matches_pattern("specs/a.spec:small", "specs/a.spec", "small", "Safe")
+    assert not matches_pattern("specs/a.spec:small", "specs/a.spec", "smaller")
+    assert not matches_pattern("specs/a.spec:small:Safe", "specs/a.spec", "small", "Other")
+    assert not matches_pattern("a:b:c:d", "a", "b", "c")
 
 
 def test_units() -> None:
@@ -115,7 +115,7 @@ def test_a_key_depends_on_the_text_the_options_and_the_program(here: Path, monke
 def test_only_conclusive_results_are_cached(here: Path) -> None:
     cache = VerdictCache(here / "cache")
     (job,) = jobs(here, good(3), cache)
-    verdict = perform(job).verdict
+    verdict = perform_job(job).verdict
     assert is_answer(verdict) and verdict.outcome is Outcome.PASSED
     for other in (
         replace(verdict, assurance=Assurance.INCONCLUSIVE),
@@ -134,7 +134,7 @@ def test_only_conclusive_results_are_cached(here: Path) -> None:
 def test_a_damaged_cache_is_ignored(here: Path, damage: str) -> None:
     cache = VerdictCache(here / "cache")
     (job,) = jobs(here, good(3), cache)
-    cache.keep_verdict(job.key, perform(job).verdict)
+    cache.keep_verdict(job.key, perform_job(job).verdict)
     for path in (here / "cache").iterdir():
         path.write_text(damage)
     assert cache.verdict(job.key) is None
@@ -145,7 +145,7 @@ def test_a_cache_that_cannot_be_written_is_not_an_error(here: Path) -> None:
     (here / "cache").write_text("a file")
     cache = VerdictCache(here / "cache")
     (job,) = jobs(here, good(3), cache)
-    cache.keep_verdict(job.key, perform(job).verdict)
+    cache.keep_verdict(job.key, perform_job(job).verdict)
     assert cache.verdict(job.key) is None
 
 
@@ -155,38 +155,38 @@ def test_a_cache_that_cannot_be_written_is_not_an_error(here: Path) -> None:
 def test_each_result_has_its_outcome(here: Path) -> None:
     (job,) = jobs(here, BROKEN)
     settings = ProjectSettings(here)
-    verdict = perform(job).verdict
+    verdict = perform_job(job).verdict
     answers = {
-        Outcome.VIOLATED: Checked(verdict),
+        Outcome.VIOLATED: JobVerdict(verdict),
         Outcome.INTERNAL: Crash("KeyError: 3"),
         Outcome.BUDGET: Overrun("out of time"),
-        Outcome.INTERRUPTED: Interrupted(),
+        Outcome.INTERRUPTED: JobInterrupted(),
     }
-    assert {outcome: result_of(settings, job, answer).outcome for outcome, answer in answers.items()} == {
+    assert {outcome: job_result(settings, job, answer).outcome for outcome, answer in answers.items()} == {
         outcome: outcome for outcome in answers
     }
     known = replace(settings, baseline=("a.spec:two:Alone",))
-    assert result_of(known, job, Checked(verdict)).outcome is Outcome.UNKNOWN, "the search ended with the violation"
+    assert job_result(known, job, JobVerdict(verdict)).outcome is Outcome.UNKNOWN, "the search ended with the violation"
     (job,) = jobs(here, BROKEN, settings=known)
-    assert result_of(known, job, perform(job)).outcome is Outcome.KNOWN
+    assert job_result(known, job, perform_job(job)).outcome is Outcome.KNOWN
     other = replace(settings, baseline=("a.spec:two:SomethingElse",))
-    assert result_of(other, job, Checked(verdict)).outcome is Outcome.VIOLATED
+    assert job_result(other, job, JobVerdict(verdict)).outcome is Outcome.VIOLATED
 
 
 def test_a_known_violation_does_not_excuse_an_unmet_expectation(here: Path) -> None:
     (job,) = jobs(here, BROKEN + "    expect violated Alone after 3 steps\n")
     known = replace(ProjectSettings(here), baseline=("a.spec:two:Alone",))
-    assert result_of(known, job, perform(job)).outcome is Outcome.VIOLATED
+    assert job_result(known, job, perform_job(job)).outcome is Outcome.VIOLATED
 
 
 def test_a_job_that_does_not_stop_is_killed(here: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     import quorate.ci.pool as module
 
-    monkeypatch.setattr(module, "_GRACE", -1.5)
+    monkeypatch.setattr(module, "_GRACE_SECONDS", -1.5)
     text = replaced(good(9), ("0..9", "0..99999"), ("expect states 10", ""))
     (job,) = jobs(here, replaced(text, ("x <= 9", "forall i in 0..3000, j in 0..3000: i * j + x != 9000001 + x * x")))
     slow = replace(job, limits=replace(job.limits, timeout=2.0))
-    events = [event for event in Pool([slow], 1).events() if isinstance(event, Finished)]
+    events = [event for event in Pool([slow], 1).events() if isinstance(event, JobFinished)]
     assert isinstance(events[-1].answer, Overrun)
 
 
@@ -197,8 +197,8 @@ def test_an_interrupt_reaches_a_job_that_is_being_started(here: Path, monkeypatc
     (job,) = jobs(here, replaced(text, ("x <= 9", "forall i in 0..3000, j in 0..3000: i * j + x != 9000001 + x * x")))
     pool = Pool([job], 1)
     monkeypatch.setattr(pool, "context", _Interrupting(pool))
-    events = [event for event in pool.events() if isinstance(event, Finished)]
-    assert isinstance(events[-1].answer, Interrupted | Verdict)
+    events = [event for event in pool.events() if isinstance(event, JobFinished)]
+    assert isinstance(events[-1].answer, JobInterrupted | Verdict)
 
 
 class _Interrupting:
@@ -220,7 +220,9 @@ def test_reading_a_spec_has_the_limits_of_its_checks(here: Path, monkeypatch: py
 
     monkeypatch.setattr("quorate.support.resource_limits.GRACE", 0.0)
     monkeypatch.setattr("quorate.ci.plan.outline_of", endless)
-    (refused,) = plan(ProjectSettings(here, limits=JobLimits(timeout=0.1)), ["a.spec"], VerdictCache(None)).refused
+    (refused,) = plan_specs(
+        ProjectSettings(here, limits=JobLimits(timeout=0.1)), ["a.spec"], VerdictCache(None)
+    ).refused
     assert (refused.file, refused.outcome) == ("a.spec", Outcome.BUDGET)
 
 
@@ -236,7 +238,7 @@ def test_ci_checks_all_specs_of_this_repository(monkeypatch: pytest.MonkeyPatch)
     assert settings.limits.assurance == "exhaustive"
     files = find_specs(settings, ())
     assert set(files) == {path.relative_to(ROOT).as_posix() for path in ROOT.glob("specs/**/*.spec")}
-    found = plan(settings, files, VerdictCache.default())
+    found = plan_specs(settings, files, VerdictCache.default())
     assert not any(job.skipped for job in found.jobs)
     assert not found.refused
     assert "quorate ci" in map(str.strip, (ROOT / ".ci" / "run").read_text().splitlines())
@@ -251,16 +253,16 @@ def test_show_reads_the_documents_of_a_project(here: Path) -> None:
     from quorate.report.results import Report
 
     (job,) = jobs(here, BROKEN)
-    verdict = perform(job).verdict
+    verdict = perform_job(job).verdict
     assert isinstance(verdict, Verdict)
-    data = json.loads(json.dumps(document(Report((result_of(ProjectSettings(here), job, Checked(verdict)),)))))
+    data = json.loads(json.dumps(document(Report((job_result(ProjectSettings(here), job, JobVerdict(verdict)),)))))
     assert [(r.file, r.verdict) for r in read_results(data)] == [("a.spec", verdict)]
 
 
 @pytest.mark.slow
 def test_proofs_come_first_the_longest_before_others_and_each_after_those_that_it_extends() -> None:
     names = ["specs/zab_election.spec", "specs/paxos.spec", "specs/zab.spec"]
-    jobs = plan(find_settings(ROOT), names, VerdictCache(None)).jobs
-    ordered = in_order(jobs)
+    jobs = plan_specs(find_settings(ROOT), names, VerdictCache(None)).jobs
+    ordered = order_jobs(jobs)
     assert [job.file for job in ordered[:3]] == ["specs/zab.spec", "specs/paxos.spec", "specs/zab_election.spec"]
     assert {job.kind for job in ordered[:3]} == {"proof"} and ordered[3:] == [j for j in jobs if j.kind != "proof"]

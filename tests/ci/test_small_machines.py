@@ -2,8 +2,8 @@
 
 import pytest
 from quorate.ci import pool
-from quorate.ci.job_events import Advanced, Finished, Postponed, Started
-from quorate.ci.plan import plan
+from quorate.ci.job_events import JobFinished, JobPostponed, JobProgress, JobStarted
+from quorate.ci.plan import plan_specs
 from quorate.ci.settings import ProjectSettings
 from quorate.report.formats.cache import VerdictCache
 from quorate.verdict import Outcome
@@ -15,15 +15,15 @@ pytestmark = pytest.mark.slow
 
 def test_jobs_that_do_not_fit_together_run_one_after_the_other(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
-    monkeypatch.setattr(pool, "_TICK", 0)
+    monkeypatch.setattr(pool, "_POLL_SECONDS", 0)
     for name in "ab":
         (tmp_path / f"{name}.spec").write_text(good(2))
-    jobs = plan(ProjectSettings(tmp_path), ["a.spec", "b.spec"], VerdictCache(None)).jobs
+    jobs = plan_specs(ProjectSettings(tmp_path), ["a.spec", "b.spec"], VerdictCache(None)).jobs
     small = pool.Pool(jobs, 2)
     small.memory = 1
-    events = [event for event in small.events() if not isinstance(event, Advanced)]
-    assert [*map(type, events)] == [Started, Started, Postponed, Finished, Started, Finished]
-    outcomes = {e.job: e.answer.verdict.outcome for e in events if isinstance(e, Finished)}
+    events = [event for event in small.events() if not isinstance(event, JobProgress)]
+    assert [*map(type, events)] == [JobStarted, JobStarted, JobPostponed, JobFinished, JobStarted, JobFinished]
+    outcomes = {e.job: e.answer.verdict.outcome for e in events if isinstance(e, JobFinished)}
     assert outcomes == dict.fromkeys(jobs, Outcome.PASSED)
 
 

@@ -51,7 +51,7 @@ def test_a_baseline_entry_is_stale_only_if_all_its_jobs_ran(entry, is_stale, cap
 
 @pytest.mark.parametrize(("name", "code"), [("big", 0), ("bgi", 2)])
 def test_names_are_looked_up_in_unchanged_specs(name, code, monkeypatch):
-    monkeypatch.setattr("quorate.cli.project_run.changed_since", lambda *_: frozenset())
+    monkeypatch.setattr("quorate.cli.project_run.files_changed_since", lambda *_: frozenset())
     assert run(["ci", "--changed", "HEAD", "-i", name]) == code
 
 

@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 import pytest
-from quorate.ci.job_events import Advanced
+from quorate.ci.job_events import JobProgress
 from quorate.cli import run
 from quorate.native.build import find_compiler
 from quorate.native.walks.walker import Shrinking
@@ -230,11 +230,11 @@ def test_a_job_of_ci_ends_at_its_limit(limit, cut):
 
 def test_an_interrupt_of_ci_reaches_its_jobs(monkeypatch):
     def advance(_, event):
-        if isinstance(event, Advanced) and not signals:
+        if isinstance(event, JobProgress) and not signals:
             signals.append(signal.raise_signal(signal.SIGINT))
 
     signals = []
-    monkeypatch.setattr("quorate.ci.pool._GRACE", 600)
+    monkeypatch.setattr("quorate.ci.pool._GRACE_SECONDS", 600)
     monkeypatch.setattr("quorate.cli.output.ci_progress.Board.advance", advance)
     assert run(["ci", "endless", "--no-cache", "--json=result.json"]) == 130
     assert_partial("interrupted")

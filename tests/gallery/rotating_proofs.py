@@ -13,7 +13,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from quorate.ci.jobs import Job
-from quorate.ci.plan import find_specs, in_order, plan
+from quorate.ci.plan import find_specs, order_jobs, plan_specs
 from quorate.ci.settings import find_settings
 from quorate.report.formats.cache import VerdictCache
 
@@ -26,8 +26,8 @@ ALWAYS = {"specs/paxos.spec", "specs/raft.spec", "specs/zab.spec"}
 def proofs() -> list[Job]:
     """Return the proofs of the gallery. `quorate ci` then finds the outlines of its specs in the cache."""
     project = find_settings(ROOT)
-    jobs = plan(project, find_specs(project, ()), VerdictCache.default()).jobs
-    return in_order(job for job in jobs if job.kind == "proof")
+    jobs = plan_specs(project, find_specs(project, ()), VerdictCache.default()).jobs
+    return order_jobs(job for job in jobs if job.kind == "proof")
 
 
 def postponed(jobs: Sequence[Job], current: int) -> set[str]:

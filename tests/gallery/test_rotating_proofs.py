@@ -6,7 +6,7 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
-from quorate.ci.plan import find_specs, plan
+from quorate.ci.plan import find_specs, plan_specs
 from quorate.ci.settings import find_settings
 from quorate.report.formats.cache import VerdictCache
 
@@ -27,5 +27,5 @@ def test_only_other_proofs_rotate_and_each_has_a_turn(tmp_path: Path, monkeypatc
     own = replace(find_settings(ROOT, tmp_path / "gallery.toml"), root=ROOT / "tests")
     assert replace(own, root=project.root, file=project.file, paths=project.paths, skip=()) == project
     assert find_specs(own, ()) == find_specs(project, ())
-    skipped = [job for job in plan(own, find_specs(own, ()), VerdictCache.default()).jobs if job.skipped]
+    skipped = [job for job in plan_specs(own, find_specs(own, ()), VerdictCache.default()).jobs if job.skipped]
     assert {(job.file, job.kind) for job in skipped} == {(name, "proof") for name in turns[0]}

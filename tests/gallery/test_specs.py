@@ -8,8 +8,8 @@ from typing import Any
 
 import pytest
 from quorate.check.engines import engine
-from quorate.ci.plan import find_specs, plan
-from quorate.ci.run_job import perform
+from quorate.ci.plan import find_specs, plan_specs
+from quorate.ci.run_job import perform_job
 from quorate.ci.settings import find_settings
 from quorate.language import ir
 from quorate.language.load import load_source
@@ -58,8 +58,8 @@ def _name(path: Path) -> str:
 def _explore(path: Path, name: str) -> Verdict:
     """The verdict of `quorate ci`, from its cache if it has run with the same spec and program."""
     cache, settings = VerdictCache.default(), find_settings(ROOT)
-    (job,) = (job for job in plan(settings, find_specs(settings, [str(path)]), cache).jobs if job.name == name)
-    return cache.verdict(job.key) or perform(job).verdict
+    (job,) = (job for job in plan_specs(settings, find_specs(settings, [str(path)]), cache).jobs if job.name == name)
+    return cache.verdict(job.key) or perform_job(job).verdict
 
 
 @pytest.mark.parametrize(("path", "name"), INSTANCES, ids=[f"{_name(p)}-{n}" for p, n in INSTANCES])

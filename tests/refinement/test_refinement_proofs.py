@@ -7,7 +7,7 @@ from pathlib import Path
 from textwrap import dedent
 
 import pytest
-from quorate.ci.plan import plan
+from quorate.ci.plan import plan_specs
 from quorate.ci.settings import ProjectSettings
 from quorate.prove.prove import inheritance, prove
 from quorate.prove.solver.budget import Budget
@@ -132,7 +132,9 @@ def test_cached_verdicts_depend_on_the_abstract_file(tmp_path: Path) -> None:
     def keys(abstract: str) -> set[str | None]:
         (tmp_path / "abstract.spec").write_text(f"spec Abstract\n{dedent(abstract)}")
         (tmp_path / "flag.spec").write_text(f"spec Flag\n{dedent(FLAG)}instance two\n    Node = 2\n")
-        jobs = plan(ProjectSettings(tmp_path), [str(tmp_path / "flag.spec")], VerdictCache(tmp_path / "cache")).jobs
+        jobs = plan_specs(
+            ProjectSettings(tmp_path), [str(tmp_path / "flag.spec")], VerdictCache(tmp_path / "cache")
+        ).jobs
         return {job.key for job in jobs}
 
     before = keys(MUTEX)

@@ -13,22 +13,25 @@ from quorate.verdict import Verdict
 
 
 @frozen
-class Checked:
-    """Only a module has `warnings` here. Those of a spec are known before its jobs run."""
+class JobVerdict:
+    """The verdict of a job, with the warnings of its search.
+
+    Only a module has `warnings` here. Those of a spec are known before its jobs run.
+    """
 
     verdict: Verdict
     warnings: tuple[Diagnostic, ...] = ()
 
     @staticmethod
-    def cached(cache: VerdictCache, key: str) -> Checked | None:
+    def from_cache(cache: VerdictCache, key: str) -> JobVerdict | None:
         if (data := cache.read(key)) is None:
             return None
-        warnings = tuple(_warning_from_json(*each) for each in data.pop("warnings", ()))
-        return Checked(verdict_from_json(data), warnings)
+        warnings = tuple(_warning_from_json(*fields) for fields in data.pop("warnings", ()))
+        return JobVerdict(verdict_from_json(data), warnings)
 
-    def keep(self, cache: VerdictCache, key: str, known: Collection[str]) -> None:
-        """Stores it, if the verdict is final. `known` names the violations of a baseline."""
-        if is_answer(self.verdict, known):
+    def store_if_final(self, cache: VerdictCache, key: str, baseline: Collection[str]) -> None:
+        """Store this in the cache if the verdict is final. `baseline` names the known violations."""
+        if is_answer(self.verdict, baseline):
             warnings = {"warnings": [*map(_warning_to_json, self.warnings)]} if self.warnings else {}
             cache.write(key, verdict_to_json(self.verdict) | warnings)
 

@@ -10,14 +10,17 @@ from quorate.source import SpecError
 from quorate.support.digests import digest
 
 
-def start_of(path: str | Path) -> str:
-    """The first 8 MiB of a file. Specs are smaller; the limit is for links to devices that can be read endlessly."""
+def read_text_prefix(path: str | Path) -> str:
+    """Return the first 8 MiB of a file.
+
+    Specs are smaller; the limit is for links to devices that can be read endlessly.
+    """
     return text_of(read_bytes(os.path.abspath(path), 1 << 23)[: 1 << 23])
 
 
-def digest_of(path: str | Path) -> str:
-    """The digest of a file's text, or an empty text if it cannot be read."""
+def file_digest(path: str | Path) -> str:
+    """Return the digest of a file's text, or an empty text if it cannot be read."""
     try:
-        return digest(start_of(path))
+        return digest(read_text_prefix(path))
     except SpecError:
         return ""

@@ -11,15 +11,15 @@ from quorate.source import SUFFIXES, Diagnostic, SpecError
 from quorate.support.processes import run
 
 
-def changed_since(revision: str, directory: Path) -> frozenset[Path]:
-    """Absolute paths of all files that differ from the merge base of a revision and HEAD.
+def files_changed_since(revision: str, directory: Path) -> frozenset[Path]:
+    """Return absolute paths of all files that differ from the merge base of a revision and HEAD.
 
     Raises SpecError (Q0732) if git, the repository or the revision is missing.
     """
     if revision.startswith("-"):
-        raise _failed(f"`{revision}` is not a revision")
-    root = Path(_git(directory, "rev-parse", "--show-toplevel").strip())
-    _git(
+        raise _git_error(f"`{revision}` is not a revision")
+    root = Path(_run_git(directory, "rev-parse", "--show-toplevel").strip())
+    _run_git(
         root,
         "rev-parse",
         "--verify",
@@ -28,35 +28,36 @@ def changed_since(revision: str, directory: Path) -> frozenset[Path]:
         what=f"`{revision}` is not a revision of this repository",
     )
     try:
-        start = _git(root, "merge-base", revision, "HEAD").strip()
+        start = _run_git(root, "merge-base", revision, "HEAD").strip()
     except SpecError:  # no merge base, as in a shallow clone
         start = revision
     # Renamed files must be listed under both names, and `.gitmodules` can hide changes of submodules.
-    names = _git(root, "diff", "--name-only", "--no-renames", "--ignore-submodules=none", "-z", start, "--")
-    names += _git(root, "ls-files", "--others", "--exclude-standard", "-z")
+    names = _run_git(root, "diff", "--name-only", "--no-renames", "--ignore-submodules=none", "-z", start, "--")
+    names += _run_git(root, "ls-files", "--others", "--exclude-standard", "-z")
     specs = [f":(icase)*{suffix}" for suffix in (*SUFFIXES, ".tla", ".cfg")]
-    names += _git(root, "ls-files", "--others", "-z", "--", *specs)  # a spec can extend one that git ignores
+    names += _run_git(root, "ls-files", "--others", "-z", "--", *specs)  # a spec can extend one that git ignores
     return frozenset((root / name).resolve() for name in names.split("\0") if name)
 
 
 def is_affected(path: str | Path, changed: frozenset[Path]) -> bool:
-    """Whether a file, or a directory that contains it, has changed."""
+    """Return whether a file, or a directory that contains it, has changed."""
     full = Path(path).resolve()
     return not changed.isdisjoint((full, *full.parents))
 
 
-def _git(directory: Path, *arguments: str, what: str = "") -> str:
+def _run_git(directory: Path, *arguments: str, what: str = "") -> str:
+    """Run git, and return its output. Raises SpecError (Q0732), with `what` as the reason if it is given."""
     # A checkout can contain a bare repository whose configuration runs commands.
     try:
-        ran = run(["git", "-c", "safe.bareRepository=explicit", *arguments], directory=directory)
+        process = run(["git", "-c", "safe.bareRepository=explicit", *arguments], directory=directory)
     except OSError as error:
-        raise _failed(f"git cannot be run: {error.strerror}") from None
-    if ran.returncode != 0:
-        errors = ran.stderr.strip().splitlines()
-        raise _failed(what or (errors[0] if errors else f"git {arguments[0]} failed"))
-    return ran.stdout
+        raise _git_error(f"git cannot be run: {error.strerror}") from None
+    if process.returncode != 0:
+        errors = process.stderr.strip().splitlines()
+        raise _git_error(what or (errors[0] if errors else f"git {arguments[0]} failed"))
+    return process.stdout
 
 
-def _failed(why: str) -> SpecError:
+def _git_error(why: str) -> SpecError:
     hint = "in a shallow clone, fetch the revision first, for example with `fetch-depth: 0`"
     return SpecError([Diagnostic("Q0732", f"changed files cannot be determined: {why}", hint=hint)])

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TypeAlias
 
-from quorate.ci.checked import Checked
+from quorate.ci.checked import JobVerdict
 from quorate.ci.jobs import Job
 from quorate.search.progress import Progress
 from quorate.source import SpecError
@@ -26,35 +26,35 @@ class Overrun:
 
 
 @frozen
-class Interrupted:
+class JobInterrupted:
     """The job was interrupted before it had an answer."""
 
 
-JobAnswer: TypeAlias = "Checked | SpecError | Crash | Overrun | Interrupted"
+JobAnswer: TypeAlias = "JobVerdict | SpecError | Crash | Overrun | JobInterrupted"
 
 
 @frozen
-class Started:
+class JobStarted:
     job: Job
 
 
 @frozen
-class Advanced:
+class JobProgress:
     job: Job
     progress: Progress
 
 
 @frozen
-class Postponed:
+class JobPostponed:
     """The job was ended because another one needs the memory. It starts again later."""
 
     job: Job
 
 
 @frozen
-class Finished:
+class JobFinished:
     job: Job
     answer: JobAnswer
 
 
-JobEvent: TypeAlias = "Started | Advanced | Postponed | Finished"
+JobEvent: TypeAlias = "JobStarted | JobProgress | JobPostponed | JobFinished"

@@ -10,12 +10,12 @@ from collections.abc import Collection, Iterable, Iterator
 from dataclasses import replace
 
 from quorate.check.beyond.known import may_have_known_run
-from quorate.ci.checked import Checked
-from quorate.ci.job_events import Crash, Interrupted, JobAnswer, Overrun
+from quorate.ci.checked import JobVerdict
+from quorate.ci.job_events import Crash, JobAnswer, JobInterrupted, Overrun
 from quorate.ci.jobs import Job
-from quorate.ci.model_jobs import is_of_tla
-from quorate.ci.plan import from_root
-from quorate.ci.settings import JobLimits, ProjectSettings, Required, matches
+from quorate.ci.model_jobs import is_tla_file
+from quorate.ci.plan import path_from_root
+from quorate.ci.settings import JobLimits, ProjectSettings, Required, matches_pattern
 from quorate.report.findings import findings
 from quorate.report.results import Report, Result, invalid
 from quorate.source import Diagnostic, Severity, SpecError
@@ -34,15 +34,15 @@ _FINISHED = (Outcome.PASSED, Outcome.KNOWN, Outcome.NOTHING)
 """After any other outcome, the search may have ended before a known violation."""
 
 
-def result_of(settings: ProjectSettings, job: Job, answer: JobAnswer, *, cached: bool = False) -> Result:
-    """The result of a job. If it fails although the baseline has an entry for the job, it says why."""
-    result = _result(settings, job, answer, cached=cached)
-    if settings.known_in(from_root(settings, job.file), job.name) and (why := _why_not_excused(result)):
+def job_result(settings: ProjectSettings, job: Job, answer: JobAnswer, *, cached: bool = False) -> Result:
+    """Return the result of a job. If the job fails despite an entry in the baseline, the message says why."""
+    result = _answer_to_result(settings, job, answer, cached=cached)
+    if settings.baseline_patterns(path_from_root(settings, job.file), job.name) and (why := _why_not_excused(result)):
         return replace(result, message="; ".join(filter(None, (result.message, why))))
     return result
 
 
-def _result(settings: ProjectSettings, job: Job, answer: JobAnswer, *, cached: bool) -> Result:
+def _answer_to_result(settings: ProjectSettings, job: Job, answer: JobAnswer, *, cached: bool) -> Result:
     plain = Result(
         job.file, job.name, job.kind, Outcome.INTERNAL, place=job.place, cached=cached, digest=job.outline.digest
     )
@@ -54,40 +54,46 @@ def _result(settings: ProjectSettings, job: Job, answer: JobAnswer, *, cached: b
             return replace(plain, message=answer.message, diagnostics=diagnostics)
         case Overrun():
             return replace(plain, outcome=Outcome.BUDGET, message=answer.message)
-        case Interrupted():
+        case JobInterrupted():
             return replace(plain, outcome=Outcome.INTERRUPTED, message="interrupted")
-        case Checked(verdict):
-            return _assessed(settings, job, replace(plain, verdict=verdict), verdict)
+        case JobVerdict(verdict):
+            return _assess_verdict(settings, job, replace(plain, verdict=verdict), verdict)
 
 
 def _internal_error(crash: Crash, job: Job) -> Diagnostic:
-    """The error for a job that crashed."""
+    """Return the error for a job that crashed."""
     hint = "please report it with the spec; `quorate check --debug` or `quorate prove --debug` shows the traceback"
     return Diagnostic("Q0720", f"internal error in {job.file} {job.name} ({crash.message})", hint=hint)
 
 
-def _assessed(settings: ProjectSettings, job: Job, result: Result, verdict: Verdict) -> Result:
-    path = from_root(settings, job.file)
+def _assess_verdict(settings: ProjectSettings, job: Job, result: Result, verdict: Verdict) -> Result:
+    """Return the result with its outcome, given the baseline and the required assurance."""
+    path = path_from_root(settings, job.file)
     names = dict.fromkeys((*(p.name for p in verdict.failures), *_excusable_gaps(verdict)))
-    known = tuple(name for name in names if any(matches(b, path, job.name, name) for b in settings.baseline))
-    result = replace(result, outcome=outcome(verdict, known), known=known, accepted=_ACCEPTED[job.limits.assurance])
+    excused = tuple(name for name in names if any(matches_pattern(b, path, job.name, name) for b in settings.baseline))
+    result = replace(result, outcome=outcome(verdict, excused), known=excused, accepted=_ACCEPTED[job.limits.assurance])
     holding = {p.name for p in verdict.properties if p.status is Status.HOLDS}
     relying = tuple(p.name for p in job.outline.liveness if p.assumes_delivery and p.name in holding)
     result = replace(result, assume_delivery=relying)
-    if result.unchecked and (lack := _lack(job.limits, verdict, result.unchecked)):
-        return replace(result, outcome=Outcome.WEAK, message=f"{lack}, but the settings require {job.limits.assurance}")
+    if result.unchecked and (weakness := _weakening_text(job.limits, verdict, result.unchecked)):
+        return replace(
+            result, outcome=Outcome.WEAK, message=f"{weakness}, but the settings require {job.limits.assurance}"
+        )
     return result
 
 
-def _excusable_gaps(verdict: Verdict, known: Collection[str] = ()) -> Iterator[str]:
-    """The names of the undecided entries that a baseline can excuse."""
-    entries = () if verdict.cut else checklist(verdict, known)
-    undecided = (each for each in entries if each.standing is Standing.UNDECIDED)
-    return (each.item.name for each in undecided if each.result or each.item == WHOLE_PROOF)
+def _excusable_gaps(verdict: Verdict, excused: Collection[str] = ()) -> Iterator[str]:
+    """Yield the names of the undecided entries that a baseline can excuse."""
+    entries = () if verdict.cut else checklist(verdict, excused)
+    undecided = (entry for entry in entries if entry.standing is Standing.UNDECIDED)
+    return (entry.item.name for entry in undecided if entry.result or entry.item == WHOLE_PROOF)
 
 
 def _why_not_excused(result: Result) -> str:
-    """Why the baseline does not excuse a failure. Empty for a success, and for a new violation, which has its run."""
+    """Return why the baseline does not excuse a failure.
+
+    Empty for a success, and for a new violation, which has its run.
+    """
     verdict, cannot = result.verdict, "`baseline` cannot excuse"
     if result.outcome is Outcome.BUDGET:
         return f"{cannot} a limit, so raise it or use `skip`"
@@ -101,7 +107,7 @@ def _why_not_excused(result: Result) -> str:
         return ""
     if any(p.is_error for p in verdict.failures):
         return f"{cannot} an error in a step or formula, because no search continues after it"
-    failing = [each.item for each in result.entries if each.standing in (Standing.FAILED, Standing.UNDECIDED)]
+    failing = [entry.item for entry in result.entries if entry.standing in (Standing.FAILED, Standing.UNDECIDED)]
     if lines := [item.name for item in failing if item.topic is Topic.EXPECTATION]:
         return f"{cannot} `{lines[0]}`, so correct or delete this line"
     is_covered = NO_ERRORS not in failing or verdict.error_free_but_liveness
@@ -110,89 +116,93 @@ def _why_not_excused(result: Result) -> str:
     return f"{cannot} a search that has not covered all states"
 
 
-def _lack(limits: JobLimits, verdict: Verdict, unchecked: Iterable[Entry]) -> str:
+def _weakening_text(limits: JobLimits, verdict: Verdict, unchecked: Iterable[Entry]) -> str:
     """How the settings or a module have weakened the search, or an empty text. Any other gap is a warning."""
     if limits.hunt:
         return "sampled by a hunt"
     if verdict.assurance is Assurance.SAMPLED and verdict.seed is None:  # walks have a seed
         return "sampled with the random values of the module"
-    is_bounded = verdict.depth_bound is not None or any(each.assurance is Assurance.BOUNDED for each in unchecked)
+    is_bounded = verdict.depth_bound is not None or any(entry.assurance is Assurance.BOUNDED for entry in unchecked)
     depth = limits.depth if verdict.depth_bound is None else verdict.depth_bound
     return f"bounded to depth {depth}" if is_bounded and limits.assurance != "bounded" else ""
 
 
-def skipped(job: Job) -> Result:
-    """The result of a job that the settings exclude."""
+def skipped_result(job: Job) -> Result:
+    """Return the result of a job that the settings exclude."""
     return Result(job.file, job.name, job.kind, Outcome.SKIPPED, message="excluded by `skip`", place=job.place)
 
 
-def not_run(job: Job, why: str) -> Result:
-    """The result of a job that was not started, or was stopped without an answer."""
+def not_run_result(job: Job, why: str) -> Result:
+    """Return the result of a job that was not started, or was stopped without an answer."""
     return Result(job.file, job.name, job.kind, Outcome.NOT_RUN, message=why, place=job.place)
 
 
 def is_failure(result: Result) -> bool:
-    """Whether a result ends a run with `--fail-fast`."""
+    """Return whether a result ends a run with `--fail-fast`."""
     return result.outcome not in (Outcome.PASSED, Outcome.KNOWN, Outcome.SKIPPED)
 
 
 # --- results for the whole project ----------------------------------------------------------------------------------
 
 
-def denied(report: Report) -> Iterator[Result]:
-    """A failure for each file with warnings, for projects with `deny-warnings`."""
+def warning_failures(report: Report) -> Iterator[Result]:
+    """Yield a failure for each file with warnings, for projects with `deny-warnings`."""
     titles: dict[str, list[str]] = {}
     for finding in findings(report):
         if finding.level == "warning":
             titles.setdefault(finding.source, []).append(finding.title)
-    for file, found in titles.items():
-        yield Result(file, "warnings", "file", Outcome.VIOLATED, message="; ".join(found))
+    for file, file_titles in titles.items():
+        yield Result(file, "warnings", "file", Outcome.VIOLATED, message="; ".join(file_titles))
 
 
-def stale(
+def stale_settings(
     settings: ProjectSettings, jobs: Iterable[Job], results: Iterable[Result], whole: bool
 ) -> Iterator[Diagnostic]:
-    """Warnings about settings without effect.
+    """Yield warnings about settings without effect.
 
-    These are known violations that no longer occur and, if the `whole` project was checked, patterns without a
-    match.
+    These are known violations that no longer occur and, if the `whole` project was checked, patterns without a match.
     """
     jobs = list(jobs)
     excluded = {(job.file, job.name) for job in jobs if job.skipped}
     results = [r for r in results if (r.file, r.name) not in excluded]
-    checked = [(from_root(settings, r.file), r) for r in results if r.verdict is not None]
+    checked = [(path_from_root(settings, r.file), r) for r in results if r.verdict is not None]
     for entry in settings.baseline:
-        mine = [r for path, r in checked if matches(entry, path, r.name)]
-        is_covered = whole or (mine and not glob.has_magic(entry.partition(":")[0]))
-        if is_covered and all(_rules_out(r, from_root(settings, r.file), entry) for r in results):
-            yield _stale(settings, f"`{entry}` in `baseline` was not violated", "delete it")
+        matching = [r for path, r in checked if matches_pattern(entry, path, r.name)]
+        is_covered = whole or (matching and not glob.has_magic(entry.partition(":")[0]))
+        if is_covered and all(_rules_out(r, path_from_root(settings, r.file), entry) for r in results):
+            yield _stale_warning(settings, f"`{entry}` in `baseline` was not violated", "delete it")
     if whole:
-        places = [(from_root(settings, job.file), job.name) for job in jobs]
+        places = [(path_from_root(settings, job.file), job.name) for job in jobs]
         patterns = [("skip", p) for p in settings.skip] + [("override", o.match) for o in settings.overrides]
         for setting, pattern in patterns:
-            is_left_out = setting == "skip" and is_of_tla(pattern) and glob.glob(pattern, root_dir=settings.root)
-            if not is_left_out and not any(matches(pattern, path, name) for path, name in places):
-                yield _stale(settings, f"`{pattern}` in `{setting}` has no match", "write FILE or FILE:INSTANCE")
+            is_left_out = setting == "skip" and is_tla_file(pattern) and glob.glob(pattern, root_dir=settings.root)
+            if not is_left_out and not any(matches_pattern(pattern, path, name) for path, name in places):
+                yield _stale_warning(
+                    settings, f"`{pattern}` in `{setting}` has no match", "write FILE or FILE:INSTANCE"
+                )
 
 
 def _rules_out(result: Result, path: str, entry: str) -> bool:
-    """Whether the violations that an entry of the baseline matches are absent from a job, or not about it."""
+    """Return whether a result shows that its job has none of the violations that an entry of the baseline matches.
+
+    This is also true if the entry is not about the job.
+    """
     if result.outcome not in _FINISHED or (result.verdict is not None and may_have_known_run(result.verdict)):
-        return not _concerns(entry, path, result.name)
-    return not any(matches(entry, path, result.name, name) for name in _undecided(result))
+        return not _entry_concerns_job(entry, path, result.name)
+    return not any(matches_pattern(entry, path, result.name, name) for name in _possible_violations(result))
 
 
-def _undecided(result: Result) -> Iterator[str]:
-    """The names of the violations that the result does not exclude. The known ones are among them."""
+def _possible_violations(result: Result) -> Iterator[str]:
+    """Yield the names of the violations that the result does not exclude. The known ones are among them."""
     for entry in result.entries:
         if entry.assurance not in COMPLETE:
             yield from ERROR_NAMES.values() if entry.item == NO_ERRORS else [entry.item.name]
 
 
-def _concerns(entry: str, path: str, name: str) -> bool:
-    """Whether an entry matches a job or, without a `name`, may match one of a file that was not loaded."""
-    return matches(":".join(entry.split(":")[: 2 if name else 1]), path, name)
+def _entry_concerns_job(entry: str, path: str, name: str) -> bool:
+    """Return whether an entry matches a job or, without a `name`, may match one of a file that was not loaded."""
+    return matches_pattern(":".join(entry.split(":")[: 2 if name else 1]), path, name)
 
 
-def _stale(settings: ProjectSettings, message: str, hint: str) -> Diagnostic:
+def _stale_warning(settings: ProjectSettings, message: str, hint: str) -> Diagnostic:
     return Diagnostic("Q0733", f"`{settings.file}`: {message}", hint=hint, severity=Severity.WARNING)

@@ -7,7 +7,7 @@ from os.path import abspath, realpath
 from pathlib import Path
 from typing import Any, Literal
 
-from quorate.ci.digests import digest_of
+from quorate.ci.digests import file_digest
 from quorate.ci.settings import JobLimits
 from quorate.source import SUFFIXES, Diagnostic
 from quorate.support.digests import digest
@@ -53,7 +53,7 @@ class Outline:
     @property
     def is_current(self) -> bool:
         """Whether the spec still has these sources, unchanged."""
-        return all(_has_fixed_bases(Path(name)) and digest_of(name) == value for name, value in self.sources)
+        return all(_has_fixed_bases(Path(name)) and file_digest(name) == value for name, value in self.sources)
 
     def to_json(self) -> Any:
         instances = [[name, asdict(place)] for name, place in self.instances]
@@ -69,7 +69,10 @@ class Outline:
 
 
 def _has_fixed_bases(file: Path) -> bool:
-    """Whether its text alone says which files it extends. In a linked directory, `..` depends on the link."""
+    """Return whether the text of a file alone says which files it extends.
+
+    In a linked directory, `..` depends on the link.
+    """
     return file.suffix in SUFFIXES and realpath(file.parent) == abspath(file.parent)
 
 
@@ -96,6 +99,6 @@ class Job:
     request: Request | None = field(default=None, compare=False)
 
     @property
-    def thorough(self) -> Job:
+    def with_full_search(self) -> Job:
         """The same job, but its search continues after any violation, so that all properties are decided."""
         return self if self.kind == "proof" else replace(self, known=("*",), key=f"{self.key}-thorough")

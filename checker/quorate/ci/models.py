@@ -27,46 +27,63 @@ class ProjectModel:
 
 
 def listed_models(settings: ProjectSettings) -> list[ProjectModel]:
-    """The last table for a module and a configuration applies. Raises SpecError (Q0731) for a missing file."""
-    found: dict[tuple[str, str], ProjectModel] = {}
+    """Return the models in the settings. The last table for a module and a configuration applies.
+
+    Raises SpecError (Q0731) for a missing file.
+    """
+    models: dict[tuple[str, str], ProjectModel] = {}
     for table in settings.modules:
-        libraries = tuple(shown_path(settings.root / each) for each in table.libraries)
-        for module, config in _pairs(settings, table):
+        libraries = tuple(shown_path(settings.root / library) for library in table.libraries)
+        for module, config in _module_config_pairs(settings, table):
             request = Request(module, config, libraries, table.without, deadlock=table.deadlock)
             request = replace(
                 request, expected=table.expect_violated, lemmas=table.lemmas, retranslate=table.retranslate
             )
-            found[module, config] = ProjectModel(request, table.limits)
-    modules = dict.fromkeys(module for module, _ in found)
-    return [each for module in modules for each in _named([x for x in found.values() if x.request.path == module])]
+            models[module, config] = ProjectModel(request, table.limits)
+    modules = dict.fromkeys(module for module, _ in models)
+    return [
+        model
+        for module in modules
+        for model in _name_instances([x for x in models.values() if x.request.path == module])
+    ]
 
 
-def _pairs(settings: ProjectSettings, table: ModuleTable) -> list[tuple[str, str]]:
-    """A pattern for modules matches only those that have a configuration."""
-    modules = _files(settings, table.path)
+def _module_config_pairs(settings: ProjectSettings, table: ModuleTable) -> list[tuple[str, str]]:
+    """Return the pairs of a module and a configuration that a table selects.
+
+    If it lists no configuration, its pattern matches only the modules that have one of their own name.
+    """
+    modules = _matching_files(settings, table.path)
     if table.configs:
-        return [(module, config) for module in modules for each in table.configs for config in _files(settings, each)]
-    pairs = [(each, str(Request(each).config_path)) for each in modules]
+        return [
+            (module, config)
+            for module in modules
+            for pattern in table.configs
+            for config in _matching_files(settings, pattern)
+        ]
+    pairs = [(module, str(Request(module).config_path)) for module in modules]
     if not (pairs := [pair for pair in pairs if os.path.isfile(pair[1])]):
-        raise _wrong(settings, f"`{table.path}` has no configuration of its name", "list some under `configs`")
+        raise _settings_error(settings, f"`{table.path}` has no configuration of its name", "list some under `configs`")
     return pairs
 
 
-def _files(settings: ProjectSettings, pattern: str) -> list[str]:
+def _matching_files(settings: ProjectSettings, pattern: str) -> list[str]:
     is_literal = os.path.isfile(settings.root / pattern)
     names = [pattern] if is_literal else sorted(glob.glob(pattern, root_dir=settings.root, recursive=True))
     if not names:
-        raise _wrong(settings, f"there is no file `{pattern}`", "write its path from the directory of the settings")
-    return [shown_path(settings.root / each) for each in names]
+        raise _settings_error(
+            settings, f"there is no file `{pattern}`", "write its path from the directory of the settings"
+        )
+    return [shown_path(settings.root / name) for name in names]
 
 
-def _wrong(settings: ProjectSettings, message: str, hint: str) -> SpecError:
+def _settings_error(settings: ProjectSettings, message: str, hint: str) -> SpecError:
     return SpecError([Diagnostic("Q0731", f"`{settings.file}`: {message}", hint=hint)])
 
 
-def _named(models: Sequence[ProjectModel]) -> Iterator[ProjectModel]:
-    """The models of one module. Each has the name of its configuration, with the directory if that is needed."""
-    names = [_instance_name(each.request) for each in models]
+def _name_instances(models: Sequence[ProjectModel]) -> Iterator[ProjectModel]:
+    """Yield the models of one module, each named after its configuration, and its directory if that is needed."""
+    names = [_instance_name(model.request) for model in models]
     for model, name in zip(models, names, strict=True):
         request = model.request
         if Counter(names)[name] > 1:
@@ -81,18 +98,20 @@ def _instance_name(request: Request) -> str:
 
 
 def models_of(path: str, listed: Sequence[ProjectModel]) -> list[ProjectModel]:
-    """The listed models of a module, or else the one with the configuration of its name.
+    """Return the listed models of a module, or else the one with the configuration of its name.
 
     A saved proof has the settings of the model that it proves.
     """
     if is_saved_proof(path):
-        own = [x for x in listed if _is_same_file(x.request.path, path) or is_proof_of(path, x.request)]
+        matching = [x for x in listed if _is_same_file(x.request.path, path) or is_proof_of(path, x.request)]
         bases = (x.request for x in listed for base in extended_modules(path) if _is_same_file(x.request.path, base))
         base = next(bases, Request(path))
-        own = own or [ProjectModel(Request(path, libraries=base.libraries, retranslate=base.retranslate))]
-        return [replace(x, request=with_saved_options(replace(x.request, path=path))) for x in own]
-    own = [replace(x, request=replace(x.request, path=path)) for x in listed if _is_same_file(x.request.path, path)]
-    return own or [ProjectModel(Request(path))]
+        matching = matching or [ProjectModel(Request(path, libraries=base.libraries, retranslate=base.retranslate))]
+        return [replace(x, request=with_saved_options(replace(x.request, path=path))) for x in matching]
+    matching = [
+        replace(x, request=replace(x.request, path=path)) for x in listed if _is_same_file(x.request.path, path)
+    ]
+    return matching or [ProjectModel(Request(path))]
 
 
 def _is_same_file(first: str | Path, second: str | Path) -> bool:
@@ -103,46 +122,61 @@ def _is_same_file(first: str | Path, second: str | Path) -> bool:
 
 
 def chosen_requests(path: str, choice: ModuleChoice) -> tuple[list[Request], list[Diagnostic]]:
-    """Those for the chosen instances of a module, and warnings about its settings. Raises SpecError (Q0501)."""
+    """Return the requests for the chosen instances of a module, and warnings about its settings.
+
+    Raises SpecError (Q0501).
+    """
     listed, warnings = list[ProjectModel](), list[Diagnostic]()
     try:
         listed = listed_models(find_settings(Path(os.path.abspath(path)).parent))
     except SpecError as error:
-        for each in error.diagnostics:
+        for diagnostic in error.diagnostics:
             warnings.append(
-                replace(each, message=f"the settings are ignored: {each.message}", severity=Severity.WARNING)
+                replace(
+                    diagnostic, message=f"the settings are ignored: {diagnostic.message}", severity=Severity.WARNING
+                )
             )
-    known = [each.request for each in models_of(path, listed)]
-    known = _with_configs(known, choice.configs) if choice.configs else known
+    requests = [model.request for model in models_of(path, listed)]
+    requests = _with_configs(requests, choice.configs) if choice.configs else requests
     chosen = [
-        x for name in dict.fromkeys(choice.instances) for x in _instances(name, known, may_add=not choice.configs)
+        x
+        for name in dict.fromkeys(choice.instances)
+        for x in _requests_named(name, requests, may_add=not choice.configs)
     ]
     default = Request(path).config_path
-    if not (chosen or choice.configs or any(_is_same_file(x.config_path, default) for x in known)) and default.exists():
+    if (
+        not (chosen or choice.configs or any(_is_same_file(x.config_path, default) for x in requests))
+        and default.exists()
+    ):
         message, hint = f"`{default}` is not checked: the settings list others", f"add `--config {default}` to check it"
         warnings.append(Diagnostic("Q0731", message, hint=hint, severity=Severity.WARNING))
-    return [*map(choice.added_to, chosen or known)], warnings
+    return [*map(choice.added_to, chosen or requests)], warnings
 
 
-def _with_configs(known: Sequence[Request], configs: Sequence[str]) -> list[Request]:
-    """A single configuration that the settings lack is the instance `model`."""
-    plain = with_saved_options(Request(known[0].path, libraries=known[0].libraries, retranslate=known[0].retranslate))
-    found = [
-        next((x for x in known if x.config and _is_same_file(x.config, config)), replace(plain, config=config))
-        for config in {os.path.realpath(each): each for each in configs}.values()
+def _with_configs(listed: Sequence[Request], configs: Sequence[str]) -> list[Request]:
+    """Return a request for each configuration. A single one that the settings lack is the instance `model`."""
+    plain = with_saved_options(
+        Request(listed[0].path, libraries=listed[0].libraries, retranslate=listed[0].retranslate)
+    )
+    requests = [
+        next((x for x in listed if x.config and _is_same_file(x.config, config)), replace(plain, config=config))
+        for config in {os.path.realpath(path): path for path in configs}.values()
     ]
-    return [each.request for each in _named([*map(ProjectModel, found)])] if found[1:] else found
+    return [model.request for model in _name_instances([*map(ProjectModel, requests)])] if requests[1:] else requests
 
 
-def _instances(name: str, known: Sequence[Request], *, may_add: bool) -> list[Request]:
-    """The name can also be that of a configuration beside the module, or of several in different directories."""
-    module = Path(known[0].path)
-    if own := [x for x in known if x.instance == name] or [x for x in known if x.config_path.stem == name]:
-        return own
+def _requests_named(name: str, listed: Sequence[Request], *, may_add: bool) -> list[Request]:
+    """Return the requests for an instance name. Raises SpecError (Q0501) if there is none.
+
+    The name can also be that of a configuration beside the module, or of several in different directories.
+    """
+    module = Path(listed[0].path)
+    if matching := [x for x in listed if x.instance == name] or [x for x in listed if x.config_path.stem == name]:
+        return matching
     if may_add and os.path.isfile(config := module.parent / f"{name}.cfg"):
         return [
-            Request(known[0].path, str(config), known[0].libraries, instance=name, retranslate=known[0].retranslate)
+            Request(listed[0].path, str(config), listed[0].libraries, instance=name, retranslate=listed[0].retranslate)
         ]
-    names = [each.instance for each in known]
+    names = [request.instance for request in listed]
     hint = did_you_mean(name, names) or f"the instances are {', '.join(names)}; `--config` names another"
     raise SpecError([Diagnostic("Q0501", f"`{module.stem}` has no instance `{name}`", hint=hint)])

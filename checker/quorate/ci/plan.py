@@ -15,7 +15,7 @@ from typing import Literal
 
 from quorate.ci.git_changes import is_affected
 from quorate.ci.jobs import Job, LivenessOutline, Outline
-from quorate.ci.settings import ProjectSettings, matches
+from quorate.ci.settings import ProjectSettings, matches_pattern
 from quorate.ci.spec_files import specs_at
 from quorate.report.formats.cache import VerdictCache
 from quorate.report.results import Result, invalid, unknown
@@ -53,25 +53,26 @@ class JobPlan:
 
 
 def find_specs(settings: ProjectSettings, paths: Iterable[str]) -> tuple[str, ...]:
-    """The specs at these paths, or else at those of the settings. See `specs_at`."""
+    """Return the specs at these paths, or else at those of the settings. See `specs_at`."""
     return specs_at([Path(path) for path in paths] or [settings.root / path for path in settings.paths])
 
 
-def from_root(settings: ProjectSettings, file: str) -> str:
-    """The path of a file relative to the root of the project, to be matched with patterns of the settings."""
+def path_from_root(settings: ProjectSettings, file: str) -> str:
+    """Return the path of a file relative to the root of the project, to be matched with patterns of the settings."""
     return Path(os.path.relpath(file, settings.root)).as_posix()
 
 
 # --- jobs -------------------------------------------------------------------------------------------
 
 
-def plan(
+def plan_specs(
     settings: ProjectSettings, files: Iterable[str], cache: VerdictCache, changed: frozenset[Path] | None = None
 ) -> JobPlan:
-    """All jobs of the files. A spec is proved if it has lemmas or proofs, or if the settings require it.
+    """Return the plan with all jobs of the files.
 
-    Unless they do, the proof leaves out the liveness properties without a ranking.
-    With `changed`, includes only specs with a source among these absolute paths.
+    A spec is proved if it has lemmas or proofs, or if the settings require it. Unless they do, the proof leaves out the
+    liveness properties without a ranking. With `changed`, the plan has only the specs with a source among these
+    absolute paths.
     """
     jobs: list[Job] = []
     refused: list[Result] = []
@@ -79,7 +80,7 @@ def plan(
     names: set[str] = set()
     gaps: list[Result] = []
     for file in files:
-        limits = settings.limits_of(from_root(settings, file), "")
+        limits = settings.limits_of(path_from_root(settings, file), "")
         try:
             with ResourceGuard(limits.timeout, limits.memory):
                 outline = outline_of(file, cache)
@@ -90,48 +91,59 @@ def plan(
             if changed is None or is_affected(file, changed) or any(map(_may_be_base, changed)):
                 refused.append(invalid(error.diagnostics, file))
             continue
-        own = list(_jobs(settings, file, outline, cache))
-        names.update(job.name for job in own)
+        file_jobs = list(_jobs_of_spec(settings, file, outline, cache))
+        names.update(job.name for job in file_jobs)
         if changed is not None and not any(is_affected(name, changed) for name, _ in outline.sources):
             continue
         warnings += outline.warnings
-        jobs += own
-        gaps += _gaps(settings, file, outline, [job for job in own if not job.skipped])
+        jobs += file_jobs
+        gaps += _liveness_gaps(settings, file, outline, [job for job in file_jobs if not job.skipped])
     return JobPlan(tuple(jobs), tuple(refused), tuple(warnings), None if refused else frozenset(names), tuple(gaps))
 
 
 def _may_be_base(path: Path) -> bool:
+    """Return whether a path may be a spec that others extend, or a directory with one."""
     return has_spec_suffix(path) or not path.suffix
 
 
-def _jobs(settings: ProjectSettings, file: str, outline: Outline, cache: VerdictCache) -> Iterator[Job]:
-    path = from_root(settings, file)
+def _jobs_of_spec(settings: ProjectSettings, file: str, outline: Outline, cache: VerdictCache) -> Iterator[Job]:
+    """Yield a job for each instance of a spec, and one for its proof if it has or needs one."""
+    path = path_from_root(settings, file)
 
     def job(name: str, kind: Literal["instance", "proof"], place: Place | None = None) -> Job:
         limits = settings.limits_of(path, name)
         limits = limits if kind == "instance" and name not in outline.hunted else replace(limits, hunt=0)
-        known = settings.known_in(path, name)
+        known_patterns = settings.baseline_patterns(path, name)
         denies = settings.deny_warnings and kind == "instance"
-        key = cache.key("verdict", file, kind, name, limits.depth, limits.hunt, known, denies, outline.digest)
+        key = cache.key("verdict", file, kind, name, limits.depth, limits.hunt, known_patterns, denies, outline.digest)
         key = cache.key(key, "look") if limits.look and kind == "instance" else key
-        skipped = any(matches(pattern, path, name) for pattern in settings.skip)
+        skipped = any(matches_pattern(pattern, path, name) for pattern in settings.skip)
         return Job(
-            file, name, kind, limits, outline, key, known=known, place=place, skipped=skipped, denies_warnings=denies
+            file,
+            name,
+            kind,
+            limits,
+            outline,
+            key,
+            known=known_patterns,
+            place=place,
+            skipped=skipped,
+            denies_warnings=denies,
         )
 
     instances, proof = [job(name, "instance", place) for name, place in outline.instances], job(PROOF, "proof")
     yield from instances
     is_inherited = settings.limits_of(path, "").assurance == "proved"  # an override for the proof can then lower it
-    asking = (proof, *(each for each in instances if not each.skipped and not is_inherited))
-    if any(each.limits.assurance == "proved" for each in asking):
+    asking = (proof, *(instance_job for instance_job in instances if not instance_job.skipped and not is_inherited))
+    if any(asking_job.limits.assurance == "proved" for asking_job in asking):
         yield proof
     elif outline.proves:
         left_out = tuple(p.name for p in outline.liveness if not p.is_ranked)
         yield replace(proof, left_out=left_out, key=cache.key(proof.key, left_out)) if left_out else proof
 
 
-def _gaps(settings: ProjectSettings, file: str, outline: Outline, jobs: Sequence[Job]) -> Iterator[Result]:
-    """A result for each liveness property that none of these jobs proves or checks.
+def _liveness_gaps(settings: ProjectSettings, file: str, outline: Outline, jobs: Sequence[Job]) -> Iterator[Result]:
+    """Yield a result for each liveness property that none of these jobs proves or checks.
 
     With `deny-warnings`, it is a failure if a proof has left the property to the instances.
     """
@@ -143,8 +155,8 @@ def _gaps(settings: ProjectSettings, file: str, outline: Outline, jobs: Sequence
             yield Result(file, p.name, "file", outcome, message=f"neither proved nor checked: {why}", place=p.place)
 
 
-def in_order(jobs: Iterable[Job]) -> list[Job]:
-    """The jobs in an order that keeps all processors busy: proofs first, those of large specs before others.
+def order_jobs(jobs: Iterable[Job]) -> list[Job]:
+    """Return the jobs in an order that keeps all processors busy: proofs first, those of large specs before others.
 
     A spec comes after those that it extends, because it reuses their proofs.
     """
@@ -161,10 +173,10 @@ def in_order(jobs: Iterable[Job]) -> list[Job]:
 
 
 def outline_of(file: str, cache: VerdictCache) -> Outline:
-    """The outline of a spec. Raises SpecError with all its errors."""
+    """Return the outline of a spec, from the cache if that is current. Raises SpecError with all its errors."""
     key = cache.key("outline", file)
-    if (stored := cache.read(key)) is not None and (known := Outline.from_json(stored)).is_current:
-        return known
+    if (stored := cache.read(key)) is not None and (cached := Outline.from_json(stored)).is_current:
+        return cached
     from quorate.interpret.replay import place
     from quorate.language.analyses.liveness import checked_liveness
     from quorate.language.load import load

@@ -21,7 +21,16 @@ from multiprocessing.connection import Connection, wait
 from multiprocessing.context import ForkServerContext, SpawnContext
 from multiprocessing.process import BaseProcess
 
-from quorate.ci.job_events import Advanced, Crash, Finished, Interrupted, JobEvent, Overrun, Postponed, Started
+from quorate.ci.job_events import (
+    Crash,
+    JobEvent,
+    JobFinished,
+    JobInterrupted,
+    JobPostponed,
+    JobProgress,
+    JobStarted,
+    Overrun,
+)
 from quorate.ci.job_process import main
 from quorate.ci.jobs import Job
 from quorate.ci.run_job import MODULES
@@ -30,21 +39,21 @@ from quorate.support.budget import UNLIMITED, Budget
 from quorate.support.machine import cores
 from quorate.support.processes import safe_paths
 
-_GRACE = 15.0
+_GRACE_SECONDS = 15.0
 """The time in seconds that a job has to stop after its timeout or an interrupt."""
 
-_TICK = 0.2
+_POLL_SECONDS = 0.2
 
 _LONGEST_TMPDIR = 64
 """In bytes. The fork server has a socket below this directory, and the path of a socket has at most 103 bytes."""
 
 
 @dataclass
-class _Running:
+class _RunningJob:
     job: Job
     process: BaseProcess
     pipe: Connection
-    end: float
+    deadline: float
     is_alone: bool = False
 
     @property
@@ -60,10 +69,10 @@ class Pool:
     def __init__(self, jobs: Sequence[Job], slots: int) -> None:
         self.waiting = list(jobs)
         self.slots = max(1, slots)
-        self.running: list[_Running] = []
+        self.running: list[_RunningJob] = []
         self.interrupted = False
         self.memory = UNLIMITED.memory_left
-        self._pause = Budget(_TICK)
+        self._pause = Budget(_POLL_SECONDS)
         self.context: ForkServerContext | SpawnContext = ForkServerContext()  # so Python starts only once
         if len(os.fsencode(tempfile.gettempdir())) > _LONGEST_TMPDIR:
             self.context = SpawnContext()
@@ -72,25 +81,25 @@ class Pool:
         self.context.set_forkserver_preload(["quorate.ci.job_process", *shared])
 
     def events(self) -> Iterator[JobEvent]:
-        """The events of all jobs, until they have ended or the pool is interrupted or stopped."""
+        """Yield the events of all jobs, until they have ended or the pool is interrupted or stopped."""
         try:
             while self.running or (self.waiting and not self.interrupted):
-                while self.waiting and self._has_room() and not self.interrupted:
-                    yield Started(self._start(self.waiting.pop(0)))
-                for ready in wait([r.pipe for r in self.running], _TICK):
+                while self.waiting and self._has_free_slot() and not self.interrupted:
+                    yield JobStarted(self._start(self.waiting.pop(0)))
+                for ready in wait([r.pipe for r in self.running], _POLL_SECONDS):
                     running = next((r for r in self.running if r.pipe is ready), None)
                     if running is not None:  # otherwise it was stopped in the meantime
                         yield self._receive(running)
-                yield from self._overdue()
+                yield from self._kill_overdue()
                 yield from self._free_memory()
         finally:
             self.stop()
 
     def interrupt(self) -> None:
-        """Asks all running jobs to stop with a partial answer, and starts no others."""
+        """Ask all running jobs to stop with a partial answer, and start no others."""
         self.interrupted = True
         for running in self.running:
-            running.end = min(running.end, time.monotonic() + _GRACE)
+            running.deadline = min(running.deadline, time.monotonic() + _GRACE_SECONDS)
             with suppress(OSError):
                 pid = running.process.pid
                 assert pid is not None
@@ -98,20 +107,20 @@ class Pool:
                 os.kill(pid, signal.SIGINT if has_begun else signal.SIGKILL)
 
     def stop(self) -> None:
-        """Kills all running jobs, which then have no answer."""
+        """Kill all running jobs, which then have no answer."""
         self.waiting.clear()
         for running in self.running:
             _kill(running.process)
         self.running.clear()
 
-    def _has_room(self) -> bool:
+    def _has_free_slot(self) -> bool:
         return len(self.running) < self.slots and not any(running.is_alone for running in self.running)
 
-    def _free_memory(self) -> list[Postponed]:
-        """Postpones all jobs but the largest, if they use too much memory together."""
+    def _free_memory(self) -> list[JobPostponed]:
+        """Postpone all jobs but the largest, if they use too much memory together."""
         if len(self.running) < 2 or not self._pause.is_late:
             return []
-        self._pause = Budget(_TICK)
+        self._pause = Budget(_POLL_SECONDS)
         used = [running.memory for running in self.running]
         if sum(used) <= self.memory:
             return []
@@ -121,7 +130,7 @@ class Pool:
             _kill(running.process)
             self._remove(running)
         self.waiting[:0] = [running.job for running in others]
-        return [Postponed(running.job) for running in others]
+        return [JobPostponed(running.job) for running in others]
 
     def _start(self, job: Job) -> Job:
         ours, theirs = self.context.Pipe(duplex=False)
@@ -132,55 +141,56 @@ class Pool:
         with safe_paths():
             process.start()
         theirs.close()
-        self.running.append(_Running(job, process, ours, time.monotonic() + job.limits.timeout + _GRACE))
+        self.running.append(_RunningJob(job, process, ours, time.monotonic() + job.limits.timeout + _GRACE_SECONDS))
         if self.interrupted:  # the interrupt came before the process was in the list
             self.interrupt()
         return job
 
-    def _receive(self, running: _Running) -> JobEvent:
+    def _receive(self, running: _RunningJob) -> JobEvent:
         try:
             message = running.pipe.recv()
         except EOFError:
-            running.process.join(_GRACE)
-            message = Finished(running.job, self._without_answer(running.process.exitcode))
+            running.process.join(_GRACE_SECONDS)
+            message = JobFinished(running.job, self._answer_for_exit(running.process.exitcode))
         except Exception as error:  # an incomplete message of a process that was killed
-            message = Finished(running.job, Crash(f"the answer of the process cannot be read: {error}"))
-        if isinstance(message, Finished):
+            message = JobFinished(running.job, Crash(f"the answer of the process cannot be read: {error}"))
+        if isinstance(message, JobFinished):
             self._remove(running)
-        assert isinstance(message, Advanced | Finished)
+        assert isinstance(message, JobProgress | JobFinished)
         return replace(message, job=running.job)  # the original job, not the unpickled copy
 
-    def _without_answer(self, code: int | None) -> Crash | Interrupted:
+    def _answer_for_exit(self, code: int | None) -> Crash | JobInterrupted:
+        """Return the answer for a process that has ended with this exit code without sending one."""
         if self.interrupted:
-            return Interrupted()
+            return JobInterrupted()
         if code is not None and code < 0:
             name = signal.Signals(-code).name
             killed = ", probably because memory ran out" if name == "SIGKILL" else ""
             return Crash(f"the process was killed by {name}{killed}")
         return Crash(f"the process exited with code {code} without an answer")
 
-    def _overdue(self) -> Iterator[JobEvent]:
-        for running in [r for r in self.running if time.monotonic() > r.end]:
+    def _kill_overdue(self) -> Iterator[JobEvent]:
+        for running in [r for r in self.running if time.monotonic() > r.deadline]:
             _kill(running.process)
             self._remove(running)
             if self.interrupted:
-                yield Finished(running.job, Interrupted())
+                yield JobFinished(running.job, JobInterrupted())
             else:
                 limit = f"{running.job.limits.timeout:g} s"
-                yield Finished(
+                yield JobFinished(
                     running.job, Overrun(f"out of time: the process did not stop after {limit} and was killed")
                 )
 
-    def _remove(self, running: _Running) -> None:
+    def _remove(self, running: _RunningJob) -> None:
         self.running.remove(running)
         running.pipe.close()
 
 
 def _kill(process: BaseProcess) -> None:
-    """Kills a process and all processes that it has started."""
+    """Kill a process and all processes that it has started."""
     if process.pid is not None:
         for leader in (process.pid, *machine.descendants(process.pid)):  # solvers and engines have their own groups
             with suppress(OSError):
                 os.killpg(leader, signal.SIGKILL)
     process.kill()
-    process.join(_GRACE)
+    process.join(_GRACE_SECONDS)

@@ -7,7 +7,7 @@ from dataclasses import replace
 from fnmatch import fnmatchcase
 from functools import partial
 
-from quorate.ci.checked import Checked
+from quorate.ci.checked import JobVerdict
 from quorate.ci.jobs import Job
 from quorate.interpret.instance import find_instance
 from quorate.language.ir import Spec
@@ -29,8 +29,8 @@ MODULES = {
 """The large modules that each kind of job imports. For a small job, this takes longer than the job itself."""
 
 
-def perform(job: Job, threads: int | None = None, progress: Callable[[Progress], None] | None = None) -> Checked:
-    """The verdict of a job. Raises SpecError if the spec or its instance has errors.
+def perform_job(job: Job, threads: int | None = None, progress: Callable[[Progress], None] | None = None) -> JobVerdict:
+    """Run a job, and return its verdict. Raises SpecError if the spec or its instance has errors.
 
     Also raises SpecError (Q0734) if the spec has changed since the job was planned, because the verdict is cached under
     the old digest.
@@ -44,7 +44,9 @@ def perform(job: Job, threads: int | None = None, progress: Callable[[Progress],
 
     loaded = load(job.file)
     _require_unchanged(job, loaded.sources)
-    return Checked(replace(_verdict(loaded.spec, job, threads, progress), agenda=agenda(loaded.spec, job)))
+    return JobVerdict(
+        replace(_check_or_prove_spec(loaded.spec, job, threads, progress), agenda=job_agenda(loaded.spec, job))
+    )
 
 
 def _require_unchanged(job: Job, sources: Iterable[Source]) -> None:
@@ -55,24 +57,27 @@ def _require_unchanged(job: Job, sources: Iterable[Source]) -> None:
 
 def _check_model(
     job: Job, request: Request, threads: int | None, progress: Callable[[Progress], None] | None
-) -> Checked:
+) -> JobVerdict:
     from quorate.check.modules import ModuleInstance
     from quorate.search.problem import Options
 
     limits, instance = job.limits, ModuleInstance(request)
-    known = _known((each.name for each in instance.agenda()), job)
-    options = Options(limits.depth, Budget(limits.timeout, limits.memory), known=known, threads=threads)
+    known_names = _known_violations((item.name for item in instance.agenda()), job)
+    options = Options(limits.depth, Budget(limits.timeout, limits.memory), known=known_names, threads=threads)
     if limits.hunt:
         verdict = instance.sample(limits.hunt, replace(options, depth=None), progress)
     else:
         verdict = instance.check(options, progress)
     verdict = replace(verdict, agenda=verdict.agenda or instance.agenda())  # a sample has none
     _require_unchanged(job, instance.module.sources)
-    return Checked(verdict, instance.warnings)
+    return JobVerdict(verdict, instance.warnings)
 
 
-def _prove_model(job: Job, request: Request, threads: int | None) -> Checked:
-    """As for a spec, liveness is left to the instance, unless the settings demand a proof of each property."""
+def _prove_model(job: Job, request: Request, threads: int | None) -> JobVerdict:
+    """Prove the module of a job.
+
+    As for a spec, liveness is left to the instance, unless the settings demand a proof of each property.
+    """
     from quorate.check.module_proofs import ModuleProof
     from quorate.prove.solver.discharge import ProofOptions
 
@@ -80,17 +85,19 @@ def _prove_model(job: Job, request: Request, threads: int | None) -> Checked:
     options = ProofOptions(explore=0.0, total=Budget(job.limits.timeout), jobs=threads or cores())
     verdict = proof.prove(options, has_liveness=job.limits.assurance == "proved")
     _require_unchanged(job, proof.sources)
-    return Checked(verdict, proof.warnings)
+    return JobVerdict(verdict, proof.warnings)
 
 
-def agenda(spec: Spec, job: Job) -> tuple[Item, ...]:
-    """All that a job must decide."""
+def job_agenda(spec: Spec, job: Job) -> tuple[Item, ...]:
+    """Return the items that a job must decide."""
     if job.kind == "proof":
         return proof_agenda(spec.leaving_out(job.left_out))
     return instance_agenda(spec, find_instance(spec, job.name))
 
 
-def _verdict(spec: Spec, job: Job, threads: int | None, progress: Callable[[Progress], None] | None) -> Verdict:
+def _check_or_prove_spec(
+    spec: Spec, job: Job, threads: int | None, progress: Callable[[Progress], None] | None
+) -> Verdict:
     limits = job.limits
     if job.kind == "proof":
         from quorate.prove.prove import prove
@@ -103,8 +110,8 @@ def _verdict(spec: Spec, job: Job, threads: int | None, progress: Callable[[Prog
 
     decl = find_instance(spec, job.name)
     depth = None if decl.is_hunted else limits.depth  # the settings give one depth for many instances
-    known = _known((p.name for p in spec.claims), job)
-    options = Options(depth, Budget(limits.timeout, limits.memory), known=known, threads=threads)
+    known_names = _known_violations((p.name for p in spec.claims), job)
+    options = Options(depth, Budget(limits.timeout, limits.memory), known=known_names, threads=threads)
     if limits.hunt:
         from quorate.hunt.sampled import sample
 
@@ -114,7 +121,7 @@ def _verdict(spec: Spec, job: Job, threads: int | None, progress: Callable[[Prog
     return check_and_look_beyond(spec, decl, options, progress, check) if limits.look else check(options)
 
 
-def _known(properties: Iterable[str], job: Job) -> frozenset[str]:
-    """The properties with a known violation, and the known errors."""
+def _known_violations(properties: Iterable[str], job: Job) -> frozenset[str]:
+    """Return the names of the properties and errors whose violation the job's baseline lists."""
     names = [*properties, "Deadlock", *ERROR_NAMES.values()]
     return frozenset(name for name in names if any(fnmatchcase(name, pattern) for pattern in job.known))

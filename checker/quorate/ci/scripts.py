@@ -21,29 +21,33 @@ def scripted_modules(scripts: Mapping[Path, str], modules: Sequence[Path], proje
     root = Path(os.path.abspath(project))
     by_path = {os.path.abspath(module): module for module in modules}
     directories = sorted({parent for path in by_path for parent in Path(path).parents if parent.is_relative_to(root)})
-    found: dict[str, list[Path]] = {}
+    by_config: dict[str, list[Path]] = {}
 
     def resolve(bases: Sequence[Path], config: str, module: str) -> list[tuple[str, Path]]:
         paths = ((os.path.abspath(base / config), os.path.abspath(base / module)) for base in bases)
-        return [(own, by_path[path]) for own, path in paths if path in by_path and os.path.isfile(own)]
+        return [
+            (config_file, by_path[path])
+            for config_file, path in paths
+            if path in by_path and os.path.isfile(config_file)
+        ]
 
     for script, text in scripts.items():
-        for names in dict.fromkeys(_named_pairs(text)):
+        for names in dict.fromkeys(_config_module_pairs(text)):
             pairs = resolve([script.parent], *names) or resolve([root], *names) or resolve(directories, *names)
             for config, module in pairs:
-                if module not in found.setdefault(config, []):
-                    found[config].append(module)
-    return found
+                if module not in by_config.setdefault(config, []):
+                    by_config[config].append(module)
+    return by_config
 
 
-def _named_pairs(script: str) -> Iterator[tuple[str, str]]:
+def _config_module_pairs(script: str) -> Iterator[tuple[str, str]]:
     """Yield the file after each `-config`, with each word of its command that can name the module."""
     for command in _END_OF_COMMAND.split(_COMMENT.sub("", script).replace("\\\n", " ")):
         words = [_UP_TO_VARIABLE.sub("", re.sub("[\"']", "", word)).strip("()`") for word in command.split()]
         if "-config" in words[:-1]:
             position = words.index("-config")
             config, others = words[position + 1], words[:position] + words[position + 2 :]
-            for word in [each for each in others if each.endswith(".tla")] or words[position + 2 :]:
+            for word in [argument for argument in others if argument.endswith(".tla")] or words[position + 2 :]:
                 yield (
                     config if config.endswith(".tla") else config.removesuffix(".cfg") + ".cfg",
                     word.removesuffix(".tla") + ".tla",

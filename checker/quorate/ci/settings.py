@@ -84,31 +84,38 @@ class ProjectSettings:
     overrides: tuple[Override, ...] = ()
     modules: tuple[ModuleTable, ...] = ()
 
-    def limits_of(self, path: str, name: str, own: Mapping[str, Any] | None = None) -> JobLimits:
-        """The limits of an instance. `path` is relative to the root. The last override wins, also over its `own`."""
-        limits = replace(self.limits, **own or {})
+    def limits_of(self, path: str, name: str, module_limits: Mapping[str, Any] | None = None) -> JobLimits:
+        """Return the limits of an instance. `path` is relative to the root.
+
+        The last override wins, also over the `module_limits`.
+        """
+        limits = replace(self.limits, **module_limits or {})
         for override in self.overrides:
-            if matches(override.match, path, name):
+            if matches_pattern(override.match, path, name):
                 limits = replace(limits, **override.values)
         return limits
 
     def with_limits(self, **given: object) -> ProjectSettings:
-        """The settings, overridden by the limits of a command line that are not None."""
+        """Return the settings, overridden by the limits of a command line that are not None."""
         values = {name: value for name, value in given.items() if value is not None}
         return replace(self, overrides=(*self.overrides, Override("*", values))) if values else self
 
-    def known_in(self, path: str, name: str) -> tuple[str, ...]:
-        """Patterns for the properties of an instance with known violations."""
+    def baseline_patterns(self, path: str, name: str) -> tuple[str, ...]:
+        """Return the patterns of the baseline for the properties of an instance that have known violations."""
         entries = [pattern.split(":") for pattern in self.baseline]
-        return tuple(each[2] if len(each) == 3 else "*" for each in entries if matches(":".join(each[:2]), path, name))
+        return tuple(
+            parts[2] if len(parts) == 3 else "*"
+            for parts in entries
+            if matches_pattern(":".join(parts[:2]), path, name)
+        )
 
 
-def matches(pattern: str, path: str, name: str, violation: str = "*") -> bool:
-    """Whether a pattern matches an instance of a file and a violation in it. Missing parts match everything."""
+def matches_pattern(pattern: str, path: str, name: str, violation: str = "*") -> bool:
+    """Return whether a pattern matches an instance of a file and a violation in it. Missing parts match everything."""
     file, *rest = pattern.split(":")
     wanted = [posixpath.normpath(file), *rest]
     return len(wanted) <= 3 and all(
-        fnmatchcase(what, each) for what, each in zip((path, name, violation), wanted, strict=False)
+        fnmatchcase(actual, part_pattern) for actual, part_pattern in zip((path, name, violation), wanted, strict=False)
     )
 
 
@@ -116,159 +123,186 @@ def matches(pattern: str, path: str, name: str, violation: str = "*") -> bool:
 
 
 def find_settings(start: Path, named: Path | None = None) -> ProjectSettings:
-    """The settings in the file `named`, or those of the project that contains a directory, or the defaults.
+    """Return the settings in the file `named`, or those of the project that contains a directory, or the defaults.
 
     Raises SpecError (Q0731) if a file is unreadable or invalid.
     """
     if named is not None:
-        return read_settings(named, _table(named) or {})
+        return read_settings(named, _load_table(named) or {})
     for directory in (start, *start.parents):
         for name in FILES:
             path = directory / name
-            if path.is_file() and (table := _table(path)) is not None:
+            if path.is_file() and (table := _load_table(path)) is not None:
                 return read_settings(path, table)
         if (directory / ".git").exists():
             break
     return ProjectSettings(root=start)
 
 
-def _table(path: Path) -> dict[str, Any] | None:
-    """The table of settings in a file, or None if the file has none."""
+def _load_table(path: Path) -> dict[str, Any] | None:
+    """Return the table of settings in a file, or None if the file has none."""
     try:
         content = read_toml(os.path.abspath(path))
     except SpecError as error:
-        raise SpecError(replace(each, code="Q0731") for each in error.diagnostics) from None
+        raise SpecError(replace(diagnostic, code="Q0731") for diagnostic in error.diagnostics) from None
     except ValueError as error:
-        raise _wrong(path, f"is not valid TOML: {error}") from None
+        raise _settings_error(path, f"is not valid TOML: {error}") from None
     tools = content.get("tool")
     table = tools.get("quorate") if isinstance(tools, dict) else None
     if table is not None and not isinstance(table, dict):
-        raise _wrong(path, "has a `tool.quorate` that is not a table")
+        raise _settings_error(path, "has a `tool.quorate` that is not a table")
     if path.name == "pyproject.toml":
         return table
     if table is None:
         return content
     outside = {name: value for name, value in content.items() if name != "tool"}
     if twice := outside.keys() & table.keys():
-        raise _wrong(path, f"has `{min(twice)}` both inside and outside of `[tool.quorate]`")
+        raise _settings_error(path, f"has `{min(twice)}` both inside and outside of `[tool.quorate]`")
     return outside | table
 
 
 def read_settings(path: Path, table: Mapping[str, Any]) -> ProjectSettings:
-    """The settings in a table of a file. Raises SpecError (Q0731) with all its errors."""
+    """Return the settings in a table of a file. Raises SpecError (Q0731) with all its errors."""
     problems: list[Diagnostic] = []
-    known = {"paths": _texts, "skip": _texts, "baseline": _texts, "deny-warnings": _flag, "override": _tables}
-    values = _read(path, table, {**known, "module": _tables, **_LIMITS}, problems)
-    values["modules"] = tuple(_module_table(path, each, problems) for each in values.pop("module", ()))
+    parsers = {
+        "paths": _parse_texts,
+        "skip": _parse_texts,
+        "baseline": _parse_texts,
+        "deny-warnings": _parse_flag,
+        "override": _parse_tables,
+    }
+    values = _parse_table(path, table, {**parsers, "module": _parse_tables, **_LIMITS}, problems)
+    values["modules"] = tuple(_module_table(path, entry, problems) for entry in values.pop("module", ()))
     overrides = []
-    for each in values.pop("override", ()):
-        given = _read(path, each, {"match": _text, **_LIMITS}, problems)
+    for entry in values.pop("override", ()):
+        given = _parse_table(path, entry, {"match": _parse_text, **_LIMITS}, problems)
         if "match" not in given:
-            problems.append(_problem(path, 'each `override` needs `match`, such as `match = "specs/raft.spec"`'))
+            problems.append(
+                _settings_diagnostic(path, 'each `override` needs `match`, such as `match = "specs/raft.spec"`')
+            )
         else:
             overrides.append(Override(given.pop("match"), given))
     if problems:
         raise SpecError(problems)
-    limits = JobLimits(**{name: values.pop(name) for name in map(_field, _LIMITS) if name in values})
+    limits = JobLimits(**{name: values.pop(name) for name in map(_field_name, _LIMITS) if name in values})
     return ProjectSettings(path.resolve().parent, path, limits=limits, overrides=tuple(overrides), **values)
 
 
 def _module_table(path: Path, table: Mapping[str, Any], problems: list[Diagnostic]) -> ModuleTable:
-    lists = dict.fromkeys(("configs", "libraries", "without", "expect-violated", "lemmas"), _texts)
-    given = _read(path, table, {"path": _text, **lists, "deadlock": _flag, "retranslate": _flag, **_LIMITS}, problems)
+    lists = dict.fromkeys(("configs", "libraries", "without", "expect-violated", "lemmas"), _parse_texts)
+    given = _parse_table(
+        path,
+        table,
+        {"path": _parse_text, **lists, "deadlock": _parse_flag, "retranslate": _parse_flag, **_LIMITS},
+        problems,
+    )
     if not is_module(module := given.pop("path", "")):
-        problems.append(_problem(path, 'each `module` needs the `path` of a module, such as `path = "tla/Raft.tla"`'))
-    for each in (each for each in given.get("configs", ()) if not (is_configuration(each) or is_module(each))):
-        problems.append(_problem(path, f"the configuration `{each}` does not end in `.cfg`", "rename it, as for TLC"))
-    limits = {name: given.pop(name) for name in map(_field, _LIMITS) if name in given}
+        problems.append(
+            _settings_diagnostic(path, 'each `module` needs the `path` of a module, such as `path = "tla/Raft.tla"`')
+        )
+    for config in (
+        config for config in given.get("configs", ()) if not (is_configuration(config) or is_module(config))
+    ):
+        problems.append(
+            _settings_diagnostic(path, f"the configuration `{config}` does not end in `.cfg`", "rename it, as for TLC")
+        )
+    limits = {name: given.pop(name) for name in map(_field_name, _LIMITS) if name in given}
     return ModuleTable(module, limits=limits, **given)
 
 
-def _read(
-    path: Path, table: Mapping[str, Any], known: Mapping[str, Callable[[Any], Any]], problems: list[Diagnostic]
+def _parse_table(
+    path: Path, table: Mapping[str, Any], parsers: Mapping[str, Callable[[Any], Any]], problems: list[Diagnostic]
 ) -> dict[str, Any]:
-    found = {}
+    """Return the parsed values of a table by the names of their fields, and add its errors to `problems`."""
+    values = {}
     for written, value in table.items():
         name = _FORMER_NAMES.get(written, written)
         if name != written and name in table:
-            problems.append(_problem(path, f"`{written}` and `{name}` are the same setting", f"remove `{written}`"))
-        if name not in known:
-            hint = _similar(name, known) or f"the settings are {', '.join(f'`{each}`' for each in known)}"
-            problems.append(_problem(path, f"there is no setting `{name}`", hint))
+            problems.append(
+                _settings_diagnostic(path, f"`{written}` and `{name}` are the same setting", f"remove `{written}`")
+            )
+        if name not in parsers:
+            hint = (
+                _suggest_setting(name, parsers)
+                or f"the settings are {', '.join(f'`{setting}`' for setting in parsers)}"
+            )
+            problems.append(_settings_diagnostic(path, f"there is no setting `{name}`", hint))
             continue
         try:
-            found[_field(name)] = known[name](value)
+            values[_field_name(name)] = parsers[name](value)
         except ValueError as error:
-            problems.append(_problem(path, f"`{written}`: {error}"))
-    return found
+            problems.append(_settings_diagnostic(path, f"`{written}`: {error}"))
+    return values
 
 
-def _similar(name: str, known: Iterable[str]) -> str | None:
-    close = most_similar(name, [*known, *_FORMER_NAMES])
+def _suggest_setting(name: str, settings: Iterable[str]) -> str | None:
+    close = most_similar(name, [*settings, *_FORMER_NAMES])
     return f"did you mean `{_FORMER_NAMES.get(close, close)}`?" if close else None
 
 
-def _field(setting: str) -> str:
+def _field_name(setting: str) -> str:
     return "timeout" if setting == "time-limit" else setting.replace("-", "_")
 
 
-def _problem(path: Path, message: str, hint: str | None = None) -> Diagnostic:
+def _settings_diagnostic(path: Path, message: str, hint: str | None = None) -> Diagnostic:
     return Diagnostic("Q0731", f"`{path}`: {message}", hint=hint)
 
 
-def _wrong(path: Path, what: str) -> SpecError:
+def _settings_error(path: Path, what: str) -> SpecError:
     return SpecError([Diagnostic("Q0731", f"`{path}` {what}", hint="see `quorate explain Q0731` for the settings")])
 
 
 # --- values -----------------------------------------------------------------------------------------
 
 
-def _text(value: object) -> str:
+def _parse_text(value: object) -> str:
     if not isinstance(value, str) or not value:
         raise ValueError(f"{value!r} is not a non-empty string")
     return value
 
 
-def _texts(value: object) -> tuple[str, ...]:
+def _parse_texts(value: object) -> tuple[str, ...]:
     if not isinstance(value, list):
         raise ValueError(f"{value!r} is not a list of strings")
-    return tuple(map(_text, value))
+    return tuple(map(_parse_text, value))
 
 
-def _tables(value: object) -> tuple[dict[str, Any], ...]:
-    if not isinstance(value, list) or not all(isinstance(each, dict) for each in value):
+def _parse_tables(value: object) -> tuple[dict[str, Any], ...]:
+    if not isinstance(value, list) or not all(isinstance(item, dict) for item in value):
         raise ValueError("write each as a table in double brackets, such as `[[tool.quorate.override]]`")
     return tuple(value)
 
 
-def _flag(value: object) -> bool:
+def _parse_flag(value: object) -> bool:
     if not isinstance(value, bool):
         raise ValueError(f"{value!r} is neither `true` nor `false`")
     return value
 
 
-def _timeout(value: object) -> float:
-    return seconds_of(str(value) if isinstance(value, int | float) and not isinstance(value, bool) else _text(value))
+def _parse_timeout(value: object) -> float:
+    return seconds_of(
+        str(value) if isinstance(value, int | float) and not isinstance(value, bool) else _parse_text(value)
+    )
 
 
-def _count(what: str, value: object) -> int:
+def _parse_count(what: str, value: object) -> int:
     if not isinstance(value, int) or isinstance(value, bool) or value < 0:
         raise ValueError(f"{value!r} is not a number of {what}")
     return value
 
 
-def _assurance(value: object) -> str:
+def _parse_assurance(value: object) -> str:
     if value not in get_args(Required):
         raise ValueError(f"{value!r} is not one of {', '.join(get_args(Required))}")
     return str(value)
 
 
 _LIMITS: dict[str, Callable[[Any], Any]] = {
-    "time-limit": _timeout,
-    "memory": lambda value: bytes_of(_text(value)),
-    "depth": partial(_count, "steps"),
-    "assurance": _assurance,
-    "hunt": partial(_count, "rounds, such as 20"),
-    "look": _flag,
+    "time-limit": _parse_timeout,
+    "memory": lambda value: bytes_of(_parse_text(value)),
+    "depth": partial(_parse_count, "steps"),
+    "assurance": _parse_assurance,
+    "hunt": partial(_parse_count, "rounds, such as 20"),
+    "look": _parse_flag,
 }
-assert set(map(_field, _LIMITS)) == {f.name for f in fields(JobLimits)}
+assert set(map(_field_name, _LIMITS)) == {f.name for f in fields(JobLimits)}

@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from pathlib import Path
 
-from quorate.ci.digests import start_of
+from quorate.ci.digests import read_text_prefix
 from quorate.source import Diagnostic, Source, SpecError, has_spec_suffix, is_configuration, is_module
 from quorate.support.cache_directory import is_tracked
 
@@ -21,27 +21,27 @@ _SKIPPED = ("node_modules", "__pycache__", "venv")
 
 
 def specs_at(paths: Iterable[Path]) -> tuple[str, ...]:
-    """The specs at these paths and in these directories, as paths relative to the working directory.
+    """Return the specs at these paths and in these directories, as paths relative to the working directory.
 
     A file that is named directly is always included, so that its errors are reported. A file in a directory must look
     like a spec, because other tools use the suffix too. Raises SpecError (Q0701) for a missing path.
     """
-    found: dict[str, None] = {}
+    specs: dict[str, None] = {}
     for path in paths:
         if path.is_dir():
-            found |= dict.fromkeys(map(shown_path, filter(looks_like_spec, filter(has_spec_suffix, files_in(path)))))
+            specs |= dict.fromkeys(map(shown_path, filter(looks_like_spec, filter(has_spec_suffix, files_in(path)))))
         elif path.exists():
-            found[shown_path(path)] = None
+            specs[shown_path(path)] = None
         else:
             raise SpecError([Diagnostic("Q0701", f"there is no file `{shown_path(path)}`", hint="check the path")])
-    return tuple(found)
+    return tuple(specs)
 
 
 def configurations_in(directories: Iterable[Path]) -> list[str]:
-    """The files that look like configurations of TLC. Other tools use the suffix too."""
+    """Return the files that look like configurations of TLC. Other tools use the suffix too."""
     files = {shown_path(file): file for directory in directories for file in files_in(directory)}
-    found = (file for file in files.values() if is_configuration(file) and os.path.isfile(file))
-    return [shown_path(each) for each in found if each.with_suffix(".tla").exists() or _may_be_for_tlc(each)]
+    candidates = (file for file in files.values() if is_configuration(file) and os.path.isfile(file))
+    return [shown_path(path) for path in candidates if path.with_suffix(".tla").exists() or _may_be_for_tlc(path)]
 
 
 def modules_with_configuration(directories: Iterable[Path]) -> list[str]:
@@ -49,20 +49,20 @@ def modules_with_configuration(directories: Iterable[Path]) -> list[str]:
     from quorate.tla.embedded import has_configuration
 
     files = {shown_path(file) for directory in directories for file in files_in(directory) if is_module(file)}
-    found = []
+    modules = []
     for file in sorted(files):
         with suppress(SpecError):
-            if os.path.isfile(file) and has_configuration(Source(file, start_of(file))):
-                found.append(file)
-    return found
+            if os.path.isfile(file) and has_configuration(Source(file, read_text_prefix(file))):
+                modules.append(file)
+    return modules
 
 
 def _may_be_for_tlc(path: Path) -> bool:
-    """A file that cannot be read counts too, so that it is named."""
+    """Return whether a file looks like a configuration of TLC. An unreadable one counts, so that it is reported."""
     from quorate.tla.configuration import is_meant_for_tlc
 
     try:
-        return is_meant_for_tlc(Source(str(path), start_of(path)))
+        return is_meant_for_tlc(Source(str(path), read_text_prefix(path)))
     except SpecError:
         return True
 
@@ -71,13 +71,13 @@ def files_in(directory: Path) -> Iterator[Path]:
     for here, directories, files in os.walk(directory):
         place = Path(here)
         directories[:] = sorted(
-            d for d in directories if not d.startswith(".") and d not in _SKIPPED and not _is_environment(place / d)
+            d for d in directories if not d.startswith(".") and d not in _SKIPPED and not _is_virtualenv(place / d)
         )
         yield from (place / name for name in sorted(files))
 
 
-def _is_environment(directory: Path) -> bool:
-    """Whether a directory is a virtual environment.
+def _is_virtualenv(directory: Path) -> bool:
+    """Return whether a directory is a virtual environment.
 
     False if git tracks it: otherwise a pull request could hide specs by adding `pyvenv.cfg`.
     """
@@ -85,26 +85,26 @@ def _is_environment(directory: Path) -> bool:
 
 
 def looks_like_spec(path: Path) -> bool:
-    """Whether a file is meant as a spec. RPM packages, for example, use the same suffix.
+    """Return whether a file is meant as a spec. RPM packages, for example, use the same suffix.
 
     A spec with a wrong first line, and a file that cannot be read, count too, so that their errors are reported.
     """
     if not os.path.isfile(path):
         return False
     try:
-        text = start_of(path)
+        text = read_text_prefix(path)
     except SpecError:
         return True
     return bool(_HEAD.match(text) or (_DECLARATION.search(text) and not _RPM.search(text)))
 
 
-def without_foreign(names: Iterable[str]) -> tuple[str, ...]:
-    """The names, except those of files that a search in their directory would not take for specs."""
+def without_non_specs(names: Iterable[str]) -> tuple[str, ...]:
+    """Return the names without those of files that do not look like specs, as a search in a directory would."""
     return tuple(name for name in names if not os.path.isfile(name) or looks_like_spec(Path(name)))
 
 
 def shown_path(path: Path) -> str:
-    """The path relative to the working directory if it is in there, otherwise unchanged."""
+    """Return the path relative to the working directory if it is in there, otherwise unchanged."""
     absolute = Path(os.path.abspath(path))
     here = Path.cwd()
     return absolute.relative_to(here).as_posix() if absolute.is_relative_to(here) else path.as_posix()

@@ -10,13 +10,20 @@ from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from quorate.ci.checked import Checked
-from quorate.ci.git_changes import changed_since
-from quorate.ci.job_events import Finished, Interrupted
-from quorate.ci.job_results import denied, is_failure, not_run, result_of, skipped, stale
+from quorate.ci.checked import JobVerdict
+from quorate.ci.git_changes import files_changed_since
+from quorate.ci.job_events import JobFinished, JobInterrupted
+from quorate.ci.job_results import (
+    is_failure,
+    job_result,
+    not_run_result,
+    skipped_result,
+    stale_settings,
+    warning_failures,
+)
 from quorate.ci.jobs import Job
-from quorate.ci.model_jobs import is_of_tla, models_at, plan_models, project_models, unchecked_configurations
-from quorate.ci.plan import JobPlan, find_specs, in_order, plan
+from quorate.ci.model_jobs import is_tla_file, models_at, plan_models, project_models, unchecked_configurations
+from quorate.ci.plan import JobPlan, find_specs, order_jobs, plan_specs
 from quorate.ci.settings import ProjectSettings
 from quorate.cli.errors import usage
 from quorate.cli.exit_codes import Exit, of_outcome, worst
@@ -52,7 +59,7 @@ class ProjectRun:
         of the project that read one of these files.
         """
         started, settings, changed = now(), self.settings, _changed(self.settings, revision)
-        others = [each for each in paths if not is_of_tla(each)]
+        others = [each for each in paths if not is_tla_file(each)]
         models = project_models(settings, () if edited else others)
         specs = find_specs(settings, others) if others or not (paths or edited) else ()
         if edited:
@@ -61,7 +68,7 @@ class ProjectRun:
         else:
             own = plan_models(settings, chosen := models_at(models, paths), self.cache, changed)
             self._name_unchecked(unchecked_configurations(settings, chosen, paths))
-        planned = plan(settings, specs, self.cache, changed) + own
+        planned = plan_specs(settings, specs, self.cache, changed) + own
         results, warnings = self._run(planned, names, whole=not (paths or names or edited) and changed is None)
         if not results and (revision is not None or edited):
             self.console.note(
@@ -81,30 +88,30 @@ class ProjectRun:
     def _run(self, planned: JobPlan, names: Sequence[str], *, whole: bool) -> tuple[list[Result], list[Diagnostic]]:
         """The results in order of files and instances, and all warnings. `whole`: these are all jobs of the project."""
         self.console.diagnose([*(d for r in planned.refused for d in r.diagnostics), *planned.warnings])
-        found = {job: skipped(job) for job in planned.jobs if job.skipped}
+        found = {job: skipped_result(job) for job in planned.jobs if job.skipped}
         found |= self._cached(planned)
         if names:
             if planned.names is not None:
                 _check_names(names, planned.names)
             others = (job for job in planned.jobs if job.name not in names)
-            found |= {job: replace(skipped(job), message="not selected by `--instance`") for job in others}
+            found |= {job: replace(skipped_result(job), message="not selected by `--instance`") for job in others}
         rest = [job for job in planned.jobs if job not in found]
         failed = bool(planned.refused) or any(map(is_failure, found.values()))
         found |= self._done(rest, stopped=self.fail_fast and failed)
         results = [*planned.refused, *(found[job] for job in planned.jobs)]
-        unused = list(stale(self.settings, planned.jobs, results, whole))
+        unused = list(stale_settings(self.settings, planned.jobs, results, whole))
         self.console.diagnose(unused)
         return [*results, *planned.gaps], [*planned.warnings, *self._of_searches.values(), *unused]
 
     def _cached(self, planned: JobPlan) -> dict[Job, Result]:
         found = {}
         for job in (each for each in planned.jobs if not each.skipped):
-            if (known := Checked.cached(self.cache, job.key)) is not None:
-                found[job] = result_of(self.settings, job, known, cached=True)
+            if (known := JobVerdict.from_cache(self.cache, job.key)) is not None:
+                found[job] = job_result(self.settings, job, known, cached=True)
                 self._warn(known)
         return found
 
-    def _warn(self, checked: Checked) -> None:
+    def _warn(self, checked: JobVerdict) -> None:
         """Prints the warnings that no other instance has had."""
         new = {each.order: each for each in checked.warnings if each.order not in self._of_searches}
         self._of_searches.update(new.items())
@@ -116,7 +123,7 @@ class ProjectRun:
 
         found: dict[Job, Result] = {}
         if jobs and not stopped:
-            ordered = jobs if self.fail_fast else in_order(jobs)
+            ordered = jobs if self.fail_fast else order_jobs(jobs)
             pool = Pool(ordered, min(self.slots, len(jobs)))
             with _interrupts(pool):
                 for job, result in self._results(pool, len(jobs)):
@@ -125,11 +132,11 @@ class ProjectRun:
                     if stopped:
                         pool.stop()
             if pool.interrupted:
-                return {job: found.get(job) or result_of(self.settings, job, Interrupted()) for job in jobs}
+                return {job: found.get(job) or job_result(self.settings, job, JobInterrupted()) for job in jobs}
         if not stopped:
             return found
         why = "another check failed, and `--fail-fast` is set"
-        return {job: found.get(job) or not_run(job, why) for job in jobs}
+        return {job: found.get(job) or not_run_result(job, why) for job in jobs}
 
     def _results(self, pool: Pool, number: int) -> Iterator[tuple[Job, Result]]:
         """Yields each result when it arrives, after it has been cached and shown."""
@@ -137,12 +144,12 @@ class ProjectRun:
 
         with Board(self.console, number) as board:
             for event in pool.events():
-                if not isinstance(event, Finished):
+                if not isinstance(event, JobFinished):
                     board.advance(event)
                     continue
-                result = result_of(self.settings, event.job, event.answer)
-                if isinstance(event.answer, Checked):
-                    event.answer.keep(self.cache, event.job.key, result.known)
+                result = job_result(self.settings, event.job, event.answer)
+                if isinstance(event.answer, JobVerdict):
+                    event.answer.store_if_final(self.cache, event.job.key, result.known)
                     self._warn(event.answer)
                 self.console.diagnose(result.diagnostics)
                 board.done(event.job, result)
@@ -181,14 +188,14 @@ def _changed(settings: ProjectSettings, revision: str | None) -> frozenset[Path]
     """The files that differ from a revision, or None to check all, which includes a change of the settings."""
     if revision is None:
         return None
-    differing = changed_since(revision, Path.cwd())
+    differing = files_changed_since(revision, Path.cwd())
     return None if settings.file is not None and settings.file.resolve() in differing else differing
 
 
 def _finished(settings: ProjectSettings, report: Report, *, nothing_is_fine: bool) -> Report:
     """The report with its exit code. With `deny-warnings`, each file with warnings is a failure."""
     if settings.deny_warnings:
-        report = replace(report, results=(*report.results, *denied(report)))
+        report = replace(report, results=(*report.results, *warning_failures(report)))
     codes = [of_outcome(r.outcome) for r in report.results if r.outcome is not Outcome.SKIPPED]
     code = Exit.OK if not report.results and nothing_is_fine else worst(codes)
     return replace(report, exit_code=int(code))

@@ -68,14 +68,14 @@ def command(
     since the last check are not checked again. The settings can also list TLA+ modules, and PATH can be one.
     For the settings, see `quorate explain ci`.
     """
-    from quorate.ci.model_jobs import is_of_tla
+    from quorate.ci.model_jobs import is_tla_file
     from quorate.ci.settings import find_settings
-    from quorate.ci.spec_files import without_foreign
+    from quorate.ci.spec_files import without_non_specs
     from quorate.cli.output.ci_report import publish
     from quorate.cli.project_run import ProjectRun
 
-    edited = [each for each in paths if only_specs and is_of_tla(each)]
-    if only_specs and paths and not (paths := without_foreign(x for x in paths if x not in edited)) and not edited:
+    edited = [each for each in paths if only_specs and is_tla_file(each)]
+    if only_specs and paths and not (paths := without_non_specs(x for x in paths if x not in edited)) and not edited:
         console.note("none of the files is a spec")
         return Exit.OK
     settings = find_settings(Path.cwd(), None if config is None else Path(config)).with_limits(**limits)

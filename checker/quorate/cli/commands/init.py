@@ -79,10 +79,10 @@ def _propose_tables(directory: Path, heading: str, console: Console) -> tuple[st
     """Return the settings for the configurations of TLC in a directory, and whether a script mentions TLC."""
     if not any(map(is_module, files_in(directory))):
         return "", False
-    from quorate.ci.proposal import Proposal
+    from quorate.ci.proposal import SettingsProposal
 
     with SearchProgress(console, "reading the modules"):
-        proposal = Proposal(directory, heading)
+        proposal = SettingsProposal(directory, heading)
     if proposal.strays:
         console.note(
             f"no module fits these configurations, so they are not listed: {', '.join(proposal.strays)}", "warn"

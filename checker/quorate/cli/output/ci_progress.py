@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from quorate.ci.job_events import Advanced, JobEvent, Postponed
+from quorate.ci.job_events import JobEvent, JobPostponed, JobProgress
 from quorate.ci.jobs import Job
 from quorate.cli.output.console import Console
 from quorate.cli.output.progress import ProgressLine
@@ -26,11 +26,11 @@ class Board(ProgressLine):
         from quorate.search.engine import ReducedProgress
 
         self.running[event.job] = ""
-        if isinstance(event, Advanced):
+        if isinstance(event, JobProgress):
             states = "reduced states" if isinstance(event.progress, ReducedProgress) else "states"
             counted = f" {event.progress.states:,} {states}" * bool(event.progress.states or not event.progress.stage)
             self.running[event.job] = f" ({event.progress.stage})" * bool(event.progress.stage) + counted
-        elif isinstance(event, Postponed):
+        elif isinstance(event, JobPostponed):
             del self.running[event.job]
             if not self.live:
                 self.console.note(f"memory is short, so {event.job.file} {event.job.name} starts again later", "soft")

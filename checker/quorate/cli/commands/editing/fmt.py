@@ -52,9 +52,9 @@ def command(files: tuple[str, ...], check: bool, diff: bool, only_specs: bool, c
 
 
 def _files(given: tuple[str, ...], only_specs: bool) -> Iterator[str]:
-    from quorate.ci.spec_files import specs_at, without_foreign
+    from quorate.ci.spec_files import specs_at, without_non_specs
 
-    given = without_foreign(given) if only_specs else given
+    given = without_non_specs(given) if only_specs else given
     yield from [STANDARD_INPUT] if STANDARD_INPUT in given else []
     yield from specs_at([Path(file) for file in given if file != STANDARD_INPUT])
 
