@@ -11,7 +11,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from quorate.cli import run
-from quorate.cli.exit_codes import Exit, worst
+from quorate.cli.exit_codes import Exit, worst_exit_code
 
 from case_studies.zookeeper.adapter import translate
 from case_studies.zookeeper.recording import SERVERS, Unsupported, find
@@ -48,7 +48,7 @@ def check_trace(directory: Path, trace: Path, excused: bool) -> Exit:
     print()
     found.save(trace)
     code = Exit(run(["conform", str(SPEC), str(trace), "--window", str(len(found.events) + 1)]))
-    return worst([code, Exit.VIOLATED]) if found.disk_faults else code
+    return worst_exit_code([code, Exit.VIOLATED]) if found.disk_faults else code
 
 
 def _print_counts(title: str, counts: Counter[str]) -> None:
@@ -81,7 +81,7 @@ def main(arguments: Sequence[str]) -> Exit:
         with tempfile.TemporaryDirectory() as temporary:
             trace = options.trace or Path(temporary, "trace.ndjson")
             codes = [check_info(directory), check_history(directory)]
-            return worst([*codes, check_trace(directory, trace, options.excuse_4643)])
+            return worst_exit_code([*codes, check_trace(directory, trace, options.excuse_4643)])
     except (Unsupported, OSError) as error:
         print(f"error: {error}", file=sys.stderr)
         return Exit.USAGE

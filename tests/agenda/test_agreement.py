@@ -14,7 +14,7 @@ from pathlib import Path
 import pytest
 import quorate
 from quorate.cli import run
-from quorate.cli.exit_codes import of_outcome, worst
+from quorate.cli.exit_codes import exit_code_for, worst_exit_code
 
 from tests.mutants import MUTANTS, SPECS, load_mutant
 from tests.pages import BLOCKS
@@ -56,7 +56,7 @@ TEXTS = {
 
 
 def exit_code(verdict):
-    return int(of_outcome(verdict.outcome))
+    return int(exit_code_for(verdict.outcome))
 
 
 @pytest.mark.compiler
@@ -126,7 +126,7 @@ def test_a_change_without_meaning_changes_no_answer(name, tmp_path):
 def codes_in(report):
     results = json.loads(Path(report).read_text())["results"]
     outcomes = {Path(r["file"]).stem: r["outcome"] for r in results if r["kind"] == "instance"}
-    return {name: int(of_outcome(quorate.Outcome[outcome.upper()])) for name, outcome in outcomes.items()}
+    return {name: int(exit_code_for(quorate.Outcome[outcome.upper()])) for name, outcome in outcomes.items()}
 
 
 def failures_in(report):
@@ -152,7 +152,7 @@ def test_check_ci_pytest_and_the_api_agree(tmp_path, monkeypatch):
         Path(f"{name}.spec").write_text(text)
     of_api = {name: exit_code(quorate.load(f"{name}.spec").check()) for name in TEXTS}
     assert {0, 1} <= set(of_api.values())
-    assert run(["check", "-q", "--json=check.json"]) == worst(of_api.values())
+    assert run(["check", "-q", "--json=check.json"]) == worst_exit_code(of_api.values())
     ci = ["quorate", "ci", "-q", "--no-cache", "--jobs=1", "--json=ci.json", "--junit=ci.xml"]
     for command in (ci, ["pytest", "-q", "--no-spec-cache", "--junitxml=pytest.xml"]):
         assert subprocess.run([sys.executable, "-m", *command], capture_output=True).returncode == 1

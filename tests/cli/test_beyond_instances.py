@@ -85,7 +85,7 @@ def command(capsys, monkeypatch, tmp_path):
 
     def run_line(text, line):
         Path("a.spec").write_text(text)
-        return run(shlex.split(line)), capsys.readouterr().out
+        return run(shlex.split(line)), capsys.readouterr().print_result
 
     return run_line
 

@@ -47,7 +47,7 @@ def test_a_signal_does_not_start_a_second_live_line() -> None:
     drawn = []
 
     class Interrupted(ProgressLine):
-        def _renew(self, line: str) -> None:
+        def _update_live_line(self, line: str) -> None:
             drawn.append(line)
             self.show("from the signal", 1.0)
 

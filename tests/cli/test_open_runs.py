@@ -56,8 +56,8 @@ def test_an_open_run_fails_a_build_that_denies_warnings(quorate):
 
 
 def test_the_late_stages_have_names_and_can_be_skipped(quorate, monkeypatch):
-    monkeypatch.setattr(progress, "FIRST_PLAIN", 0)
-    monkeypatch.setattr(progress, "EVERY_PLAIN", 0)
+    monkeypatch.setattr(progress, "FIRST_PLAIN_SECONDS", 0)
+    monkeypatch.setattr(progress, "PLAIN_INTERVAL_SECONDS", 0)
     printed = quorate("check late.spec")[1]
     assert "looking for runs that violate L beyond the bounds" in printed and "proving L beyond the bounds" in printed
     assert printed.count("only liveness is still open; `--no-liveness` skips it") == 1

@@ -52,7 +52,7 @@ def test_a_proof_beyond_a_limit_is_not_proved(quorate, command, limit, cut):
 def test_the_memory_of_solvers_counts_and_silent_work_is_stopped(monkeypatch):
     child = processes.start(["cat"], stdin=processes.PIPE)
     monkeypatch.setattr(machine, "resident_memory", lambda process: 1000 if process == child.pid else 1)
-    monkeypatch.setattr(proof_limits, "_GRACE", 0)
+    monkeypatch.setattr(proof_limits, "_GRACE_SECONDS", 0)
     with child, pytest.raises(Stopped, match="memory"):
         proof_limits.ProofLimits(Budget(memory=500)).tick()
     assert proof_limits.ProofLimits(Budget(memory=500)).reached is None

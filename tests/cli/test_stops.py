@@ -235,7 +235,7 @@ def test_an_interrupt_of_ci_reaches_its_jobs(monkeypatch):
 
     signals = []
     monkeypatch.setattr("quorate.ci.pool._GRACE_SECONDS", 600)
-    monkeypatch.setattr("quorate.cli.output.ci_progress.Board.advance", advance)
+    monkeypatch.setattr("quorate.cli.output.ci_progress.Board.show_event", advance)
     assert run(["ci", "endless", "--no-cache", "--json=result.json"]) == 130
     assert_partial("interrupted")
 

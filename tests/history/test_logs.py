@@ -410,7 +410,7 @@ def test_an_allocation_beyond_the_memory_of_the_machine_is_inconclusive(
 def test_a_long_check_shows_progress_and_stops_before_the_memory_is_full(
     history: Command, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("quorate.cli.output.progress.FIRST_PLAIN", 0.0)
+    monkeypatch.setattr("quorate.cli.output.progress.FIRST_PLAIN_SECONDS", 0.0)
     monkeypatch.setattr("quorate.support.machine.memory", lambda: 100 << 30)
     monkeypatch.setattr("quorate.history.check.find_fault", lambda *_: signal.raise_signal(signal.SIGALRM))
     monkeypatch.setattr("quorate.support.resource_limits._EVERY", 600)

@@ -77,8 +77,8 @@ def test_the_time_limit_ends_a_slow_compiler(driver, monkeypatch):
 
 def test_a_slow_compiler_shows_progress(driver, monkeypatch, capsys):
     monkeypatch.setattr(build, "LEAST_SECONDS", 0.0)
-    monkeypatch.setattr(progress, "FIRST_PLAIN", 0.0)
-    monkeypatch.setattr(progress, "FIRST_WAIT", 0.0)
+    monkeypatch.setattr(progress, "FIRST_PLAIN_SECONDS", 0.0)
+    monkeypatch.setattr(progress, "FIRST_WAIT_SECONDS", 0.0)
     with pytest.raises(Stopped), progress.SearchProgress(Console(), "Paxos small"):
         build.build(WORK, Budget(0.0))
     assert "Paxos small: compiling the model" in capsys.readouterr().err

@@ -19,7 +19,7 @@ from typing import Any
 
 import pytest
 from quorate.cli import run
-from quorate.cli.output.progress import sentence
+from quorate.cli.output.progress import progress_text
 from quorate.native.disk import levels, merging
 from quorate.native.disk.errors import ShardLost
 from quorate.native.disk.local import shard
@@ -328,5 +328,5 @@ def test_wrong_options_are_explained(
 def test_progress_has_an_estimate_once_the_growth_slows_down() -> None:
     assert states_to_come([100, 200, 400]) is states_to_come([0, 1, 5]) is states_to_come([7, 7, 7]) is None
     assert states_to_come([400, 200, 100]) == 100
-    line = sentence(Progress(3000, 0, 5, 10, 2.0, DiskProgress(3 << 20, 1000, 45_678, 30.0)), 0)
+    line = progress_text(Progress(3000, 0, 5, 10, 2.0, DiskProgress(3 << 20, 1000, 45_678, 30.0)), 0)
     assert line.endswith("1,000 states/s, 3 MiB on disk; estimate: 46,000 states, 30 s left")

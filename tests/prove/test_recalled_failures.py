@@ -94,7 +94,7 @@ def test_what_was_cut_short_is_not_kept(tmp_path, monkeypatch, cut):
 
 
 def test_the_command_names_failures_before_its_report_and_says_that_it_recalls_them(tmp_path, monkeypatch, capsys):
-    monkeypatch.setattr(progress, "FIRST_PLAIN", 0.0)
+    monkeypatch.setattr(progress, "FIRST_PLAIN_SECONDS", 0.0)
     path = Path(tmp_path, "weak.spec")
     path.write_text(WEAK)
 

@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 from quorate.bundle import manual
 from quorate.cli import run
-from quorate.cli.exit_codes import Exit, of_outcome
+from quorate.cli.exit_codes import Exit, exit_code_for
 from quorate.prove.failures.refutation import Refuter
 from quorate.report.cases import cases
 from quorate.report.text.summary import result_answer
@@ -56,7 +56,7 @@ def verdicts() -> Iterator[Verdict]:
 def test_the_word_of_a_verdict_agrees_with_its_exit_code_and_scope() -> None:
     seen = set()
     for verdict in verdicts():
-        word, code = first_word(answer(verdict)[0]), of_outcome(verdict.outcome)
+        word, code = first_word(answer(verdict)[0]), exit_code_for(verdict.outcome)
         seen.add(word)
         if code is not Exit.OK:
             assert word == ("violated" if code is Exit.VIOLATED else "unknown"), verdict

@@ -138,8 +138,8 @@ def test_the_page_has_the_codes_of_the_program() -> None:
 
 
 def test_the_page_has_all_formats() -> None:
-    from quorate.cli.output.report_files import _ANY_FILE, _TEXTS
+    from quorate.cli.output.report_files import _DIRECTORY_OPTIONS, _TEXT_FORMATS
 
     page = (ROOT / "checker/quorate/explain/formats.md").read_text(encoding="utf-8")
     shown = set(re.findall(r"^\| `--(\w+)", page, re.MULTILINE))
-    assert shown == {"json", "github", *_TEXTS, *_ANY_FILE}
+    assert shown == {"json", "github", *_TEXT_FORMATS, *_DIRECTORY_OPTIONS}

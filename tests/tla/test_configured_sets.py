@@ -52,7 +52,7 @@ OPTIONS = ProofOptions(jobs=1, explore=0.0)
 @pytest.mark.parametrize("text", [FOLD, TURNS, COUNT], ids=["refused", "undefined", "violated"])
 @pytest.mark.parametrize("command", ["prove", "infer"])
 def test_a_command_shows_only_the_proof_for_the_configured_set(command, text, tmp_path, capsys, monkeypatch):
-    monkeypatch.setattr(progress, "FIRST_PLAIN", 0.0)
+    monkeypatch.setattr(progress, "FIRST_PLAIN_SECONDS", 0.0)
     assert run([command, written(tmp_path, text), "--jobs", "1", "--no-cache"]) == 0
     shown = "".join(capsys.readouterr())
     assert ASSUMED in shown
@@ -97,4 +97,4 @@ def test_a_repair_for_the_configured_set_is_saved_and_proved(text, tmp_path, cap
     assert run(["infer", written(tmp_path, text), "--jobs", "1", "--write"]) == 0
     capsys.readouterr()
     assert run(["prove", str(tmp_path / "MainProved.tla"), "--jobs", "1"]) == 0
-    assert "W_is_as_configured" in capsys.readouterr().out
+    assert "W_is_as_configured" in capsys.readouterr().print_result

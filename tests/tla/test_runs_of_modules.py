@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 from quorate.cli import run
-from quorate.cli.commands.explore import _dialogue
+from quorate.cli.commands.explore import _run_interactive
 from quorate.report.arrivals import marks
 from quorate.report.html.page import page
 from quorate.report.processes import with_processes
@@ -269,8 +269,8 @@ def test_until_calls_nothing_unreachable_after_an_undefined_operation(quorate, c
 )
 def test_a_refused_condition_of_until_leaves_the_session_intact(quorate, monkeypatch, refused):
     lines = [f"until x > 0 /\\ {refused}"] * 2 + ["until x = 3 /\\ ENABLED Next"]
-    monkeypatch.setattr("quorate.cli.commands.explore._typed", lambda _: lines)
-    monkeypatch.setattr("quorate.cli.commands.explore._script", _dialogue)  # it continues after an error
+    monkeypatch.setattr("quorate.cli.commands.explore._prompt_lines", lambda _: lines)
+    monkeypatch.setattr("quorate.cli.commands.explore._run_script", _run_interactive)  # it continues after an error
     inner = "EXTENDS Integers\nVARIABLE y\nUp == y' = y + 1\nTwice == ENABLED (Up \\cdot Up)"
     Path("Inner.tla").write_text(f"---- MODULE Inner ----\n{inner}\n====\n")
     module = f"""{LEAPS}INSTANCE TLC

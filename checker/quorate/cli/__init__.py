@@ -43,16 +43,16 @@ def run(arguments: Sequence[str], ready: Callable[[], None] = lambda: None) -> i
     from quorate.cli import errors
     from quorate.cli.app import quorate
     from quorate.cli.exit_codes import Exit
-    from quorate.cli.output.output_files import reported
+    from quorate.cli.output.output_files import written_reports
     from quorate.support.budget import Stopped
 
-    reported.clear()
+    written_reports.clear()
     try:
         ready()
         code = quorate.main(list(arguments), prog_name="quorate", standalone_mode=False, obj=tuple(arguments))
         return int(code or Exit.OK)
     except (Exception, Stopped, KeyboardInterrupt) as error:
-        failure, diagnostics = errors.explain(error, arguments)
+        failure, diagnostics = errors.report_exception(error, arguments)
         with suppress(MemoryError, ImportError, KeyboardInterrupt):
             from quorate.cli.output.missing_reports import write_missing_reports
 

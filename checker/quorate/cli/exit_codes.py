@@ -47,12 +47,12 @@ _CODES = {
 }
 
 
-def worst(codes: Iterable[Exit]) -> Exit:
+def worst_exit_code(codes: Iterable[Exit]) -> Exit:
     """The exit code of a command with several outcomes. Without an outcome, it is `NOTHING`."""
     found = set(codes)
     return next((code for code in _WORST_FIRST if code in found), Exit.NOTHING)
 
 
-def of_outcome(outcome: Outcome) -> Exit:
+def exit_code_for(outcome: Outcome) -> Exit:
     """The exit code for one outcome."""
     return _CODES[outcome]

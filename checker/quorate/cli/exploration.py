@@ -6,10 +6,10 @@ from collections.abc import Callable
 from functools import partial
 from typing import TYPE_CHECKING, Any, NamedTuple, TypeAlias
 
-from quorate.cli.errors import exceeded, usage
+from quorate.cli.errors import limit_diagnostic, usage_error
 from quorate.cli.exit_codes import Exit
 from quorate.cli.load_specs import LoadedSpecs, read_with_modules
-from quorate.cli.next_command import conclude, expression_options
+from quorate.cli.next_command import expression_options, report_and_recommend
 from quorate.cli.output.console import Console
 from quorate.cli.output.progress import SearchProgress
 from quorate.cli.output.report_files import Formats
@@ -43,7 +43,7 @@ class _Job(NamedTuple):
     search: Callable[[Budget, Any], Verdict]
 
 
-def _watched(
+def _explore_with_watches(
     explore: Explore, watcher: Watcher | None, spec: Spec, decl: InstanceDecl, budget: Budget, progress: Any
 ) -> Verdict:
     verdict = explore(spec, decl, budget, progress)
@@ -85,7 +85,7 @@ class Exploration:
         of_run = self.route is not None and self.route.start is not None and not self.instances
         return Invocation(None if of_run else decl.name, self.arguments)
 
-    def each(
+    def explore_all(
         self,
         explore: Explore,
         explore_module: ExploreModule,
@@ -121,14 +121,14 @@ class Exploration:
         try:
             jobs = [] if results else self._jobs(found, explore, explore_module, single)
         except SpecError as error:
-            results = [self._refuse(error)]
+            results = [self._report_spec_error(error)]
         verdicts: list[Verdict] = []
         for path, name, instance, search in jobs:
             try:
                 with SearchProgress(self.console, f"{name} {instance}") as progress, ResourceGuard(timeout, memory):
                     verdict = search(Budget(timeout, memory), progress)
             except (SpecError, Stopped, KeyboardInterrupt) as reason:
-                results.append(self._without_verdict(reason, path, instance))
+                results.append(self._failure_result(reason, path, instance))
             else:
                 self.print_verdict(verdict, first=not verdicts)
                 verdicts.append(verdict)
@@ -141,38 +141,38 @@ class Exploration:
         self.console.diagnose(late := [each for each in found.warnings if each.order not in known])
         if afterwards is not None and all(each.outcome is not Outcome.INTERRUPTED for each in results):
             results = afterwards(results)
-        return conclude(self.console, self.formats, results, (*first, *late))
+        return report_and_recommend(self.console, self.formats, results, (*first, *late))
 
     def _jobs(self, found: LoadedSpecs, explore: Explore, explore_module: ExploreModule, single: str) -> list[_Job]:
         """In the order of the files. Raises SpecError."""
         self._check_witnesses(found)
         watchers = found.watchers(self.watches)
         jobs = [
-            _Job(path, spec.name, decl.name, partial(_watched, explore, watchers.get(path), spec, decl))
-            for path, spec, decl in self._chosen(found)
+            _Job(path, spec.name, decl.name, partial(_explore_with_watches, explore, watchers.get(path), spec, decl))
+            for path, spec, decl in self._selected_instances(found)
         ]
         jobs += (_Job(x.request.path, x.name, x.request.instance, partial(explore_module, x)) for x in found.modules)
         if single and len(jobs) != 1:
             names = ", ".join(f"`{job.instance}`" for job in jobs)
-            raise usage("Q0713", f"`{single}` needs a single instance, got {names}", "select one with `-i NAME`")
+            raise usage_error("Q0713", f"`{single}` needs a single instance, got {names}", "select one with `-i NAME`")
         return sorted(jobs, key=lambda job: self.files.index(job.path))
 
-    def _without_verdict(self, reason: SpecError | Stopped | KeyboardInterrupt, path: str, name: str) -> Result:
+    def _failure_result(self, reason: SpecError | Stopped | KeyboardInterrupt, path: str, name: str) -> Result:
         """The result of an instance whose search has raised an exception, which is printed."""
         if isinstance(reason, SpecError):
-            return self._refuse(reason, path, name)
+            return self._report_spec_error(reason, path, name)
         if isinstance(reason, Stopped):
-            self.console.diagnose([exceeded(reason)])
+            self.console.diagnose([limit_diagnostic(reason)])
             return unknown(path, name, "instance", str(reason))
         result = interrupted(path, name, "instance")
         self.console.note(f"{result.title}: {result.message}")
         return result
 
-    def _refuse(self, error: SpecError, path: str = "", name: str = "") -> Result:
+    def _report_spec_error(self, error: SpecError, path: str = "", name: str = "") -> Result:
         self.console.diagnose(error.diagnostics)
         return invalid(error.diagnostics, path, name)
 
-    def _chosen(self, found: LoadedSpecs) -> list[tuple[str, Spec, InstanceDecl]]:
+    def _selected_instances(self, found: LoadedSpecs) -> list[tuple[str, Spec, InstanceDecl]]:
         """The selected instances of all files; by default that of a saved run, or else all. Raises SpecError."""
         from quorate.interpret.instance import selected_instances
 
@@ -193,7 +193,7 @@ class Exploration:
             if name not in names:
                 known = f"use one of {', '.join(f'`{each}`' for each in names)}" if names else "these specs have none"
                 hint = did_you_mean(name, names) or known
-                raise usage("Q0716", f"`--witness`: there is no `reachable` property `{name}`", hint)
+                raise usage_error("Q0716", f"`--witness`: there is no `reachable` property `{name}`", hint)
 
     def print_verdict(self, verdict: Verdict, *, first: bool) -> None:
         from quorate.report.text.trace import View
@@ -206,16 +206,16 @@ class Exploration:
         """Prints the `whole` text about an instance, or only a `line` when quiet, unless a program reads stdout."""
         from quorate.report.text.style import named_sentence
 
-        if self.formats.fill_stdout:
+        if self.formats.uses_stdout:
             return
         if self.console.quiet:
-            self.console.out(named_sentence(f"{verdict.spec} {verdict.instance}", line, self.console.style))
+            self.console.print_result(named_sentence(f"{verdict.spec} {verdict.instance}", line, self.console.style))
         else:
-            self.console.out(whole() if first else f"\n{_RULE}\n\n{whole()}")
+            self.console.print_result(whole() if first else f"\n{_RULE}\n\n{whole()}")
 
     def _print_recap(self, verdicts: list[Verdict]) -> None:
         """Prints one line for each instance."""
         from quorate.report.text.verdicts import recap
 
-        if not (self.console.quiet or self.formats.fill_stdout):
-            self.console.out(f"\n{_RULE}\n\n{recap(verdicts, self.console.style)}")
+        if not (self.console.quiet or self.formats.uses_stdout):
+            self.console.print_result(f"\n{_RULE}\n\n{recap(verdicts, self.console.style)}")

@@ -37,8 +37,8 @@ if TYPE_CHECKING:
 
 
 @frozen
-class Setup:
-    """The subject of a session: a file, and an instance (None: the first) with overrides. `states` limits `until`.
+class SessionSetup:
+    """The subject of a session: a file, and an instance (None: the first) with overrides. `states` limits `run_until`.
 
     `recorded` is the run to begin with, which may be about another version of the file.
     """
@@ -52,7 +52,7 @@ class Setup:
     watches: tuple[str, ...] = ()
     modules: ModuleChoice = field(default_factory=ModuleChoice)
 
-    def module(self, console: Console) -> ModuleInstance:
+    def load_module(self, console: Console) -> ModuleInstance:
         """The instance of a module: the one that is named, or else that of the recorded run, or else the first."""
         from quorate.check.modules import ModuleInstance
         from quorate.ci.models import chosen_requests
@@ -67,7 +67,7 @@ class Setup:
             console.note(f"the postcondition `{word.text}` is not evaluated here; `quorate check` does that")
         return found
 
-    def selected(self, spec: Spec) -> InstanceDecl:
+    def select_instance(self, spec: Spec) -> InstanceDecl:
         """The instance. If there is a recorded one, it has the same name and sizes, as far as the spec has them."""
         if self.recorded is not None:
             return self.recorded.instance_in(spec, self.instance, self.overrides)
@@ -77,30 +77,30 @@ class Setup:
 class Commands:
     """The commands for one session, which begins with the recorded steps."""
 
-    def __init__(self, console: Console, setup: Setup) -> None:
+    def __init__(self, console: Console, setup: SessionSetup) -> None:
         self.console, self.setup = console, setup
-        self.session = self._opened()
+        self.session = self._open_session()
         with self.session.guarded():
             if setup.recorded is not None:
-                self._repeat(setup.recorded)
+                self._replay_run(setup.recorded)
             for text in setup.watches:
                 self.session.watch(text)
             self._show_watched()
 
-    def _opened(self) -> Walk[Any]:
+    def _open_session(self) -> Walk[Any]:
         """A new session, for the file as it is now."""
         if is_module(self.setup.path):
             from quorate.debugger.module_session import ModuleSession
 
-            return ModuleSession(self.setup.module(self.console))
+            return ModuleSession(self.setup.load_module(self.console))
         loaded = load(self.setup.path, invariants=self.setup.invariants)
         self.console.diagnose(loaded.warnings)
         spec = Watcher(loaded.spec, self.setup.watches).spec
-        decl = self.setup.selected(spec)
+        decl = self.setup.select_instance(spec)
         with shallow(spec):
             return Session(spec, decl)
 
-    def greeting(self) -> str:
+    def greeting_text(self) -> str:
         """The instance, and how to begin."""
         session = self.session
         others = "There are several initial states; `start 2` selects the second.\n" * session.has_other_starts
@@ -124,35 +124,37 @@ class Commands:
                 command.run(self, rest)
             elif line.isdecimal():
                 steps = self.session.steps()
-                self._take(steps[_number(line, 1, len(steps), "enabled step") - 1])
+                self._take_step(steps[_parse_number(line, 1, len(steps), "enabled step") - 1])
             elif line:
                 self._step_or_value(line)
         return word != "quit"
 
     # --- steps --------------------------------------------------------------------------------------
 
-    def steps(self, text: str) -> None:
-        self._list(text, changes=False)
+    def list_steps(self, text: str) -> None:
+        self._list_enabled(text, changes=False)
 
-    def changes(self, text: str) -> None:
-        self._list(text, changes=True)
+    def list_changes(self, text: str) -> None:
+        self._list_enabled(text, changes=True)
 
-    def _list(self, text: str, *, changes: bool) -> None:
+    def _list_enabled(self, text: str, *, changes: bool) -> None:
         wanted = self.session.named(text) if text else self.session.steps()
         rows: list[list[Cell]] = []
         for number, step in enumerate(self.session.steps(), start=1):
             if step in wanted:
                 rows.append([(str(number), "soft"), (step.name, "strong")])
                 if changes:
-                    rows[-1].append((self._effects(self.session.preview(step), 1) or "no change", "plain"))
+                    rows[-1].append((self._effects_text(self.session.preview(step), 1) or "no change", "plain"))
         self._print(table(rows, self.console.style, right=frozenset({0})) if rows else "  no step is enabled")
         disabled = self.session.disabled()
         if disabled.bounds:
-            self._say(f"bounds of the instance disable more steps: {', '.join(map(str, disabled.bounds))}")
+            self._print_indented(f"bounds of the instance disable more steps: {', '.join(map(str, disabled.bounds))}")
         for error in disabled.errors:
-            self._say(f"a step is undefined: {error.message} ({error.span.place})" if error.span else error.message)
+            self._print_indented(
+                f"a step is undefined: {error.message} ({error.span.place})" if error.span else error.message
+            )
 
-    def _effects(self, trace: Trace, n: int) -> str:
+    def _effects_text(self, trace: Trace, n: int) -> str:
         return "; ".join(effects(trace, n, self.console.style))
 
     def _step_or_value(self, line: str) -> None:
@@ -162,7 +164,7 @@ class Commands:
             return
         match self.session.named(line):
             case [step]:
-                self._take(step)
+                self._take_step(step)
             case []:
                 raise refusal(f"`{line}` is not enabled", f"`why {line}` shows the reason")
             case several:
@@ -180,7 +182,7 @@ class Commands:
                 raise
             raise refusal(f"`{word}` is not a command, a step or a value", near) from None
 
-    def _take(self, step: NamedStep[Any]) -> None:
+    def _take_step(self, step: NamedStep[Any]) -> None:
         self.session.take(step)
         self._show_since(self.session.position - 1)
 
@@ -190,64 +192,64 @@ class Commands:
         marked = marks(trace)
         rows: list[list[Cell]] = []
         for n, step in enumerate(trace.steps[position:], start=position + 1):
-            rows.append([(str(n), "soft"), (event(step), "strong"), (self._effects(trace, n), "plain")])
+            rows.append([(str(n), "soft"), (event(step), "strong"), (self._effects_text(trace, n), "plain")])
             if n in marked:
                 rows.append([("", "soft"), (f"  ! {marked[n]}", "warn")])
         if rows:
             self._print(table(rows, self.console.style, right=frozenset({0})))
         self._show_watched()
 
-    def why(self, text: str) -> None:
+    def explain_disabled(self, text: str) -> None:
         found = self.session.why(text)
         for reasons in found:
             if reasons.enabled:
                 names = ", ".join(f"`{name}`" for name in reasons.enabled[:3])
                 more = f" and {len(reasons.enabled) - 3} more" if len(reasons.enabled) > 3 else ""
-                self._say(f"enabled: {names}{more}")
+                self._print_indented(f"enabled: {names}{more}")
             for obstacle in reasons.obstacles:
                 self._print("\n".join(obstacle_lines(obstacle, self.console.style)))
         if not found:
-            self._say("every action has an enabled step")
+            self._print_indented("every action has an enabled step")
 
     # --- the run ------------------------------------------------------------------------------------
 
-    def path(self, _: str) -> None:
+    def show_path(self, _: str) -> None:
         self._print(render_trace(self.session.watched_trace, self.console.style))
 
-    def back(self, text: str) -> None:
+    def go_back(self, text: str) -> None:
         position = self.session.position
-        self._go_to(position - _number(text or "1", 1, position, "step to take back"))
+        self._go_to(position - _parse_number(text or "1", 1, position, "step to take back"))
 
     def jump(self, text: str) -> None:
-        self._go_to(_number(text, 0, self.session.length, "state of the run"))
+        self._go_to(_parse_number(text, 0, self.session.length, "state of the run"))
 
-    def start(self, text: str) -> None:
+    def go_to_start(self, text: str) -> None:
         if text:
-            self.session.restart(_number(text, 1, None, "initial state"))
+            self.session.restart(_parse_number(text, 1, None, "initial state"))
         self._go_to(0)
 
     def _go_to(self, position: int) -> None:
         self.session.go_to(position)
-        self._say(f"state {position} of {self.session.length}")
+        self._print_indented(f"state {position} of {self.session.length}")
         self._show_watched()
 
-    def until(self, text: str) -> None:
+    def run_until(self, text: str) -> None:
         position = self.session.position
         with SearchProgress(self.console, "until") as progress:
             answer = self.session.until(text, self.setup.states, progress)
         if self.session.position > position:
             self._show_since(position)
         elif answer.end is End.INTERRUPTED:
-            raise KeyboardInterrupt(_not_found(answer))
+            raise KeyboardInterrupt(_not_found_message(answer))
         else:
-            self._say(_not_found(answer))
+            self._print_indented(_not_found_message(answer))
 
     def reload(self, _: str) -> None:
         old = self.session
         run, watched = run_from_trace(old.trace), old.watched
-        self.session = self._opened()
+        self.session = self._open_session()
         old.close()
-        self._repeat(run)
+        self._replay_run(run)
         for text in watched:
             try:
                 self.session.watch(text)
@@ -255,15 +257,17 @@ class Commands:
                 self.console.diagnose(error.diagnostics)
         self._show_watched()
 
-    def _repeat(self, run: SavedRun) -> None:
+    def _replay_run(self, run: SavedRun) -> None:
         """Repeat the steps of a run, and print where that ends."""
         run = self.session.adapted(run)
         done, steps = self.session.repeat(run), len(run.steps)
         if done == steps:
-            self._say(f"state {done}: all steps were repeated")
+            self._print_indented(f"state {done}: all steps were repeated")
         else:
             name = run.steps[done]
-            self._say(f"state {done}: the next step, `{name}`, is not enabled; `why {name}` shows the reason")
+            self._print_indented(
+                f"state {done}: the next step, `{name}`, is not enabled; `why {name}` shows the reason"
+            )
 
     def save(self, text: str) -> None:
         save_document(trace_to_json(self.session.watched_trace), text, self.console)
@@ -278,7 +282,7 @@ class Commands:
                 continue  # the text says it all
             self._print("\n".join(witnesses(clause, self.console.style, 4)))
 
-    def state(self, _: str) -> None:
+    def show_state(self, _: str) -> None:
         trace = self.session.trace
         self._print("\n".join(state_lines(trace, len(trace.steps), self.console.style, View(full=True))))
 
@@ -288,7 +292,7 @@ class Commands:
         self._show_watched()
 
     def unwatch(self, text: str) -> None:
-        self.session.unwatch(_number(text, 1, len(self.session.watched), "watched expression"))
+        self.session.unwatch(_parse_number(text, 1, len(self.session.watched), "watched expression"))
 
     def _show_watched(self) -> None:
         for number, text in enumerate(self.session.watched, start=1):
@@ -296,17 +300,17 @@ class Commands:
                 shown = brief(self.session.value(text)[0])
             except SpecError as error:
                 shown = f"undefined ({error})"
-            self._say(f"watch {number}: {text.strip()} = {shown}")
+            self._print_indented(f"watch {number}: {text.strip()} = {shown}")
 
-    def check(self, _: str) -> None:
+    def check_properties(self, _: str) -> None:
         results = self.session.properties()
         for result in results:
             if result.status is not Status.HOLDS:
-                self._print("\n".join(self._result(result)))
+                self._print("\n".join(self._result_lines(result)))
         held = sum(result.status is Status.HOLDS for result in results)
-        self._say(f"{held} of {len(results)} properties hold in this state")
+        self._print_indented(f"{held} of {len(results)} properties hold in this state")
 
-    def _result(self, result: PropertyResult) -> Iterator[str]:
+    def _result_lines(self, result: PropertyResult) -> Iterator[str]:
         if result.kind == "deadlock" and result.status is Status.VIOLATED:
             yield f"  Deadlock: {why_deadlock(result)}"
             return
@@ -331,12 +335,12 @@ class Commands:
     def quit(self, _: str) -> None:
         """Do nothing: `run` ends the session."""
 
-    def _say(self, text: str) -> None:
+    def _print_indented(self, text: str) -> None:
         self._print("\n".join(self.console.style.indented(printable(text), 2)))
 
     def _print(self, text: str) -> None:
         if text:
-            self.console.out(text)
+            self.console.print_result(text)
 
 
 @frozen
@@ -349,21 +353,23 @@ class _Command:
 
 
 COMMANDS = {
-    "steps": _Command("[STEP]", "list the enabled steps, or those that STEP fits", Commands.steps),
-    "changes": _Command("[STEP]", "the same, with the changes that each step makes", Commands.changes),
+    "steps": _Command("[STEP]", "list the enabled steps, or those that STEP fits", Commands.list_steps),
+    "changes": _Command("[STEP]", "the same, with the changes that each step makes", Commands.list_changes),
     "why": _Command(
-        "[STEP]", "show the `require` line that disables a step; default: all disabled actions", Commands.why
+        "[STEP]",
+        "show the `require` line that disables a step; default: all disabled actions",
+        Commands.explain_disabled,
     ),
-    "back": _Command("[N]", "go back N steps; default: 1", Commands.back),
+    "back": _Command("[N]", "go back N steps; default: 1", Commands.go_back),
     "jump": _Command("N", "go to state N of the run, also forwards", Commands.jump),
-    "start": _Command("[N]", "go to the start, or begin a new run in initial state N", Commands.start),
-    "path": _Command("", "show the steps up to the current state", Commands.path),
-    "until": _Command("EXPR", "search for the nearest state in which EXPR is true, and go there", Commands.until),
+    "start": _Command("[N]", "go to the start, or begin a new run in initial state N", Commands.go_to_start),
+    "path": _Command("", "show the steps up to the current state", Commands.show_path),
+    "until": _Command("EXPR", "search for the nearest state in which EXPR is true, and go there", Commands.run_until),
     "eval": _Command("EXPR", "show the value of EXPR, also if it looks like a command or a step", Commands.value),
     "watch": _Command("[EXPR]", "show the value of EXPR after each step", Commands.watch),
     "unwatch": _Command("N", "stop showing watched expression N", Commands.unwatch),
-    "state": _Command("", "show all variables", Commands.state),
-    "check": _Command("", "show the properties that are false in the current state", Commands.check),
+    "state": _Command("", "show all variables", Commands.show_state),
+    "check": _Command("", "show the properties that are false in the current state", Commands.check_properties),
     "reload": _Command("", "read the file again, and repeat the steps", Commands.reload),
     "save": _Command("FILE", "save the run up to here, for `quorate show FILE --html PAGE`", Commands.save),
     "help": _Command("", "show this list", Commands.help),
@@ -371,7 +377,7 @@ COMMANDS = {
 }
 
 
-def _number(text: str, low: int, high: int | None, what: str) -> int:
+def _parse_number(text: str, low: int, high: int | None, what: str) -> int:
     """A number from `low` to `high` that a user typed."""
     number = int(text) if text.isascii() and text.isdecimal() and len(text) < 10 else None
     if number is None or number < low or (high is not None and number > high):
@@ -380,8 +386,8 @@ def _number(text: str, low: int, high: int | None, what: str) -> int:
     return number
 
 
-def _not_found(answer: Answer) -> str:
-    """Why `until` did not go to another state."""
+def _not_found_message(answer: Answer) -> str:
+    """Why `run_until` did not go to another state."""
     subjects = {found.subject for found in answer.found}
     if 0 in subjects:
         return "the condition is already true in the current state"

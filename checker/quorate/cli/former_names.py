@@ -9,7 +9,7 @@ from typing import Any
 import click
 
 
-class Renamed(click.Option):
+class RenamedOption(click.Option):
     """An option that also accepts its `former` names. Help, completion and errors show only the present ones."""
 
     def __init__(self, names: Sequence[str], former: Sequence[str], **settings: Any) -> None:
@@ -23,6 +23,6 @@ class Renamed(click.Option):
         click.Option.add_to_parser(alias, parser, ctx)
 
 
-def hide(command: click.Command, name: str) -> None:
+def hide_option(command: click.Command, name: str) -> None:
     """Removes a shared option from the help of one command, which still accepts it."""
     next(each for each in command.params if isinstance(each, click.Option) and name in each.opts).hidden = True

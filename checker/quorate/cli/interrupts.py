@@ -11,10 +11,10 @@ from math import inf
 from quorate.support.lost_interrupts import repeat_lost_interrupts
 
 _SWITCH_INTERVAL = 1e-5  # seconds
-_REPEAT = 1.0  # seconds
+_REPEAT_SECONDS = 1.0  # seconds
 
 
-def debounced(handle: Callable[[], None]) -> Callable[[int, object], None]:
+def debounce_sigterm(handle: Callable[[], None]) -> Callable[[int, object], None]:
     """A signal handler that ignores a quick repeat of SIGTERM, which would discard the partial results.
 
     `timeout` sends the signal twice: to the command, and then to its process group.
@@ -24,7 +24,7 @@ def debounced(handle: Callable[[], None]) -> Callable[[int, object], None]:
     def handler(number: int, _: object) -> None:
         nonlocal last
         if number == signal.SIGTERM:
-            if time.monotonic() - last < _REPEAT:
+            if time.monotonic() - last < _REPEAT_SECONDS:
                 return
             last = time.monotonic()
         handle()
@@ -38,7 +38,7 @@ class Interrupts:
     def __init__(self) -> None:
         self.is_allowed = self.is_waiting = False
         repeat_lost_interrupts()
-        signal.signal(signal.SIGTERM, debounced(self._handle))
+        signal.signal(signal.SIGTERM, debounce_sigterm(self._handle))
         if signal.getsignal(signal.SIGINT) is signal.default_int_handler:  # shells disable it for background jobs
             signal.signal(signal.SIGINT, self._handle)
 

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from quorate.cli.errors import usage
+from quorate.cli.errors import usage_error
 from quorate.cli.output.console import Console
 from quorate.cli.output.progress import ProgressLine, SearchProgress
 from quorate.report.results import Result, invalid
@@ -27,14 +27,14 @@ if TYPE_CHECKING:
 class LoadedSpecs:
     """The specs of files that could be loaded, and the errors of the others, in the order of the command line.
 
-    `modules` has the instances of modules of TLA+ or else `proofs` has them, and `of_settings` has the warnings about
-    their settings, and about modules without a configuration.
+    `modules` has the instances of modules of TLA+ or else `proofs` has them, and `settings_warnings` has the warnings
+    about their settings, and about modules without a configuration.
     """
 
     loaded: tuple[tuple[str, Loaded], ...]
     refused: tuple[tuple[str, tuple[Diagnostic, ...]], ...]
     modules: tuple[ModuleInstance, ...] = ()
-    of_settings: tuple[Diagnostic, ...] = ()
+    settings_warnings: tuple[Diagnostic, ...] = ()
     proofs: tuple[ModuleProof, ...] = ()
 
     @property
@@ -50,7 +50,7 @@ class LoadedSpecs:
     def warnings(self) -> tuple[Diagnostic, ...]:
         """The search of a module can add some."""
         own = (*(each.warnings for each in self.modules), *(each.warnings for each in self.proofs))
-        of_modules = {w.order: w for each in (self.of_settings, *own) for w in each}
+        of_modules = {w.order: w for each in (self.settings_warnings, *own) for w in each}
         return *(w for _, loaded in self.loaded for w in loaded.warnings), *of_modules.values()
 
     def watchers(self, texts: Sequence[str]) -> dict[str, Watcher]:
@@ -62,7 +62,7 @@ class LoadedSpecs:
         return {path: Watcher(loaded.spec, texts) for path, loaded in self.loaded}
 
 
-def distinct(paths: Iterable[str]) -> list[str]:
+def distinct_paths(paths: Iterable[str]) -> list[str]:
     """The first name of each file: `./a.spec` is `a.spec`."""
     unique: dict[str, str] = {}
     for path in paths:
@@ -70,11 +70,11 @@ def distinct(paths: Iterable[str]) -> list[str]:
     return [*unique.values()]
 
 
-def read(paths: Iterable[str], invariants: Sequence[str] = ()) -> LoadedSpecs:
+def read_specs(paths: Iterable[str], invariants: Sequence[str] = ()) -> LoadedSpecs:
     """Loads each file, ignoring repeated names. For `invariants`, see `load`."""
     loaded: list[tuple[str, Loaded]] = []
     refused: list[tuple[str, tuple[Diagnostic, ...]]] = []
-    for path in distinct(paths):
+    for path in distinct_paths(paths):
         from quorate.language.load import load
 
         try:
@@ -98,9 +98,9 @@ def read_with_modules(
 
     Unless it `needs_config`, a module without a configuration is only read, and has no instance.
     """
-    of_modules = [each for each in distinct(paths) if is_module(each) and takes_modules]
+    of_modules = [each for each in distinct_paths(paths) if is_module(each) and takes_modules]
     require_module(choice, paths)
-    found = read((each for each in distinct(paths) if each not in of_modules), choice.invariants)
+    found = read_specs((each for each in distinct_paths(paths) if each not in of_modules), choice.invariants)
     modules: list[ModuleInstance] = []
     proofs: list[ModuleProof] = []
     refused, warnings = [*found.refused], list[Diagnostic]()
@@ -130,10 +130,10 @@ def _load_proofs(requests: Sequence[Request], watches: Sequence[str], line: Prog
     from quorate.check.module_proofs import ModuleProof
 
     def tick() -> None:
-        if line.due(elapsed := line.clock.seconds):
+        if line.is_due(elapsed := line.clock.seconds):
             line.show(f"translating the module, {seconds(elapsed)}", elapsed)
 
-    with line.promptly(), ResourceGuard(tick=tick):
+    with line.start_early(), ResourceGuard(tick=tick):
         return [ModuleProof(each, watches) for each in requests]
 
 
@@ -141,14 +141,16 @@ def require_module(choice: ModuleChoice, paths: Iterable[str]) -> None:
     """Raises SpecError (Q0713) if there are options for modules, and no module."""
     hint = "delete the option, or name a `.tla` file"
     if choice.lemmas and not any(map(is_module, paths)):
-        raise usage("Q0713", "`--lemma` is for modules of TLA+", "declare a `lemma` in the spec, or use `--invariant`")
+        raise usage_error(
+            "Q0713", "`--lemma` is for modules of TLA+", "declare a `lemma` in the spec, or use `--invariant`"
+        )
     if choice.retranslate and not any(map(is_module, paths)):
-        raise usage("Q0713", "`--retranslate` is for modules of TLA+", hint)
+        raise usage_error("Q0713", "`--retranslate` is for modules of TLA+", hint)
     if (choice.configs or choice.libraries or choice.without) and not any(map(is_module, paths)):
-        raise usage("Q0713", "`--config`, `--library` and `--without` are for modules of TLA+", hint)
+        raise usage_error("Q0713", "`--config`, `--library` and `--without` are for modules of TLA+", hint)
 
 
 def refuse_for_modules(paths: Sequence[str], options: Mapping[str, object], hint: str) -> None:
     """Raises SpecError (Q0713) if a file is a module, and one of these options has a value."""
     for name in (name for name, value in options.items() if value and any(map(is_module, paths))):
-        raise usage("Q0713", f"`{name}` needs a spec, and not a module of TLA+", hint)
+        raise usage_error("Q0713", f"`{name}` needs a spec, and not a module of TLA+", hint)

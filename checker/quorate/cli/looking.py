@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 
 @dataclass
-class Looks:
+class SearchesBeyond:
     """A short look beyond each instance that holds, or else a search for the `seconds` of `--grow`."""
 
     run: Exploration
@@ -38,7 +38,7 @@ class Looks:
             search.meter = self._meters.setdefault(file, search.meter)
         return replace(options, is_refuted=search.is_refuted)
 
-    def take(self, results: Sequence[Result]) -> list[Result]:
+    def run_searches(self, results: Sequence[Result]) -> list[Result]:
         """Search, print what is found, and return the new results. An interrupt keeps the verdicts."""
         searched = list(results)
         for number, result in enumerate(results):

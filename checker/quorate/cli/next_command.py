@@ -12,7 +12,7 @@ import click
 
 from quorate.cli import command_line
 from quorate.cli.app import VERBS
-from quorate.cli.exit_codes import Exit, of_outcome, worst
+from quorate.cli.exit_codes import Exit, exit_code_for, worst_exit_code
 from quorate.cli.output.console import Console
 from quorate.cli.output.report_files import Formats, report_of
 from quorate.cli.skipping import advice_to_skip
@@ -26,7 +26,7 @@ _WITHOUT_ADVICE = (Exit.OK, Exit.INTERRUPTED, Exit.INTERNAL)
 _PROVABLE = ("invariant", "lemma", "step", "liveness")
 
 
-class Next(NamedTuple):
+class NextCommand(NamedTuple):
     """A command line after `quorate`, and what it is for."""
 
     purpose: str
@@ -36,33 +36,38 @@ class Next(NamedTuple):
         return f"\nTo {self.purpose}: quorate {shlex.join(self.words)}"
 
 
-def conclude(console: Console, formats: Formats, results: Sequence[Result], warnings: Sequence[Diagnostic]) -> Exit:
+def report_and_recommend(
+    console: Console, formats: Formats, results: Sequence[Result], warnings: Sequence[Diagnostic]
+) -> Exit:
     """Writes the reports, recommends a command, and returns the exit code of the results."""
-    code = worst(of_outcome(result.outcome) for result in results)
+    code = worst_exit_code(exit_code_for(result.outcome) for result in results)
     formats.write(console, report_of(results, warnings, code))
     recommend(console, formats, results)
     return code
 
 
 def recommend(
-    console: Console, formats: Formats, results: Sequence[Result], by_file: Mapping[str, Next | None] | None = None
+    console: Console,
+    formats: Formats,
+    results: Sequence[Result],
+    by_file: Mapping[str, NextCommand | None] | None = None,
 ) -> None:
     """Prints the command for the first result that determines the exit code, unless a program reads the output.
 
     The advice in `by_file` takes precedence.
     """
     results = [each for each in results if each.outcome is not Outcome.SKIPPED]
-    code, context = worst(of_outcome(each.outcome) for each in results), click.get_current_context()
-    result = next((each for each in results if of_outcome(each.outcome) is code), None)
-    if formats.fill_stdout or code is Exit.OK:
+    code, context = worst_exit_code(exit_code_for(each.outcome) for each in results), click.get_current_context()
+    result = next((each for each in results if exit_code_for(each.outcome) is code), None)
+    if formats.uses_stdout or code is Exit.OK:
         return
     if result is None:
         recommend_manual(console, code)
         return
     can_resume = context.params.get("disk") and result.outcome is Outcome.BUDGET  # it has its own advice
-    if result.verdict is not None and context.info_name == "check" and (skip := _how_to_skip(result.verdict)):
+    if result.verdict is not None and context.info_name == "check" and (skip := _skip_advice(result.verdict)):
         console.note(f"  {skip}")
-    if result.verdict is not None and _lacks_coverage(result.verdict, context):
+    if result.verdict is not None and _would_coverage_help(result.verdict, context):
         console.note("  `--coverage` shows which variables make the states grow")
     if result.verdict is not None and _may_fill_network(result.verdict, result.file):
         limit = "`messages <= 3` in the instance" if context.info_name == "ci" else "`--set messages=3`"
@@ -71,16 +76,16 @@ def recommend(
         words = ["quorate", "prove", result.file]
         console.note(f"  only a lemma is violated so far; look for a run that breaks a guarantee: {shlex.join(words)}")
     if result.verdict is not None and _may_be_proved(result.verdict, context) and _is_spec(result.file):
-        words = ["quorate", "prove", result.file, *_expressions(context)]
+        words = ["quorate", "prove", result.file, *_given_expression_options(context)]
         if proof := _useful_proof(result.verdict, result.file):
             console.note(f"  {proof} covers every size, and does not visit the states: {shlex.join(words)}")
     if by_file and (advice := by_file.get(result.file)):
         console.note(str(advice))
     elif code not in _WITHOUT_ADVICE and not can_resume:
-        console.note(str(_after(result, context) or _manual(context)))
+        console.note(str(_advice_for_result(result, context) or _manual_command(context)))
 
 
-def _how_to_skip(verdict: Verdict) -> str:
+def _skip_advice(verdict: Verdict) -> str:
     """The advice for a check that was cut short when only deadlocks or liveness were open, or else an empty text."""
     open_ = [p for p in verdict.properties if p.status is Status.UNKNOWN]
     return (
@@ -88,7 +93,7 @@ def _how_to_skip(verdict: Verdict) -> str:
     )
 
 
-def _lacks_coverage(verdict: Verdict, context: click.Context) -> bool:
+def _would_coverage_help(verdict: Verdict, context: click.Context) -> bool:
     """Whether a check was cut short, and the same command with `--coverage` would measure its states."""
     given = context.params
     is_large = verdict.cut and verdict.census.states and not verdict.failures
@@ -104,7 +109,7 @@ def _lacks_coverage(verdict: Verdict, context: click.Context) -> bool:
 def _may_fill_network(verdict: Verdict, file: str) -> bool:
     """Whether a search has reached its limit in an instance with any number of messages in transit.
 
-    It may have no states: each time that a queue is full, the search is compiled again with more room.
+    It may have no states: each time that a queue is full, the search is compiled again with more capacity.
     """
     is_cut = verdict.cut in ("time", "memory") and not verdict.failures
     if is_cut and verdict.engine not in ("hunt", "reduced", "prover") and "messages" not in dict(verdict.sizes):
@@ -150,37 +155,37 @@ def _useful_proof(verdict: Verdict, file: str) -> str:
 def recommend_manual(console: Console, code: Exit) -> None:
     """Prints the command for the page that explains the results of this command."""
     if code not in _WITHOUT_ADVICE:
-        console.note(str(_manual(click.get_current_context())))
+        console.note(str(_manual_command(click.get_current_context())))
 
 
 def recommend_page(console: Console, errors: Sequence[Diagnostic]) -> None:
     """Prints the command that explains the first error, if there is one."""
     if errors:
-        console.note(str(_page(errors[0])))
+        console.note(str(_explain_error_command(errors[0])))
 
 
 def recommend_after_errors(errors: Sequence[Diagnostic], arguments: Sequence[str]) -> None:
     """Like `recommend_page`, for errors that have ended a command, unless the last hint already says what to type."""
     if errors and not any(words in (errors[-1].hint or "") for words in ("`quorate ", "did you mean")):
-        recommend_page(_console(arguments), errors)
+        recommend_page(_console_for(arguments), errors)
 
 
 def recommend_after_limit(error: Diagnostic, arguments: Sequence[str]) -> None:
     """Prints the command to try if a limit has ended a command before its first result."""
-    _console(arguments).note(str(_with_default_limits(arguments) or _page(error)))
+    _console_for(arguments).note(str(_with_default_limits(arguments) or _explain_error_command(error)))
 
 
-def _console(arguments: Sequence[str]) -> Console:
+def _console_for(arguments: Sequence[str]) -> Console:
     return Console(quiet=not {"-q", "--quiet"}.isdisjoint(arguments))
 
 
-def _with_default_limits(arguments: Sequence[str]) -> Next | None:
-    words = command_line.changed(arguments, without=("--time-limit", "--memory"))
-    return None if words == list(arguments) else Next("try with the default limits", words)
+def _with_default_limits(arguments: Sequence[str]) -> NextCommand | None:
+    words = command_line.edit_arguments(arguments, without=("--time-limit", "--memory"))
+    return None if words == list(arguments) else NextCommand("try with the default limits", words)
 
 
-def _page(error: Diagnostic) -> Next:
-    return Next("understand the error", ["explain", error.code])
+def _explain_error_command(error: Diagnostic) -> NextCommand:
+    return NextCommand("understand the error", ["explain", error.code])
 
 
 def expression_options(invariants: Sequence[str], watches: Sequence[str]) -> list[str]:
@@ -189,28 +194,28 @@ def expression_options(invariants: Sequence[str], watches: Sequence[str]) -> lis
     return [word for pair in pairs for word in pair]
 
 
-def _expressions(context: click.Context) -> list[str]:
+def _given_expression_options(context: click.Context) -> list[str]:
     return expression_options(context.params.get("invariants", ()), context.params.get("watches", ()))
 
 
-def _manual(context: click.Context) -> Next:
-    return Next("understand this result", ["explain", VERBS[str(context.info_name)].page])
+def _manual_command(context: click.Context) -> NextCommand:
+    return NextCommand("understand this result", ["explain", VERBS[str(context.info_name)].page])
 
 
-def _after(result: Result, context: click.Context) -> Next | None:
+def _advice_for_result(result: Result, context: click.Context) -> NextCommand | None:
     from quorate.report.text.verdicts import is_proof
 
     verdict = result.verdict
     if result.outcome is Outcome.INVALID and result.diagnostics:
-        return _page(result.diagnostics[0])
+        return _explain_error_command(result.diagnostics[0])
     if result.outcome is Outcome.NOTHING:
-        return Next("add a property", ["explain", "language/properties"])
+        return NextCommand("add a property", ["explain", "language/properties"])
     if result.outcome is Outcome.BUDGET and (verdict is None or is_proof(verdict)):
-        return _with_default_limits(command_line.given()) or _after_verdict(result, context)
-    return _after_verdict(result, context)
+        return _with_default_limits(command_line.current_arguments()) or _advice_for_verdict(result, context)
+    return _advice_for_verdict(result, context)
 
 
-def _after_verdict(result: Result, context: click.Context) -> Next | None:
+def _advice_for_verdict(result: Result, context: click.Context) -> NextCommand | None:
     from quorate.interpret.instance import DEFAULT_NAME
     from quorate.report.text.verdicts import is_proof
 
@@ -218,44 +223,51 @@ def _after_verdict(result: Result, context: click.Context) -> Next | None:
     if verdict is None or result.outcome is Outcome.WEAK or not Path(result.file).is_file():
         return None
     if is_proof(verdict):
-        return _after_proof(verdict, result.file, context)
+        return _advice_for_proof(verdict, result.file, context)
     sizes = [word for pair in context.params.get("overrides", {}).items() for word in ("--set", "=".join(pair))]
     instance = [result.file, *(["-i", verdict.instance] if verdict.instance != DEFAULT_NAME else []), *sizes]
-    instance += _expressions(context)
+    instance += _given_expression_options(context)
     if is_module(result.file):
-        instance = _of_module(result.file, verdict, context)
+        instance = _module_arguments(result.file, verdict, context)
         if verdict.cut and verdict.engine == "hunt":
-            return Next("explore all states", ["check", *instance])
+            return NextCommand("explore all states", ["check", *instance])
     if result.outcome is Outcome.VIOLATED:
-        return _as_page(verdict, context) or Next("take steps by hand", ["explore", *instance])
+        return _html_rerun_command(verdict, context) or NextCommand("take steps by hand", ["explore", *instance])
     if verdict.cut and verdict.engine == "hunt":
         if proof := _useful_proof(verdict, result.file):
-            return Next(f"try {proof} for every size", ["prove", result.file, *_expressions(context)])
-        return Next("explore all states", ["check", *instance])
+            return NextCommand(
+                f"try {proof} for every size", ["prove", result.file, *_given_expression_options(context)]
+            )
+        return NextCommand("explore all states", ["check", *instance])
     if verdict.cut:
-        return Next("look for deeper violations", ["hunt", *instance])
+        return NextCommand("look for deeper violations", ["hunt", *instance])
     if verdict.steered or verdict.depth_bound is not None or verdict.seed is not None:
-        return Next("explore all states", ["check", *instance])
+        return NextCommand("explore all states", ["check", *instance])
     return None
 
 
-def _of_module(file: str, verdict: Verdict, context: click.Context) -> list[str]:
+def _module_arguments(file: str, verdict: Verdict, context: click.Context) -> list[str]:
     given = context.params
     pairs = [("--config", each) for each in given.get("configs", ())]
     pairs += [("-i", verdict.instance)] * (len(pairs) != 1 and (verdict.instance != INSTANCE_OF_MODULES or bool(pairs)))
     pairs += (("--library", each) for each in given.get("libraries", ()))
     pairs += (("--without", each) for each in given.get("without", ()))
     pairs += (("--set", "=".join(each)) for each in given.get("overrides", {}).items())
-    return [file, *(word for pair in pairs for word in pair), *_retranslate(context), *_expressions(context)]
+    return [
+        file,
+        *(word for pair in pairs for word in pair),
+        *_retranslate_flag(context),
+        *_given_expression_options(context),
+    ]
 
 
-def _retranslate(context: click.Context) -> list[str]:
+def _retranslate_flag(context: click.Context) -> list[str]:
     return ["--retranslate"] if context.params.get("retranslate") else []
 
 
-def _after_proof(verdict: Verdict, file: str, context: click.Context) -> Next | None:
+def _advice_for_proof(verdict: Verdict, file: str, context: click.Context) -> NextCommand | None:
     has_searched = context.info_name == "infer" or context.params.get("repair")
-    infer = ["infer", file, *_retranslate(context), *expression_options(context.params.get("invariants", ()), ())]
+    infer = ["infer", file, *_retranslate_flag(context), *expression_options(context.params.get("invariants", ()), ())]
     options = {"configs": "--config", "libraries": "--library", "without": "--without", "lemmas": "--lemma"}
     infer += (
         word for name, option in options.items() for each in context.params.get(name, ()) for word in (option, each)
@@ -267,44 +279,48 @@ def _after_proof(verdict: Verdict, file: str, context: click.Context) -> Next | 
         with suppress(SpecError):
             saved = None if context.info_name == "ci" else find_saved_proof(Request(file))
             if saved and Path(saved.path) != Path(file):
-                return Next("use the saved assumptions and lemmas", ["prove", saved.path])
+                return NextCommand("use the saved assumptions and lemmas", ["prove", saved.path])
     if verdict.unconfigured and not has_searched:
-        return Next("look for a proof with constants like the configured ones", infer)
+        return NextCommand("look for a proof with constants like the configured ones", infer)
     if any(p.kind != "lemma" for p in verdict.violations):
-        return _as_page(verdict, context)
+        return _html_rerun_command(verdict, context)
     if any(o.kind == "refused" for o in verdict.obligations):
-        return Next("replace the unsupported construct", ["explain", "Q0902"])
+        return NextCommand("replace the unsupported construct", ["explain", "Q0902"])
     if context.params.get("recheck") and not any(o.failure or o.diagnosis for o in verdict.obligations):
         return None  # no lemma or ranking helps the second solver
     unproved = [p for p in verdict.properties if p.status is not Status.HOLDS]
     if unproved and all(p.vacuous for p in unproved):
-        return Next("find out why a proof may be vacuous", ["explain", "trust"])
+        return NextCommand("find out why a proof may be vacuous", ["explain", "trust"])
     if names := verdict.unprovable:
-        return None if context.info_name == "ci" else Next(f"check {', '.join(names)} in an instance", ["check", file])
+        return (
+            None
+            if context.info_name == "ci"
+            else NextCommand(f"check {', '.join(names)} in an instance", ["check", file])
+        )
     liveness = {p.name for p in unproved if p.kind == "liveness"}
     is_safe = all(o.status is Status.HOLDS or o.property in liveness for o in verdict.obligations)
     if is_safe and {p.kind for p in unproved} == {"liveness"} and any(p.code != UNSUPPORTED for p in unproved):
         has_looked = bool(has_searched or context.params.get("suggest"))
         if not has_looked and any(o.status is not Status.HOLDS for o in verdict.obligations):  # those of a ranking
             write = [] if context.params.get("invariants") else ["--write"]
-            return Next("look for missing lemmas or another ranking", [*infer, *write])
-        return for_ranking(infer, has_looked=has_looked)
+            return NextCommand("look for missing lemmas or another ranking", [*infer, *write])
+        return ranking_advice(infer, has_looked=has_looked)
     if not has_searched and any((o.failure or o.diagnosis) and not is_about_start(o) for o in verdict.obligations):
-        return Next("find the missing lemmas", infer)
+        return NextCommand("find the missing lemmas", infer)
     return None
 
 
-def for_ranking(infer: Sequence[str], *, has_looked: bool) -> Next:
+def ranking_advice(infer: Sequence[str], *, has_looked: bool) -> NextCommand:
     """The advice if only liveness is not proved: the command `infer`, unless this one `has_looked` for a ranking."""
     if has_looked:
-        return Next("write a ranking", ["explain", "language/liveness"])
-    return Next("look for a ranking", infer)
+        return NextCommand("write a ranking", ["explain", "language/liveness"])
+    return NextCommand("look for a ranking", infer)
 
 
-def _as_page(verdict: Verdict, context: click.Context) -> Next | None:
+def _html_rerun_command(verdict: Verdict, context: click.Context) -> NextCommand | None:
     """The same command with `--html`, if there is a run that it can find again."""
     given = context.params
     if given.get("html") or given.get("disk") or not any(p.trace for p in verdict.failures):
         return None
     seed = ["--seed", str(verdict.seed)] if verdict.seed is not None and given.get("seed", 0) is None else []
-    return Next("step through the run", command_line.adding(*seed, "--html", "run.html"))
+    return NextCommand("step through the run", command_line.arguments_with(*seed, "--html", "run.html"))

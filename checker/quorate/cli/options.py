@@ -11,11 +11,11 @@ from typing import Any, TypeVar
 
 import click
 
-from quorate.cli.errors import usage
+from quorate.cli.errors import usage_error
 from quorate.cli.exit_codes import Exit
-from quorate.cli.former_names import Renamed
+from quorate.cli.former_names import RenamedOption
 from quorate.cli.output.console import Console
-from quorate.cli.output.report_files import JsonCommand, format_options, together
+from quorate.cli.output.report_files import JsonCommand, combine_options, format_options
 from quorate.source import has_spec_suffix
 from quorate.support.units import bytes_of, seconds_of
 
@@ -23,24 +23,24 @@ _N = TypeVar("_N", int, float)
 _F = TypeVar("_F", bound=Callable[..., Any])
 
 
-def memory(_: click.Context, __: click.Parameter, value: str | None) -> int | None:
+def parse_memory(_: click.Context, __: click.Parameter, value: str | None) -> int | None:
     """Parses a number of bytes, see `bytes_of`."""
-    return _with_unit(bytes_of, value)
+    return _parse_with_unit(bytes_of, value)
 
 
-def duration(_: click.Context, __: click.Parameter, value: str | None) -> float | None:
+def parse_duration(_: click.Context, __: click.Parameter, value: str | None) -> float | None:
     """Parses a number of seconds, see `seconds_of`."""
-    return _with_unit(seconds_of, value)
+    return _parse_with_unit(seconds_of, value)
 
 
-def _with_unit(read: Callable[[str], _N], value: str | None) -> _N | None:
+def _parse_with_unit(read: Callable[[str], _N], value: str | None) -> _N | None:
     try:
         return None if value is None else read(value)
     except ValueError as error:
         raise click.BadParameter(str(error)) from None
 
 
-def _jobs(_: click.Context, __: click.Parameter, value: str) -> int | None:
+def _parse_jobs(_: click.Context, __: click.Parameter, value: str) -> int | None:
     if value == "auto":
         return None
     if not (value.isascii() and value.isdigit() and 1 <= int(value[:6]) <= 1024):
@@ -48,7 +48,7 @@ def _jobs(_: click.Context, __: click.Parameter, value: str) -> int | None:
     return int(value)
 
 
-def settings(_: click.Context, __: click.Parameter, value: tuple[str, ...]) -> dict[str, str]:
+def parse_overrides(_: click.Context, __: click.Parameter, value: tuple[str, ...]) -> dict[str, str]:
     """Parses `NAME=VALUE` pairs. The last one for a name takes precedence."""
     pairs = {}
     for text in value:
@@ -61,12 +61,14 @@ def settings(_: click.Context, __: click.Parameter, value: tuple[str, ...]) -> d
 
 def set_option(text: str) -> Callable[[_F], _F]:
     """The option `--set`, which is passed as `overrides`, with its help text."""
-    return click.option("--set", "overrides", multiple=True, callback=settings, metavar="NAME=VALUE", help=text)
+    return click.option("--set", "overrides", multiple=True, callback=parse_overrides, metavar="NAME=VALUE", help=text)
 
 
 def time_limit_option(text: str, name: str = "timeout", former: Sequence[str] = ("--timeout",)) -> Callable[[_F], _F]:
     """The option `--time-limit`, which is passed as `name`, with its help text."""
-    return click.option("--time-limit", name, cls=Renamed, former=former, callback=duration, metavar="TIME", help=text)
+    return click.option(
+        "--time-limit", name, cls=RenamedOption, former=former, callback=parse_duration, metavar="TIME", help=text
+    )
 
 
 def max_states_option(text: str, default: int | None = None) -> Callable[[_F], _F]:
@@ -74,7 +76,7 @@ def max_states_option(text: str, default: int | None = None) -> Callable[[_F], _
     return click.option(
         "--max-states",
         "states",
-        cls=Renamed,
+        cls=RenamedOption,
         former=["--states"],
         type=click.IntRange(1),
         default=default,
@@ -88,7 +90,7 @@ def jobs_option(name: str = "jobs", former: Sequence[str] = ()) -> Callable[[_F]
     """The option `--jobs`, which is passed as `name`. None means all cores."""
     text = "Number of cores to use; default: all."
     return click.option(
-        "--jobs", name, cls=Renamed, former=former, callback=_jobs, default="auto", metavar="N", help=text
+        "--jobs", name, cls=RenamedOption, former=former, callback=_parse_jobs, default="auto", metavar="N", help=text
     )
 
 
@@ -96,7 +98,7 @@ threads_option = jobs_option("threads", former=["--threads"])
 color_option = click.option(
     "--color", type=click.Choice(["auto", "always", "never"]), default="auto", help="Colour on stdout and stderr."
 )
-memory_option = click.option("--memory", callback=memory, metavar="SIZE", help="Memory limit, such as 2G.")
+memory_option = click.option("--memory", callback=parse_memory, metavar="SIZE", help="Memory limit, such as 2G.")
 quiet_option = click.option("-q", "--quiet", is_flag=True, help="Print no progress, warnings or tables.")
 
 
@@ -128,7 +130,7 @@ def run_options(name: str) -> Callable[[Callable[..., Exit]], click.Command]:
     return decorate
 
 
-def _specs(context: click.Context, _: click.Parameter, files: tuple[str, ...]) -> tuple[str, ...]:
+def _expand_spec_paths(context: click.Context, _: click.Parameter, files: tuple[str, ...]) -> tuple[str, ...]:
     """The named files, with the specs below each directory. Without any name, the specs in the working directory."""
     if context.resilient_parsing or (files and not any(map(os.path.isdir, files))):
         return files
@@ -139,13 +141,13 @@ def _specs(context: click.Context, _: click.Parameter, files: tuple[str, ...]) -
     found = tuple(sorted(path.name for path in Path().iterdir() if has_spec_suffix(path) and looks_like_spec(path)))
     if not found:
         hint = "name a spec, or write a first one with `quorate init`"
-        raise usage("Q0713", "`FILE...` is missing, and the working directory contains no spec", hint)
+        raise usage_error("Q0713", "`FILE...` is missing, and the working directory contains no spec", hint)
     return found
 
 
 def specs_by_default(context: click.Context, parameter: click.Parameter, files: tuple[str, ...]) -> tuple[str, ...]:
     """The names as they are given, or else the specs in the working directory."""
-    return files or _specs(context, parameter, files)
+    return files or _expand_spec_paths(context, parameter, files)
 
 
 def _specs_below(directory: str) -> tuple[str, ...]:
@@ -153,14 +155,14 @@ def _specs_below(directory: str) -> tuple[str, ...]:
 
     if not (found := specs_at([Path(directory)])):
         hint = "name a spec, or a directory with `.spec` files"
-        raise usage("Q0702", f"there is no spec in the directory `{directory}`", hint)
+        raise usage_error("Q0702", f"there is no spec in the directory `{directory}`", hint)
     return found
 
 
 only_specs_option = click.option(
     "--only-specs", is_flag=True, help="Skip named files of other tools, such as RPM; for pre-commit hooks."
 )
-specs_argument = click.argument("files", nargs=-1, type=click.Path(), callback=_specs, metavar="[FILE]...")
+specs_argument = click.argument("files", nargs=-1, type=click.Path(), callback=_expand_spec_paths, metavar="[FILE]...")
 instance_option = click.option(
     "-i", "--instance", "instances", multiple=True, metavar="NAME", help="Use only this instance; repeatable."
 )
@@ -179,7 +181,7 @@ lemma_option = click.option(
     "--lemma", "lemmas", multiple=True, metavar="NAME", help="For a TLA+ module: prove and use this too; repeatable."
 )
 
-module_options = together(
+module_options = combine_options(
     click.option(
         "--config",
         "configs",
@@ -199,7 +201,7 @@ module_options = together(
 
 SET_IN_ALL = "Set a size, constant or limit in all instances; repeatable."
 
-_RUN_OPTIONS = together(
+_RUN_OPTIONS = combine_options(
     specs_argument,
     instance_option,
     set_option(SET_IN_ALL),

@@ -25,11 +25,11 @@ from quorate.ci.jobs import Job
 from quorate.ci.model_jobs import is_tla_file, models_at, plan_models, project_models, unchecked_configurations
 from quorate.ci.plan import JobPlan, find_specs, order_jobs, plan_specs
 from quorate.ci.settings import ProjectSettings
-from quorate.cli.errors import usage
-from quorate.cli.exit_codes import Exit, of_outcome, worst
-from quorate.cli.interrupts import debounced
+from quorate.cli.errors import usage_error
+from quorate.cli.exit_codes import Exit, exit_code_for, worst_exit_code
+from quorate.cli.interrupts import debounce_sigterm
 from quorate.cli.output.console import Console
-from quorate.cli.output.report_files import now, report_of
+from quorate.cli.output.report_files import report_of, utc_timestamp
 from quorate.report.formats.cache import VerdictCache, distrusted
 from quorate.report.results import Report, Result
 from quorate.source import Diagnostic, did_you_mean
@@ -38,7 +38,7 @@ from quorate.verdict import Outcome
 if TYPE_CHECKING:
     from quorate.ci.pool import Pool
 
-_MOST_NAMED = 20
+_MAX_NAMED = 20
 
 
 class ProjectRun:
@@ -47,10 +47,10 @@ class ProjectRun:
     def __init__(self, settings: ProjectSettings, cache: bool, console: Console, slots: int, fail_fast: bool) -> None:
         self.settings, self.console, self.slots, self.fail_fast = settings, console, slots, fail_fast
         self.cache = VerdictCache.default() if cache else VerdictCache(None)
-        self._of_searches: dict[tuple[object, ...], Diagnostic] = {}
+        self._search_warnings: dict[tuple[object, ...], Diagnostic] = {}
         console.diagnose(distrusted() if cache else ())
 
-    def report(
+    def run_and_report(
         self, paths: Sequence[str], revision: str | None, names: Sequence[str] = (), edited: Sequence[str] = ()
     ) -> Report:
         """The results for the specs and models at these paths, or of the project, that differ from a revision.
@@ -58,7 +58,7 @@ class ProjectRun:
         With `names`, jobs of other names are skipped. With `edited` files of TLA+, only the paths count, and the models
         of the project that read one of these files.
         """
-        started, settings, changed = now(), self.settings, _changed(self.settings, revision)
+        started, settings, changed = utc_timestamp(), self.settings, _changed_files(self.settings, revision)
         others = [each for each in paths if not is_tla_file(each)]
         models = project_models(settings, () if edited else others)
         specs = find_specs(settings, others) if others or not (paths or edited) else ()
@@ -67,29 +67,31 @@ class ProjectRun:
             own = plan_models(settings, models, self.cache, touched)
         else:
             own = plan_models(settings, chosen := models_at(models, paths), self.cache, changed)
-            self._name_unchecked(unchecked_configurations(settings, chosen, paths))
+            self._note_unlisted_configs(unchecked_configurations(settings, chosen, paths))
         planned = plan_specs(settings, specs, self.cache, changed) + own
-        results, warnings = self._run(planned, names, whole=not (paths or names or edited) and changed is None)
+        results, warnings = self._run_plan(planned, names, whole=not (paths or names or edited) and changed is None)
         if not results and (revision is not None or edited):
             self.console.note(
                 "no model of the project reads these files" if edited else f"no spec differs from {revision}"
             )
         report = report_of(results, warnings, started=started)
-        return _finished(settings, report, nothing_is_fine=revision is not None or bool(edited))
+        return _with_exit_code(settings, report, nothing_is_fine=revision is not None or bool(edited))
 
-    def _name_unchecked(self, files: Sequence[str]) -> None:
+    def _note_unlisted_configs(self, files: Sequence[str]) -> None:
         if files:
-            more = f" and {len(files) - _MOST_NAMED} more" * (len(files) > _MOST_NAMED)
+            more = f" and {len(files) - _MAX_NAMED} more" * (len(files) > _MAX_NAMED)
             advice = "`quorate init` proposes settings for them"
             self.console.note(
-                f"not checked, because no `[[module]]` lists them: {', '.join(files[:_MOST_NAMED])}{more}; {advice}"
+                f"not checked, because no `[[module]]` lists them: {', '.join(files[:_MAX_NAMED])}{more}; {advice}"
             )
 
-    def _run(self, planned: JobPlan, names: Sequence[str], *, whole: bool) -> tuple[list[Result], list[Diagnostic]]:
+    def _run_plan(
+        self, planned: JobPlan, names: Sequence[str], *, whole: bool
+    ) -> tuple[list[Result], list[Diagnostic]]:
         """The results in order of files and instances, and all warnings. `whole`: these are all jobs of the project."""
         self.console.diagnose([*(d for r in planned.refused for d in r.diagnostics), *planned.warnings])
         found = {job: skipped_result(job) for job in planned.jobs if job.skipped}
-        found |= self._cached(planned)
+        found |= self._cached_results(planned)
         if names:
             if planned.names is not None:
                 _check_names(names, planned.names)
@@ -97,27 +99,27 @@ class ProjectRun:
             found |= {job: replace(skipped_result(job), message="not selected by `--instance`") for job in others}
         rest = [job for job in planned.jobs if job not in found]
         failed = bool(planned.refused) or any(map(is_failure, found.values()))
-        found |= self._done(rest, stopped=self.fail_fast and failed)
+        found |= self._run_jobs(rest, stopped=self.fail_fast and failed)
         results = [*planned.refused, *(found[job] for job in planned.jobs)]
         unused = list(stale_settings(self.settings, planned.jobs, results, whole))
         self.console.diagnose(unused)
-        return [*results, *planned.gaps], [*planned.warnings, *self._of_searches.values(), *unused]
+        return [*results, *planned.gaps], [*planned.warnings, *self._search_warnings.values(), *unused]
 
-    def _cached(self, planned: JobPlan) -> dict[Job, Result]:
+    def _cached_results(self, planned: JobPlan) -> dict[Job, Result]:
         found = {}
         for job in (each for each in planned.jobs if not each.skipped):
             if (known := JobVerdict.from_cache(self.cache, job.key)) is not None:
                 found[job] = job_result(self.settings, job, known, cached=True)
-                self._warn(known)
+                self._print_new_warnings(known)
         return found
 
-    def _warn(self, checked: JobVerdict) -> None:
+    def _print_new_warnings(self, checked: JobVerdict) -> None:
         """Prints the warnings that no other instance has had."""
-        new = {each.order: each for each in checked.warnings if each.order not in self._of_searches}
-        self._of_searches.update(new.items())
+        new = {each.order: each for each in checked.warnings if each.order not in self._search_warnings}
+        self._search_warnings.update(new.items())
         self.console.diagnose(new.values())
 
-    def _done(self, jobs: list[Job], *, stopped: bool) -> dict[Job, Result]:
+    def _run_jobs(self, jobs: list[Job], *, stopped: bool) -> dict[Job, Result]:
         """Runs jobs and returns their results. With `--fail-fast`, stops after the first failure."""
         from quorate.ci.pool import Pool
 
@@ -125,8 +127,8 @@ class ProjectRun:
         if jobs and not stopped:
             ordered = jobs if self.fail_fast else order_jobs(jobs)
             pool = Pool(ordered, min(self.slots, len(jobs)))
-            with _interrupts(pool):
-                for job, result in self._results(pool, len(jobs)):
+            with _forward_interrupts(pool):
+                for job, result in self._stream_results(pool, len(jobs)):
                     found[job] = result
                     stopped = self.fail_fast and is_failure(result)
                     if stopped:
@@ -138,21 +140,21 @@ class ProjectRun:
         why = "another check failed, and `--fail-fast` is set"
         return {job: found.get(job) or not_run_result(job, why) for job in jobs}
 
-    def _results(self, pool: Pool, number: int) -> Iterator[tuple[Job, Result]]:
+    def _stream_results(self, pool: Pool, number: int) -> Iterator[tuple[Job, Result]]:
         """Yields each result when it arrives, after it has been cached and shown."""
         from quorate.cli.output.ci_progress import Board
 
         with Board(self.console, number) as board:
             for event in pool.events():
                 if not isinstance(event, JobFinished):
-                    board.advance(event)
+                    board.show_event(event)
                     continue
                 result = job_result(self.settings, event.job, event.answer)
                 if isinstance(event.answer, JobVerdict):
                     event.answer.store_if_final(self.cache, event.job.key, result.known)
-                    self._warn(event.answer)
+                    self._print_new_warnings(event.answer)
                 self.console.diagnose(result.diagnostics)
-                board.done(event.job, result)
+                board.show_result(event.job, result)
                 yield event.job, result
 
 
@@ -161,11 +163,11 @@ def _check_names(names: Iterable[str], known: frozenset[str]) -> None:
     for name in names:
         if name not in known:
             hint = did_you_mean(name, known) or "`quorate lint --outline` lists the instances"
-            raise usage("Q0501", f"`--instance`: no spec has an instance or proof `{name}`", hint)
+            raise usage_error("Q0501", f"`--instance`: no spec has an instance or proof `{name}`", hint)
 
 
 @contextmanager
-def _interrupts(pool: Pool) -> Iterator[None]:
+def _forward_interrupts(pool: Pool) -> Iterator[None]:
     """While the pool runs, the first SIGINT or SIGTERM asks it to stop with partial results. A second one ends the
     command.
     """
@@ -176,7 +178,7 @@ def _interrupts(pool: Pool) -> Iterator[None]:
             raise KeyboardInterrupt
         pool.interrupt()
 
-    before = {each: signal.signal(each, debounced(stop)) for each in (signal.SIGINT, signal.SIGTERM)}
+    before = {each: signal.signal(each, debounce_sigterm(stop)) for each in (signal.SIGINT, signal.SIGTERM)}
     try:
         yield
     finally:
@@ -184,7 +186,7 @@ def _interrupts(pool: Pool) -> Iterator[None]:
             signal.signal(each, handler)
 
 
-def _changed(settings: ProjectSettings, revision: str | None) -> frozenset[Path] | None:
+def _changed_files(settings: ProjectSettings, revision: str | None) -> frozenset[Path] | None:
     """The files that differ from a revision, or None to check all, which includes a change of the settings."""
     if revision is None:
         return None
@@ -192,10 +194,10 @@ def _changed(settings: ProjectSettings, revision: str | None) -> frozenset[Path]
     return None if settings.file is not None and settings.file.resolve() in differing else differing
 
 
-def _finished(settings: ProjectSettings, report: Report, *, nothing_is_fine: bool) -> Report:
+def _with_exit_code(settings: ProjectSettings, report: Report, *, nothing_is_fine: bool) -> Report:
     """The report with its exit code. With `deny-warnings`, each file with warnings is a failure."""
     if settings.deny_warnings:
         report = replace(report, results=(*report.results, *warning_failures(report)))
-    codes = [of_outcome(r.outcome) for r in report.results if r.outcome is not Outcome.SKIPPED]
-    code = Exit.OK if not report.results and nothing_is_fine else worst(codes)
+    codes = [exit_code_for(r.outcome) for r in report.results if r.outcome is not Outcome.SKIPPED]
+    code = Exit.OK if not report.results and nothing_is_fine else worst_exit_code(codes)
     return replace(report, exit_code=int(code))

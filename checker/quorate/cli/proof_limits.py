@@ -5,7 +5,7 @@ from __future__ import annotations
 from quorate.support import machine, processes
 from quorate.support.budget import Budget, Limit, Stopped, Stopwatch
 
-_GRACE = 2.0  # seconds in which the work can end with a partial result
+_GRACE_SECONDS = 2.0  # seconds in which the work can end with a partial result
 
 
 class ProofLimits:
@@ -15,7 +15,7 @@ class ProofLimits:
         self.budget = budget
         self.reached: Limit | None = None
         self._since = Stopwatch()
-        self._measure()
+        self._update_reached()
 
     def check(self) -> None:
         """Raises Stopped if a limit is reached. It is cheap enough for each report of progress."""
@@ -26,12 +26,12 @@ class ProofLimits:
     def tick(self) -> None:
         """The callback for a `ResourceGuard`."""
         if self.reached is None:
-            self._measure()
-        elif self._since.seconds >= _GRACE:
+            self._update_reached()
+        elif self._since.seconds >= _GRACE_SECONDS:
             self._since = Stopwatch()
             raise Stopped(self.reached)
 
-    def _measure(self) -> None:
+    def _update_reached(self) -> None:
         self._since = Stopwatch()
         if self.budget.is_late:
             self.reached = "time"

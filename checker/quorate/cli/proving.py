@@ -10,7 +10,7 @@ from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from quorate.cli.errors import exceeded
+from quorate.cli.errors import limit_diagnostic
 from quorate.cli.load_specs import LoadedSpecs
 from quorate.cli.output.console import Console
 from quorate.cli.output.output_files import save_document, save_text
@@ -37,8 +37,8 @@ if TYPE_CHECKING:
     from quorate.prove.solver.discharge import ProofOptions
 
 
-_PREPARING = 300.0  # additional seconds without progress, after which a proof is considered to hang
-_CACHED = "this result is from the cache: `--no-cache` proves the spec again"
+_PREPARATION_SECONDS = 300.0  # additional seconds without progress, after which a proof is considered to hang
+_CACHED_NOTE = "this result is from the cache: `--no-cache` proves the spec again"
 
 
 def proof_options(
@@ -73,7 +73,7 @@ def proof_results(
             result = proving()
         except Stopped as reason:
             result = unknown(path, request.instance or "proof", "proof", str(reason))
-            console.diagnose([exceeded(reason)])
+            console.diagnose([limit_diagnostic(reason)])
         except KeyboardInterrupt:
             result = interrupted(path, request.instance or "proof", "proof")
             console.note(f"{result.title}: {result.message}")
@@ -106,10 +106,12 @@ def _prove(path: str, loaded: Loaded, request: ProofRequest, console: Console, w
     def new_verdict() -> Verdict:
         with _profiled_options(request, console) as options:
             own = options if watcher is None else replace(options, failures=None)  # a stored run lacks its `Origin`
-            return _new_verdict(loaded.spec, own, request, console)
+            return _run_proof(loaded.spec, own, request, console)
 
-    verdict, is_cached = _cached(digests((*loaded.sources, *loaded.spec.source.invariants)), request, new_verdict)
-    _print(verdict := verdict if watcher is None else watcher.verdict(verdict), request, console)
+    verdict, is_cached = _cached_or_new_verdict(
+        digests((*loaded.sources, *loaded.spec.source.invariants)), request, new_verdict
+    )
+    _print_verdict(verdict := verdict if watcher is None else watcher.verdict(verdict), request, console)
     return replace(of_verdict(verdict, path), cached=is_cached)
 
 
@@ -120,21 +122,21 @@ def _prove_module(proof: ModuleProof, request: ProofRequest, console: Console) -
 
         def tick() -> None:
             limits.tick()
-            line.prepare()
+            line.show_preparation()
 
-        with line.promptly(), ResourceGuard(None, tick=tick):
+        with line.start_early(), ResourceGuard(None, tick=tick):
             spec = current.prepare_spec(options, limits.check)
         shown = (
             None if proof.has_identifier_sorts else current.verdict_translator().obligation
         )  # another attempt may succeed
-        return current.run_prover(spec, options, partial(_new_verdict, request=request, console=console, shown=shown))
+        return current.run_prover(spec, options, partial(_run_proof, request=request, console=console, shown=shown))
 
     def new_verdict() -> Verdict:
         with _profiled_options(request, console) as options:
             return proof.prove_widest(options, attempt)
 
-    verdict, is_cached = _cached((digests(proof.sources), proof.request), request, new_verdict)
-    _print(verdict, request, console)
+    verdict, is_cached = _cached_or_new_verdict((digests(proof.sources), proof.request), request, new_verdict)
+    _print_verdict(verdict, request, console)
     return replace(of_verdict(verdict, proof.request.path), name=proof.request.proof_name, cached=is_cached)
 
 
@@ -145,28 +147,30 @@ def _profiled_options(request: ProofRequest, console: Console) -> Iterator[Proof
     options.profile.add("start and front end", time.process_time())
     yield options
     if request.solver["profile"] and request.printed:
-        console.out(options.profile.table() + "\n")
+        console.print_result(options.profile.table() + "\n")
 
 
-def _cached(inputs: object, request: ProofRequest, new_verdict: Callable[[], Verdict]) -> tuple[Verdict, bool]:
+def _cached_or_new_verdict(
+    inputs: object, request: ProofRequest, new_verdict: Callable[[], Verdict]
+) -> tuple[Verdict, bool]:
     """The verdict, and whether it is a complete proof from the cache."""
     cache = VerdictCache.default() if request.reuses_verdict else VerdictCache(None)
     key = cache.key("proof", inputs, request.solver["timeout"], request.solver["seed"])
     if (earlier := cache.verdict(key)) is not None:
-        return replace(earlier, notes=(*earlier.notes, _CACHED)), True
+        return replace(earlier, notes=(*earlier.notes, _CACHED_NOTE)), True
     if (verdict := new_verdict()).assurance is Assurance.PROVED:
         cache.keep_verdict(key, verdict)
     return verdict, False
 
 
-def _print(verdict: Verdict, request: ProofRequest, console: Console) -> None:
+def _print_verdict(verdict: Verdict, request: ProofRequest, console: Console) -> None:
     if request.printed and console.quiet:
-        console.out(named_sentence(verdict.spec, answer(verdict), console.style))
+        console.print_result(named_sentence(verdict.spec, answer(verdict), console.style))
     elif request.printed:
-        console.out(report(verdict, console.style, View(request.full)))
+        console.print_result(report(verdict, console.style, View(request.full)))
 
 
-def _new_verdict(
+def _run_proof(
     spec: ir.Spec,
     options: ProofOptions,
     request: ProofRequest,
@@ -180,12 +184,12 @@ def _new_verdict(
 
     limits = ProofLimits(replace(options.total, memory=request.memory))
     # `timeout` is the time for each obligation. The time to generate obligations and check premises is not limited.
-    hanging = _PREPARING + patience(steps(options.timeout))
+    hanging = _PREPARATION_SECONDS + patience(steps(options.timeout))
     line = ProofProgressLine(console, f"{spec.name} obligations")
 
     def tick() -> None:
         limits.tick()
-        line.prepare()
+        line.show_preparation()
 
     with line, ResourceGuard(hanging, tick=tick) as guard:
 
@@ -193,15 +197,15 @@ def _new_verdict(
             guard.renew()
             limits.check()
             if now.refused:
-                line.refuse(tuple(map(shown, now.refused)) if shown else ())
+                line.record_refusals(tuple(map(shown, now.refused)) if shown else ())
                 return
-            line.note(shown(now.latest) if shown and now.latest else None)
+            line.record_result(shown(now.latest) if shown and now.latest else None)
             line(now.decided, now.obligations)
 
         def hunting(_: object) -> None:
             guard.renew()
             limits.check()
-            if line.due(elapsed := line.clock.seconds):
+            if line.is_due(elapsed := line.clock.seconds):
                 line.show(f"not all are proved; hunting for a violation, {seconds(elapsed)}", elapsed)
 
         if request.instance is None:
@@ -244,7 +248,7 @@ def list_obligations(found: LoadedSpecs, only: tuple[str, ...], json: str | None
         rows = [{"file": path, "kind": o.kind, "name": o.name} for path, o in listed]
         save_document({"format": "quorate.obligations", "version": 1, "obligations": rows}, json, console)
     for _, o in () if json == STDOUT else listed:
-        console.out(f"{o.kind:<9} {o.name}{f' ({o.decided})' if o.decided else ''}")
+        console.print_result(f"{o.kind:<9} {o.name}{f' ({o.decided})' if o.decided else ''}")
 
 
 def draw_graphs(results: Iterable[Result], target: str) -> None:

@@ -12,15 +12,15 @@ from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from quorate.cli import command_line
-from quorate.cli.errors import exceeded, usage
-from quorate.cli.exit_codes import Exit, of_outcome, worst
+from quorate.cli.errors import limit_diagnostic, usage_error
+from quorate.cli.exit_codes import Exit, exit_code_for, worst_exit_code
 from quorate.cli.load_specs import LoadedSpecs
-from quorate.cli.next_command import Next, for_ranking, recommend
+from quorate.cli.next_command import NextCommand, ranking_advice, recommend
 from quorate.cli.output.console import Console
 from quorate.cli.output.output_files import save_bytes
 from quorate.cli.output.progress import ProgressLine
 from quorate.cli.output.report_files import Formats, report_of
-from quorate.cli.output.spec_files import changed, edit_in_place, is_current, require_editable
+from quorate.cli.output.spec_files import apply_changes, edit_in_place, is_current, require_editable
 from quorate.cli.proof_limits import ProofLimits
 from quorate.cli.proving import proof_options
 from quorate.language import ir
@@ -50,7 +50,7 @@ if TYPE_CHECKING:
     from quorate.infer.results import RepairProgress
     from quorate.prove.solver.discharge import ProofOptions
 
-_TOTAL = 600.0  # seconds
+_DEFAULT_TOTAL_SECONDS = 600.0  # seconds
 
 _STAGES = {
     "guessing": "testing the guesses",
@@ -83,18 +83,18 @@ def repair_files(found: LoadedSpecs, request: RepairRequest, formats: Formats, c
         require_editable(path)
     for proof in found.proofs if request.write else ():
         _require_savable(proof.request)
-    results, repairs, advice = list[Result](), list[object](), dict[str, Next | None]()
+    results, repairs, advice = list[Result](), list[object](), dict[str, NextCommand | None]()
     settled = set[str]()
     subjects: list[tuple[str, Loaded | ModuleProof]] = [*(_bases_first(found) if request.write else found.loaded)]
     for path, subject in (*subjects, *((each.request.path, each) for each in found.proofs)):
         try:
             if isinstance(subject, Loaded):
-                search = _FileSearch(path, _as_it_is_now(path, subject, request), request, console)
+                search = _FileSearch(path, _reload_if_edited(path, subject, request), request, console)
             else:
                 search = _ModuleSearch(subject, request, console)
-            repair = search.result()
+            repair = search.find_repair()
         except Stopped as reason:
-            console.diagnose([exceeded(reason)])
+            console.diagnose([limit_diagnostic(reason)])
             results.append(unknown(path, "proof", "proof", str(reason)))
             continue
         except SpecError as error:
@@ -105,7 +105,7 @@ def repair_files(found: LoadedSpecs, request: RepairRequest, formats: Formats, c
             results.append(interrupted(path, "proof", "proof"))
             console.note(f"{results[-1].title}: {results[-1].message}")
             break
-        results.append(search.finish(repair, settled, printed=not formats.fill_stdout))
+        results.append(search.write_and_print(repair, settled, printed=not formats.uses_stdout))
         repair = results[-1].repair or repair
         settled.update(os.path.realpath(source.name) for source in search.loaded.sources)
         advice[path] = None if results[-1].verdict is None else search.advice(repair)
@@ -113,7 +113,7 @@ def repair_files(found: LoadedSpecs, request: RepairRequest, formats: Formats, c
         repairs.append(repair_to_json(repair, results[-1].file if is_written else path, is_written))
         if repair.verdict.cut == "interrupted":
             break
-    code = worst(of_outcome(result.outcome) for result in results)
+    code = worst_exit_code(exit_code_for(result.outcome) for result in results)
     whole = report_of(results, found.warnings, code)
     formats.write(console, whole, {**document(whole), "repairs": repairs})
     recommend(console, formats, results, advice)
@@ -130,11 +130,11 @@ def _bases_first(found: LoadedSpecs) -> Iterator[tuple[str, Loaded]]:
         yield first, left.pop(first)
 
 
-def _as_it_is_now(path: str, loaded: Loaded, request: RepairRequest) -> Loaded:
+def _reload_if_edited(path: str, loaded: Loaded, request: RepairRequest) -> Loaded:
     """The spec with the lemmas that earlier searches have written. Raises SpecError and Stopped."""
     if not request.write or all(map(is_current, loaded.sources)):
         return loaded
-    with ResourceGuard(request.total or _TOTAL, request.memory):
+    with ResourceGuard(request.total or _DEFAULT_TOTAL_SECONDS, request.memory):
         return load(path)
 
 
@@ -150,7 +150,7 @@ class _FileSearch:
         guesses = request.guesses and (request.guesses.name, request.guesses.text)
         self.repair_key = digest(program_digest(), repr((inputs, guesses)))
 
-    def result(self) -> ProofRepair:
+    def find_repair(self) -> ProofRepair:
         cached = self.request.solver["cache"]
         if cached and (stored := self.store.get(self.repair_key)) is not None:
             self.console.note("this repair was already found and proved for the same inputs", "soft")
@@ -172,8 +172,11 @@ class _FileSearch:
         stored = self.store.get(self.candidates_key) if self.request.resume else None
         if self.request.resume and stored is None:
             self.console.note(f"{self.path} has no unfinished search, so a new one starts", "soft")
-        total = self.request.total or _TOTAL
-        with _SearchLine(self.console, spec.name, self.request.memory) as line, ResourceGuard(total, tick=line.refresh):
+        total = self.request.total or _DEFAULT_TOTAL_SECONDS
+        with (
+            _LemmaSearchProgress(self.console, spec.name, self.request.memory) as line,
+            ResourceGuard(total, tick=line.refresh),
+        ):
             candidates = (stored or b"").decode().splitlines()
             hunt, guesses = self.request.solver["hunt"], self.request.guesses
             found = find_lemmas(spec, options, total, candidates, line, hunt=hunt, guesses=guesses)
@@ -181,7 +184,7 @@ class _FileSearch:
             self.store.put(self.candidates_key, "\n".join(found.candidates).encode())
         return found
 
-    def finish(self, found: ProofRepair, settled: set[str], printed: bool) -> Result:
+    def write_and_print(self, found: ProofRepair, settled: set[str], printed: bool) -> Result:
         """Writes the repair if that is requested, and prints it. The result is about the file as it is then.
 
         `settled` has the files that earlier results rest on. Through links, one file can be two different specs.
@@ -189,45 +192,47 @@ class _FileSearch:
         written, refusal = "", None
         if self.request.write and found.repaired is not None:
             try:
-                written, found = self._write(found, settled)
+                written, found = self._write_repair(found, settled)
             except SpecError as error:
                 refusal = error
         console = self.console
         if printed and console.quiet:
-            console.out(named_sentence(found.verdict.spec, answer(found, written), console.style))
+            console.print_result(named_sentence(found.verdict.spec, answer(found, written), console.style))
         elif printed:
-            console.out(report(found, console.style, View(self.request.full), written))
+            console.print_result(report(found, console.style, View(self.request.full), written))
         if refusal is not None:
             console.diagnose(refusal.diagnostics)
             return replace(invalid(refusal.diagnostics, self.path), repair=found)
         verdict = found.repaired if written and found.repaired else found.verdict
         return replace(of_verdict(verdict, written or self.path), repair=found)
 
-    def _write(self, found: ProofRepair, settled: set[str]) -> tuple[str, ProofRepair]:
+    def _write_repair(self, found: ProofRepair, settled: set[str]) -> tuple[str, ProofRepair]:
         """Returns the file that it has written, if any, and the repair as it is there. Raises SpecError (Q0715)."""
         if os.path.realpath(self.path) in settled:
             message = f"`{self.path}` is not written: an earlier result is about the same file"
-            raise usage("Q0715", message, "name the file only once, or replace the link by a copy")
+            raise usage_error("Q0715", message, "name the file only once, or replace the link by a copy")
         edit_in_place(self.path, self.loaded.sources, found.edits)
         return self.path, found
 
-    def advice(self, found: ProofRepair) -> Next | None:
+    def advice(self, found: ProofRepair) -> NextCommand | None:
         """The next command, if the file is not proved afterwards."""
         if found.repaired is not None and self.request.write and found.repaired.unprovable:
             return None
         if found.repaired is not None and self.request.write:
             purpose = "look for a ranking" if lacks_only_rankings(found) else "search for what is still missing"
-            return Next(purpose, ["infer", self.path])
+            return NextCommand(purpose, ["infer", self.path])
         if found.repaired is not None and self.loaded.spec.source.invariants:
-            return Next("write the lemmas, first declare the invariant in the file", ["infer", self.path, "--write"])
+            return NextCommand(
+                "write the lemmas, first declare the invariant in the file", ["infer", self.path, "--write"]
+            )
         if found.repaired is not None:
-            return Next("put this into the file, which is unchanged", command_line.adding("--write"))
+            return NextCommand("put this into the file, which is unchanged", command_line.arguments_with("--write"))
         if found.verdict.cut in ("time", "interrupted") and found.candidates and self.store.place is not None:
-            return Next(
-                "go on from these candidates", command_line.adding(*[] if self.request.resume else ["--resume"])
+            return NextCommand(
+                "go on from these candidates", command_line.arguments_with(*[] if self.request.resume else ["--resume"])
             )
         if lacks_only_rankings(found) and not found.verdict.cut:
-            return for_ranking(["infer", self.path], has_looked=self.request.solver.get("suggest", True))
+            return ranking_advice(["infer", self.path], has_looked=self.request.solver.get("suggest", True))
         return None
 
 
@@ -243,16 +248,16 @@ class _ModuleSearch(_FileSearch):
         from quorate.check.module_repairs import repair_module
 
         search = partial(self._search_in, options=replace(options, failures=None))
-        return repair_module(self.proof, options, search, self._stage)
+        return repair_module(self.proof, options, search, self._run_stage)
 
     @contextmanager
-    def _stage(self, name: str) -> Iterator[Callable[[], None]]:
-        line = _SearchLine(self.console, self.proof.spec.name, self.request.memory)
+    def _run_stage(self, name: str) -> Iterator[Callable[[], None]]:
+        line = _LemmaSearchProgress(self.console, self.proof.spec.name, self.request.memory)
         line.text = _STAGES[name]
-        with line.promptly(), ResourceGuard(self.request.total or _TOTAL, tick=line.refresh):
+        with line.start_early(), ResourceGuard(self.request.total or _DEFAULT_TOTAL_SECONDS, tick=line.refresh):
             yield line.limits.check
 
-    def _write(self, found: ProofRepair, settled: set[str]) -> tuple[str, ProofRepair]:
+    def _write_repair(self, found: ProofRepair, settled: set[str]) -> tuple[str, ProofRepair]:
         """Saves a complete proof. The verdict is that of the new module, which stays only if it is proved."""
         from quorate.check.module_repairs import additions_to_save
 
@@ -263,7 +268,7 @@ class _ModuleSearch(_FileSearch):
         path = saved.saved_path(own)
         before = path.read_bytes() if path.exists() else None
         if own.is_saved and before is not None:
-            save_bytes(changed(before, saved.insertions(own.path, additions)), str(path))
+            save_bytes(apply_changes(before, saved.insertions(own.path, additions)), str(path))
         else:
             save_bytes(saved.new_text(path, own, additions).encode(), str(path))
         try:
@@ -279,7 +284,7 @@ class _ModuleSearch(_FileSearch):
         unsaved = tuple(each for each in self.proof.request.lemmas if each not in self.request.choice.lemmas)
         request = replace(self.proof.request, path=path, lemmas=unsaved, keeps_limits=False, is_saved=False)
         try:
-            with self._stage("proving") as tick:
+            with self._run_stage("proving") as tick:
                 verdict = ModuleProof(saved.with_saved_options(request)).prove(self._options(), tick)
             if verdict.assurance is Assurance.PROVED:
                 return verdict
@@ -289,38 +294,40 @@ class _ModuleSearch(_FileSearch):
         except Stopped as stop:
             reason = str(stop)
         hint = "paste the assumptions and the lemmas into your module, and name these with `--lemma`"
-        raise usage("Q0715", f"`{path}` is not written, because its proof fails: {reason}", hint)
+        raise usage_error("Q0715", f"`{path}` is not written, because its proof fails: {reason}", hint)
 
-    def advice(self, found: ProofRepair) -> Next | None:
+    def advice(self, found: ProofRepair) -> NextCommand | None:
         own = self.proof.request
         if found.repaired is None:
             return super().advice(found)
         if found.proved and not own.invariants:
-            return Next("save this in a module that extends yours", command_line.adding("--write"))
+            return NextCommand("save this in a module that extends yours", command_line.arguments_with("--write"))
         added = [("--lemma", each.name) for each in found.lemmas]
         pairs = (*(("--invariant", x) for x in own.invariants), *(("--lemma", x) for x in own.lemmas), *added)
         words = ["prove", *own.words, *(word for pair in pairs for word in pair)]
-        return Next("prove the module after you have added this text", words)
+        return NextCommand("prove the module after you have added this text", words)
 
 
 def _require_savable(request: Request) -> None:
     """Raises SpecError (Q0715) if saving the proof of a module is not possible, or would lose something."""
     path = saved.saved_path(request)
     if os.path.lexists(path) and (path.is_symlink() or not saved.is_saved_proof(path)):
-        raise usage("Q0715", f"`{path}` is not written: it is not a saved proof", "rename it, or leave out `--write`")
+        raise usage_error(
+            "Q0715", f"`{path}` is not written: it is not a saved proof", "rename it, or leave out `--write`"
+        )
     if request.is_saved and not saved.is_proof_of(request.path, request):
         module = next(iter(saved.extended_modules(request.path)), "MODULE")
         command = shlex.join(["quorate", "infer", module, "--config", str(request.config_path), "--write"])
         message = f"`{path}` is not written: it is the proof for `{saved.saved_config(request.path)}`"
-        raise usage("Q0715", message, f"save another proof with `{command}`")
+        raise usage_error("Q0715", message, f"save another proof with `{command}`")
     if not request.is_saved and path.exists() and not saved.is_as_saved(str(path)):
         hint = f"add to it with `{shlex.join(['quorate', 'infer', str(path), '--write'])}`, or delete it to start again"
-        raise usage("Q0715", f"`{path}` is not replaced: it has changed since it was first saved", hint)
+        raise usage_error("Q0715", f"`{path}` is not replaced: it has changed since it was first saved", hint)
     if not os.access(path.parent, os.W_OK):
-        raise usage("Q0715", f"`{path}` cannot be written", "check that its directory is writable")
+        raise usage_error("Q0715", f"`{path}` cannot be written", "check that its directory is writable")
 
 
-class _SearchLine(ProgressLine):
+class _LemmaSearchProgress(ProgressLine):
     """The progress callback of a search for lemmas."""
 
     def __init__(self, console: Console, label: str, memory: int | None) -> None:
@@ -336,5 +343,5 @@ class _SearchLine(ProgressLine):
     def refresh(self) -> None:
         self.limits.tick()
         elapsed = self.clock.seconds
-        if self.due(elapsed):
+        if self.is_due(elapsed):
             self.show(f"{seconds(elapsed)}, {self.text}", elapsed)

@@ -32,7 +32,15 @@ _POLL = 0.01  # seconds
 _GRACE = 0.5  # seconds in which a cancelled run can end by itself
 _ABSENCE = 0.5  # seconds for which an editor may move a file away
 _SUFFIXES = (*SUFFIXES, ".tla", ".cfg", ".toml")
-_KEPT = ("quorate", "lark", "rich", "tree_sitter", "tree_sitter_tlaplus", "jinja2", *sys.stdlib_module_names)
+_PRELOADED_PACKAGES = (
+    "quorate",
+    "lark",
+    "rich",
+    "tree_sitter",
+    "tree_sitter_tlaplus",
+    "jinja2",
+    *sys.stdlib_module_names,
+)
 
 
 def version_of(path: str) -> str:
@@ -59,15 +67,15 @@ class Rerun:
         self._arguments, self._versions = arguments, dict[str, str]()
         self._scratch = tempfile.TemporaryDirectory(prefix="quorate-", ignore_cleanup_errors=True)
         self._reads, self._imports = Path(self._scratch.name, "reads"), Path(self._scratch.name, "imports")
-        self._known, self._others = 0, machine.descendants(os.getpid())  # a shell can leave some, such as `tee`
+        self._log_offset, self._others = 0, machine.descendants(os.getpid())  # a shell can leave some, such as `tee`
         self._reads.touch()
         self.code: int | None = None
         sys.stdout.flush()
         if (child := os.fork()) == 0:
-            self._work()
+            self._run_in_child()
         self._child = child
 
-    def _work(self) -> NoReturn:
+    def _run_in_child(self) -> NoReturn:
         code: int = Exit.INTERNAL
         try:
             interrupts = Interrupts()
@@ -76,7 +84,9 @@ class Rerun:
             code = run(self._arguments, interrupts.allow)
             interrupts.hold()
             sys.stdout.flush()
-            self._imports.write_text(" ".join(each for each in sys.modules if each.partition(".")[0] in _KEPT))
+            self._imports.write_text(
+                " ".join(each for each in sys.modules if each.partition(".")[0] in _PRELOADED_PACKAGES)
+            )
         except KeyboardInterrupt:
             code = Exit.INTERRUPTED
         except Exception:
@@ -88,11 +98,11 @@ class Rerun:
         with self._reads.open("a") as reads:
             reads.write(json.dumps([os.path.abspath(name), version_of(name)]) + "\n")
 
-    def _learn_reads(self) -> None:
+    def _load_read_log(self) -> None:
         with self._reads.open("rb") as reads:
-            reads.seek(self._known)
+            reads.seek(self._log_offset)
             for line in (each for each in reads if each.endswith(b"\n")):
-                self._known += len(line)
+                self._log_offset += len(line)
                 self._versions.setdefault(*json.loads(line))
 
     def _has_ended(self) -> bool:
@@ -100,16 +110,16 @@ class Rerun:
             self.code = os.waitstatus_to_exitcode(ended[1])
         return self.code is not None
 
-    def _changed(self) -> list[str]:
+    def _changed_files(self) -> list[str]:
         return [path for path, version in self._versions.items() if version_of(path) != version]
 
     def ends_before_save(self) -> bool:
         while True:
             has_ended = self._has_ended()
-            self._learn_reads()
+            self._load_read_log()
             if has_ended:
                 break
-            if self._changed():
+            if self._changed_files():
                 return False
             time.sleep(_POLL / 2)
         processes.end_descendants(self._others)
@@ -122,13 +132,13 @@ class Rerun:
     def has_inputs(self) -> bool:
         return any(os.path.isfile(each) for each in self._versions)
 
-    def keep_imports(self) -> None:
+    def preload_imports(self) -> None:
         with suppress(OSError):
             _import_modules(self._imports.read_text().split())
 
-    def next_save(self) -> str:
+    def wait_for_save(self) -> str:
         """Waits for one, and returns its file."""
-        while not (changed := self._changed()):
+        while not (changed := self._changed_files()):
             time.sleep(_POLL * (1 + len(self._versions) // 100))
         absence = Budget(_ABSENCE)
         while not all(map(_has_content, changed)) and not absence.is_late:

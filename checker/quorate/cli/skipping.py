@@ -6,7 +6,7 @@ from collections.abc import Callable, Collection, Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
-from quorate.cli.errors import usage
+from quorate.cli.errors import usage_error
 
 if TYPE_CHECKING:
     from quorate.language.ir import InstanceDecl, Spec
@@ -32,14 +32,14 @@ def check_without_liveness(check: Callable[[Spec, InstanceDecl], Verdict], spec:
 
     skipped = [each.name for each in checked_liveness(spec, decl)]
     expected = tuple(each for each in decl.expected if not (isinstance(each, ExpectViolated) and each.name in skipped))
-    return without_liveness_of(check(without_liveness(spec), replace(decl, expected=expected)), skipped)
+    return note_skipped_liveness(check(without_liveness(spec), replace(decl, expected=expected)), skipped)
 
 
-def without_liveness_of(verdict: Verdict, skipped: Sequence[str]) -> Verdict:
+def note_skipped_liveness(verdict: Verdict, skipped: Sequence[str]) -> Verdict:
     """Return a verdict with a note on the properties that are skipped, if there are any."""
     from quorate.verdict import Outcome
 
     if skipped and verdict.outcome is Outcome.NOTHING:
-        raise usage("Q0713", f"`--no-liveness` skips all properties of `{verdict.instance}`", "remove the option")
+        raise usage_error("Q0713", f"`--no-liveness` skips all properties of `{verdict.instance}`", "remove the option")
     note = f"not checked, because of `--no-liveness`: {', '.join(skipped)}"
     return replace(verdict, notes=(*verdict.notes, note)) if skipped else verdict

@@ -8,9 +8,9 @@ from typing import TYPE_CHECKING, Any
 
 import click
 
-from quorate.cli.errors import usage
+from quorate.cli.errors import usage_error
 from quorate.cli.exit_codes import Exit
-from quorate.cli.load_specs import read
+from quorate.cli.load_specs import read_specs
 from quorate.cli.options import max_states_option, set_option, time_limit_option
 from quorate.cli.output.console import Console
 from quorate.language.ir import Spec
@@ -35,7 +35,7 @@ class SpecTask:
     def load(self, console: Console, irrelevant: Collection[str] = ()) -> Spec:
         """Loads the spec, and prints the warnings that are not `irrelevant`. Raises SpecError if it has errors."""
         with ResourceGuard(self.timeout):
-            found = read([self.path])
+            found = read_specs([self.path])
         console.diagnose(each for each in found.warnings if each.code not in irrelevant)
         if found.errors:
             raise SpecError(found.errors)
@@ -49,7 +49,9 @@ class SpecTask:
         (request, *others), warnings = chosen_requests(self.path, choice)
         if others:
             names = ", ".join(str(each.config_path) for each in (request, *others))
-            raise usage("Q0713", f"`{self.path}` has several configurations", f"name one with `--config`: {names}")
+            raise usage_error(
+                "Q0713", f"`{self.path}` has several configurations", f"name one with `--config`: {names}"
+            )
         with ResourceGuard(self.timeout), deep_calls(self.path):
             module = LoadedModule(request, work=_WORK_PER_ASSUMPTION)
             module.model.check_constants()
@@ -58,17 +60,18 @@ class SpecTask:
 
 
 def spec_task(
-    *, overrides: str, states: int, most: str, timeout: str
+    *, overrides: str, states: int, states_help: str, timeout: str
 ) -> Callable[[Callable[..., Exit]], Callable[..., Exit]]:
     """Adds the argument SPEC and the options `--set`, `--max-states` and `--time-limit`, passed as one `task`.
 
-    `overrides`, `most` and `timeout` are the help texts of the options, `states` is the default of `--max-states`.
+    `overrides`, `states_help` and `timeout` are the help texts of the options, `states` is the default of
+    `--max-states`.
     """
 
     def decorate(body: Callable[..., Exit]) -> Callable[..., Exit]:
         @click.argument("spec", type=click.Path(), metavar="SPEC")
         @set_option(overrides)
-        @max_states_option(most, states)
+        @max_states_option(states_help, states)
         @time_limit_option(timeout)
         @functools.wraps(body)
         def command(spec: str, overrides: dict[str, str], states: int, timeout: float | None, **given: Any) -> Exit:

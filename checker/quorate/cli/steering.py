@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 
 import click
 
-from quorate.cli.errors import usage
+from quorate.cli.errors import usage_error
 
 if TYPE_CHECKING:
     from quorate.cli.exit_codes import Exit
@@ -22,7 +22,7 @@ run_option = click.option("--run", "about", metavar="NAME", help="With --from, t
 def check_run_option(saved: str | None, about: str | None) -> None:
     """Raises SpecError (Q0713) for `--run` without `--from`."""
     if about is not None and saved is None:
-        raise usage("Q0713", "`--run` needs `--from`", "add `--from FILE.json`, the file with the run")
+        raise usage_error("Q0713", "`--run` needs `--from`", "add `--from FILE.json`, the file with the run")
 
 
 def steering_options(body: Callable[..., Exit]) -> Callable[..., Exit]:

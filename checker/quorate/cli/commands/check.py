@@ -10,16 +10,23 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 import click
 
-from quorate.cli.disk import advise, disk_options
-from quorate.cli.errors import usage
+from quorate.cli.disk import disk_options, print_resume_advice
+from quorate.cli.errors import usage_error
 from quorate.cli.exit_codes import Exit
 from quorate.cli.load_specs import refuse_for_modules
-from quorate.cli.looking import Looks
-from quorate.cli.options import duration, memory_option, module_options, run_options, threads_option, time_limit_option
-from quorate.cli.output.graphs import Graphs
-from quorate.cli.output.prints import MOST_LINES, show_prints
-from quorate.cli.output.report_files import output_file, target
-from quorate.cli.skipping import check_without_liveness, without_liveness_of
+from quorate.cli.looking import SearchesBeyond
+from quorate.cli.options import (
+    memory_option,
+    module_options,
+    parse_duration,
+    run_options,
+    threads_option,
+    time_limit_option,
+)
+from quorate.cli.output.graphs import GraphRequest
+from quorate.cli.output.prints import MAX_LINES, show_prints
+from quorate.cli.output.report_files import check_output_file, check_output_target
+from quorate.cli.skipping import check_without_liveness, note_skipped_liveness
 from quorate.cli.steering import steering_options
 from quorate.support.budget import Budget
 
@@ -34,7 +41,7 @@ if TYPE_CHECKING:
     from quorate.verdict import StateGraph, Verdict
 
 
-class _Explored(NamedTuple):
+class _ExploredInstance(NamedTuple):
     """A verdict, and the ways to get the graph and the states of its instance."""
 
     verdict: Verdict
@@ -70,7 +77,7 @@ class _Explored(NamedTuple):
 @click.option("--coverage", is_flag=True, help="Show branches never taken, and which variables make the states grow.")
 @click.option(
     "--grow",
-    callback=duration,
+    callback=parse_duration,
     metavar="TIME",
     help="If an instance holds, search for this time with higher bounds and sizes. A run there is a failure.",
 )
@@ -86,9 +93,11 @@ class _Explored(NamedTuple):
 @module_options
 @steering_options
 @disk_options
-@click.option("--dump", callback=target, metavar="FILE", help="Write all states as JSON lines; - is stdout.")
-@click.option("--dot", callback=output_file, metavar="FILE", help="Write the state graph for Graphviz.")
-@click.option("--graph", callback=output_file, metavar="FILE", help="Write the state graph as an HTML page.")
+@click.option(
+    "--dump", callback=check_output_target, metavar="FILE", help="Write all states as JSON lines; - is stdout."
+)
+@click.option("--dot", callback=check_output_file, metavar="FILE", help="Write the state graph for Graphviz.")
+@click.option("--graph", callback=check_output_file, metavar="FILE", help="Write the state graph as an HTML page.")
 @click.option("--by", metavar="VAR,VAR", help="In the graph, merge states with equal values of these variables.")
 def command(
     run: Exploration,
@@ -119,21 +128,21 @@ def command(
     from quorate.search.problem import Options
 
     if by is not None and not (dot or graph):
-        raise usage("Q0713", "`--by` needs `--dot` or `--graph`", "add one of them, to write a state graph")
-    wanted = Graphs(dot, graph, by)
+        raise usage_error("Q0713", "`--by` needs `--dot` or `--graph`", "add one of them, to write a state graph")
+    wanted = GraphRequest(dot, graph, by)
     if run.route is not None and wanted.option:
         raise steering_conflict_error(wanted.option)
     require_compatible(engine, run.route, storage, coverage=options["coverage"])  # one error, not one for each instance
     if dump is not None:
         require_plain_search("--dump", engine, run.route, storage, hashed=options["hash_compact"])
-        run = replace(run, formats=run.formats.beside(dump))
+        run = replace(run, formats=run.formats.with_other_output(dump))
     if grow is not None:
         refuse_for_modules(run.files, {"--grow": True}, "run `quorate hunt` with larger constants, such as `--set N=4`")
         if run.route is not None:
             raise steering_conflict_error("--grow")
         if options["depth"] is not None:
-            raise usage("Q0713", "`--grow` does not work with `--depth`", "remove `--depth`")
-    looks = Looks(run, grow) if look or grow is not None else None
+            raise usage_error("Q0713", "`--grow` does not work with `--depth`", "remove `--depth`")
+    looks = SearchesBeyond(run, grow) if look or grow is not None else None
 
     def explore(spec: Spec, decl: InstanceDecl, budget: Budget, progress: Any) -> Verdict:
         check = partial(with_options, budget, progress)
@@ -149,9 +158,9 @@ def command(
         verdict = module.check(chosen, progress, engine=engine, liveness=liveness, storage=storage, keep=keep)
         if not liveness:
             skipped = [result.name for result in module.open_results(chosen) if result.kind == "liveness"]
-            verdict = without_liveness_of(verdict, skipped)
+            verdict = note_skipped_liveness(verdict, skipped)
         explored.append(
-            _Explored(verdict, partial(module_graph, module), partial(state_dump.of_module, kept_of_module))
+            _ExploredInstance(verdict, partial(module_graph, module), partial(state_dump.module_dump, kept_of_module))
         )
         return verdict
 
@@ -180,24 +189,26 @@ def command(
             invocation=run.invocation(decl),
             may_hunt=not wanted.option,
         )
-        explored.append(_Explored(verdict, partial(spec_graph, spec, decl), partial(state_dump.of_spec, spec, kept)))
+        explored.append(
+            _ExploredInstance(verdict, partial(spec_graph, spec, decl), partial(state_dump.spec_dump, spec, kept))
+        )
         return verdict
 
-    explored: list[_Explored] = []
+    explored: list[_ExploredInstance] = []
     kept: list[Visited] = []
     kept_of_module: list[KeptStates] = []
     single = wanted.option or ("--disk" if storage else "--dump" if dump else "")
-    afterwards = None if looks is None else looks.take
-    with show_prints(run.console.note, MOST_LINES):
-        code = run.each(
+    afterwards = None if looks is None else looks.run_searches
+    with show_prints(run.console.note, MAX_LINES):
+        code = run.explore_all(
             explore, explore_module, single=single, timeout=timeout, memory=memory, afterwards=afterwards, seed=seed
         )
     for verdict, graph_of, states in explored:
         if storage is not None:
-            advise(run.console, verdict, storage)
+            print_resume_advice(run.console, verdict, storage)
         if dump is not None:
             with states() as found:
-                state_dump.dump(verdict, found, dump, run.console)
+                state_dump.write_dump(verdict, found, dump, run.console)
         if wanted.option and code is not Exit.INTERRUPTED:
             wanted.write(graph_of, verdict, run.console)
     return code

@@ -10,7 +10,7 @@ import click
 
 from quorate.cli.exit_codes import Exit
 from quorate.cli.next_command import recommend
-from quorate.cli.options import console_options, jobs_option, memory, only_specs_option, time_limit_option
+from quorate.cli.options import console_options, jobs_option, only_specs_option, parse_memory, time_limit_option
 from quorate.cli.output.console import Console
 from quorate.cli.output.report_files import Formats, JsonCommand, format_options
 from quorate.support.machine import cores
@@ -31,7 +31,7 @@ from quorate.support.machine import cores
 )
 @jobs_option()
 @time_limit_option("Time limit for each instance and proof: 90, 5m.")
-@click.option("--memory", callback=memory, metavar="SIZE", help="Memory limit for each instance, such as 2G.")
+@click.option("--memory", callback=parse_memory, metavar="SIZE", help="Memory limit for each instance, such as 2G.")
 @click.option(
     "--assurance",
     type=click.Choice(["sampled", "bounded", "exhaustive", "proved"]),
@@ -71,7 +71,7 @@ def command(
     from quorate.ci.model_jobs import is_tla_file
     from quorate.ci.settings import find_settings
     from quorate.ci.spec_files import without_non_specs
-    from quorate.cli.output.ci_report import publish
+    from quorate.cli.output.ci_report import publish_report
     from quorate.cli.project_run import ProjectRun
 
     edited = [each for each in paths if only_specs and is_tla_file(each)]
@@ -79,8 +79,10 @@ def command(
         console.note("none of the files is a spec")
         return Exit.OK
     settings = find_settings(Path.cwd(), None if config is None else Path(config)).with_limits(**limits)
-    report = ProjectRun(settings, cache, console, jobs or cores(), fail_fast).report(paths, changed, instances, edited)
-    publish(console, report, formats, os.environ.get("GITHUB_ACTIONS") == "true" if github is None else github)
+    report = ProjectRun(settings, cache, console, jobs or cores(), fail_fast).run_and_report(
+        paths, changed, instances, edited
+    )
+    publish_report(console, report, formats, os.environ.get("GITHUB_ACTIONS") == "true" if github is None else github)
     if report.exit_code:
         recommend(console, formats, report.results)
     return Exit(report.exit_code)

@@ -6,7 +6,7 @@ from dataclasses import replace
 
 import click
 
-from quorate.cli.errors import usage
+from quorate.cli.errors import usage_error
 from quorate.cli.exit_codes import Exit
 from quorate.cli.load_specs import refuse_for_modules, require_module
 from quorate.cli.next_command import recommend_manual
@@ -20,7 +20,7 @@ from quorate.support.resource_limits import ResourceGuard
 from quorate.tla.request import ModuleChoice
 from quorate.verdict import Conformance, Conforms, Deviation
 
-_ABOUT_CHECKS = ("Q0802", "Q0803", "Q0804")
+_IRRELEVANT_WARNINGS = ("Q0802", "Q0803", "Q0804")
 """Warnings about missing properties and instances, which this command does not use."""
 
 _WINDOW = 20_000
@@ -42,7 +42,7 @@ _WINDOW = 20_000
 @spec_task(
     overrides="Set a size, quorum or constant that the trace does not determine; repeatable.",
     states=10_000,
-    most="Try at most N alternative states, besides one for each event.",
+    states_help="Try at most N alternative states, besides one for each event.",
     timeout="Time limit: 90, 5m.",
 )
 @click.argument("more_traces", nargs=-1, type=click.Path(), metavar="[TRACE]...")
@@ -107,10 +107,12 @@ def command(
     choice = ModuleChoice(configs, libraries, without, overrides=task.overrides, retranslate=retranslate)
     require_module(choice, [task.path])
     if without:
-        raise usage("Q0713", "`--without` has no effect, because `conform` checks no properties", "delete the option")
+        raise usage_error(
+            "Q0713", "`--without` has no effect, because `conform` checks no properties", "delete the option"
+        )
     for_specs = {"--format": trace_format != "quorate", "--window": window != _WINDOW}
     refuse_for_modules([task.path], for_specs, "delete the option")
-    spec = task.load_module(choice, console) if is_module(task.path) else task.load(console, _ABOUT_CHECKS)
+    spec = task.load_module(choice, console) if is_module(task.path) else task.load(console, _IRRELEVANT_WARNINGS)
     with ResourceGuard(task.timeout, strict=True):
         renaming = read_map(map_file) if map_file is not None else None
     has_patterns = renaming is not None and renaming.text is not None  # only a signal ends a slow match
@@ -135,19 +137,21 @@ def command(
             from quorate.conform.modules.conformance import conform_module
 
             answer = conform_module(spec, traces, renaming, options, progress)
-    if not formats.fill_stdout:
-        console.out(quiet_report(answer, console.style) if console.quiet else report(answer, console.style, View(full)))
-    code = _code(answer)
+    if not formats.uses_stdout:
+        console.print_result(
+            quiet_report(answer, console.style) if console.quiet else report(answer, console.style, View(full))
+        )
+    code = _exit_code(answer)
     result = replace(
         of_verdict(as_verdict(answer), task.path), log=answer, message=sentence(answer) if answer.is_empty else ""
     )
     formats.write(console, report_of([result], exit_code=code), to_json(answer))
-    if not formats.fill_stdout:
+    if not formats.uses_stdout:
         recommend_manual(console, code)
     return code
 
 
-def _code(answer: Conformance) -> Exit:
+def _exit_code(answer: Conformance) -> Exit:
     if answer.is_empty:
         return Exit.NOTHING
     if answer.cut == "interrupted" and answer.answer is not Conforms.NO:

@@ -10,21 +10,21 @@ from pathlib import Path
 import click
 
 from quorate.bundle.gallery import Example, examples, find, module_examples, module_texts, starters
-from quorate.cli.errors import usage
+from quorate.cli.errors import usage_error
 from quorate.cli.exit_codes import Exit
 from quorate.cli.output.console import Console
-from quorate.cli.output.output_files import create
+from quorate.cli.output.output_files import create_new_file
 from quorate.report.text.style import Cell, Style, table
 from quorate.source import did_you_mean
 
 
-def _complete(_: click.Context, __: click.Parameter, incomplete: str) -> list[str]:
+def _complete_example_name(_: click.Context, __: click.Parameter, incomplete: str) -> list[str]:
     names = (*(example.name for example in examples()), *module_examples())
     return [name for name in names if name.startswith(incomplete)]
 
 
 @click.command("examples")
-@click.argument("names", nargs=-1, metavar="[NAME]...", shell_complete=_complete)
+@click.argument("names", nargs=-1, metavar="[NAME]...", shell_complete=_complete_example_name)
 @click.option("--all", "everything", is_flag=True, help="Copy the whole gallery.")
 @click.option(
     "-o", "--out", type=click.Path(path_type=Path), default="specs", metavar="DIR", help="Copy to DIR; default: specs."
@@ -39,34 +39,38 @@ def command(names: tuple[str, ...], everything: bool, out: Path) -> Exit:
     console = Console()
     spellings = {name.lower(): name for name in module_examples()}
     modules = {name: spellings[key] for name in names if (key := name.lower().removesuffix(".tla")) in spellings}
-    named = [_example(name) for name in names if name not in modules]
+    named = [_require_example(name) for name in names if name not in modules]
     for module in modules.values():
-        console.out(_create({out / file: text for file, text in module_texts(module).items()}, console.style))
-        console.out(f"\nNext:\n  quorate check {shlex.quote(str(out / f'{module}.tla'))}")
+        console.print_result(
+            _create_files({out / file: text for file, text in module_texts(module).items()}, console.style)
+        )
+        console.print_result(f"\nNext:\n  quorate check {shlex.quote(str(out / f'{module}.tla'))}")
     if everything:
-        console.out(_copy(examples(), out, console.style))
+        console.print_result(_copy_examples(examples(), out, console.style))
     elif named:
         bases = [base for example in named for base in example.bases()]
-        if (others := _in_the_way(bases, out)) and not _in_the_way(named, out):
+        if (others := _conflicting_files(bases, out)) and not _conflicting_files(named, out):
             out /= Path(named[0].name).name
-            console.out(console.style.fitted(f"`{others[0]}` differs from the gallery, so the copies go to `{out}`.\n"))
+            console.print_result(
+                console.style.fitted(f"`{others[0]}` differs from the gallery, so the copies go to `{out}`.\n")
+            )
         bugs = [example.bug for example in named if example.bug]
-        console.out(_copy([*named, *bugs, *bases], out, console.style))
-        console.out(f"\nNext:\n{_commands(named[0], out)}")
+        console.print_result(_copy_examples([*named, *bugs, *bases], out, console.style))
+        console.print_result(f"\nNext:\n{_suggested_commands(named[0], out)}")
     elif not modules:
-        console.out(_overview(examples(), console.style))
+        console.print_result(_gallery_overview(examples(), console.style))
     return Exit.OK
 
 
-def _example(name: str) -> Example:
+def _require_example(name: str) -> Example:
     found = find(name)
     if found is None:
         hint = did_you_mean(name, [example.name for example in examples()]) or "`quorate examples` lists them"
-        raise usage("Q0723", f"there is no example `{name}`", hint)
+        raise usage_error("Q0723", f"there is no example `{name}`", hint)
     return found
 
 
-def _overview(examples: list[Example], style: Style) -> str:
+def _gallery_overview(examples: list[Example], style: Style) -> str:
     width = max(len(example.name) for example in examples)
 
     def section(title: str, rows: list[tuple[str, str]]) -> str:
@@ -82,40 +86,42 @@ def _overview(examples: list[Example], style: Style) -> str:
     return "\n\n".join([first, section("TLA+ and PlusCal", [*module_examples().items()]), *groups, advice])
 
 
-def _copy(examples: list[Example], directory: Path, style: Style) -> str:
-    return _create({directory / file: text for example in examples for file, text in example.texts.items()}, style)
+def _copy_examples(examples: list[Example], directory: Path, style: Style) -> str:
+    return _create_files(
+        {directory / file: text for example in examples for file, text in example.texts.items()}, style
+    )
 
 
-def _create(texts: dict[Path, str], style: Style) -> str:
+def _create_files(texts: dict[Path, str], style: Style) -> str:
     """Writes the files that are missing, and returns a table of all. Writes nothing if a name has another content."""
     if others := [path for path, text in texts.items() if _has_other_content(path, text)]:
         hint = "rename your file, or copy to another directory with `--out DIR`"
-        raise usage("Q0724", f"`{others[0]}` exists and differs from the example, so nothing was copied", hint)
+        raise usage_error("Q0724", f"`{others[0]}` exists and differs from the example, so nothing was copied", hint)
     rows: list[list[Cell]] = [
-        [("created", "good") if create(path, text) else ("unchanged", "plain"), (str(path), "name")]
+        [("created", "good") if create_new_file(path, text) else ("unchanged", "plain"), (str(path), "name")]
         for path, text in texts.items()
     ]
     return table(rows, style, indent=0)
 
 
-def _in_the_way(examples: list[Example], directory: Path) -> list[Path]:
+def _conflicting_files(examples: list[Example], directory: Path) -> list[Path]:
     """The files that have the name of an example, but another content."""
     texts = ((directory / file, text) for example in examples for file, text in example.texts.items())
     return [path for path, text in texts if _has_other_content(path, text)]
 
 
 def _has_other_content(path: Path, text: str) -> bool:
-    return os.path.lexists(path) and not _contains(path, text)
+    return os.path.lexists(path) and not _has_content(path, text)
 
 
-def _contains(path: Path, text: str) -> bool:
+def _has_content(path: Path, text: str) -> bool:
     try:
         return path.is_file() and path.read_text(encoding="utf-8") == text
     except (OSError, UnicodeDecodeError):
         return False
 
 
-def _commands(example: Example, directory: Path) -> str:
+def _suggested_commands(example: Example, directory: Path) -> str:
     """The commands to try first. Later instances of a spec can take many minutes."""
     from quorate.language.load import load
 

@@ -10,7 +10,7 @@ import click
 from quorate.bundle import constructs, manual, reference
 from quorate.cli.app import VERBS
 from quorate.cli.commands.help import help_text
-from quorate.cli.errors import usage
+from quorate.cli.errors import usage_error
 from quorate.cli.exit_codes import Exit
 from quorate.cli.output.console import Console
 from quorate.explain import names, page
@@ -18,23 +18,23 @@ from quorate.report.text.style import Cell, Style, table, wrap
 from quorate.source import did_you_mean
 
 
-def _commands() -> list[str]:
+def _commands_without_page() -> list[str]:
     """The commands that are not also a page of the manual."""
     pages = {page.name for page in manual.pages()}
     return [name for name in VERBS if name not in pages]
 
 
-def _names() -> list[str]:
+def _explainable_names() -> list[str]:
     pages = (name for page in manual.pages() for name in (page.name, *page.other_names))
-    return list(dict.fromkeys([*names(), *_commands(), *pages, reference.NAME, *constructs.words()]))
+    return list(dict.fromkeys([*names(), *_commands_without_page(), *pages, reference.NAME, *constructs.words()]))
 
 
-def _complete(_: click.Context, __: click.Parameter, incomplete: str) -> list[str]:
-    return [name for name in (*_names(), "list") if name.lower().startswith(incomplete.lower())]
+def _complete_name(_: click.Context, __: click.Parameter, incomplete: str) -> list[str]:
+    return [name for name in (*_explainable_names(), "list") if name.lower().startswith(incomplete.lower())]
 
 
 @click.command("explain")
-@click.argument("name", default="list", metavar="[CODE|KEYWORD|COMMAND|TOPIC|PAGE|list]", shell_complete=_complete)
+@click.argument("name", default="list", metavar="[CODE|KEYWORD|COMMAND|TOPIC|PAGE|list]", shell_complete=_complete_name)
 def command(name: str) -> Exit:
     """Explain an error code such as Q0201, a keyword such as quorum, a command, or a page such as cheat-sheet.
 
@@ -42,16 +42,18 @@ def command(name: str) -> Exit:
     text, for a coding assistant.
     """
     console = Console()
-    console.out(_contents(console.style) if name == "list" else _text(name, console.style).rstrip())
+    console.print_result(
+        _table_of_contents(console.style) if name == "list" else _explanation_text(name, console.style).rstrip()
+    )
     return Exit.OK
 
 
-def _contents(style: Style) -> str:
+def _table_of_contents(style: Style) -> str:
     """The codes, the topics, the index, the commands, the keywords, and last the manual, to stay on the screen."""
     parts = (
         [(p.code, p.title) for p in map(page, names())],
         sorted((name, f"see `{p.name}`") for p in manual.pages() for name in p.other_names),
-        [(name, VERBS[name].summary) for name in _commands()],
+        [(name, VERBS[name].summary) for name in _commands_without_page()],
         [*((p.name, p.title) for p in manual.pages()), (reference.NAME, reference.TITLE)],
     )
     *others, last = (table([[(name, "name"), (title, "plain")] for name, title in p], style, indent=0) for p in parts)
@@ -59,46 +61,46 @@ def _contents(style: Style) -> str:
     return "\n\n".join([*others, f"Keywords:\n{keywords}", last])
 
 
-def _text(name: str, style: Style) -> str:
+def _explanation_text(name: str, style: Style) -> str:
     """The page of a name, and then its meaning as a keyword, which stays on the screen."""
     if name.lower() == reference.NAME:
         return reference.text()
     found = [] if name.lower() in VERBS else constructs.find_constructs(name)
     if found and name.lower() not in names() and manual.find(name) is None:
-        return _construct(found[0], style) if len(found) == 1 else _forms(name, found, style)
-    own = (_construct(each, style) for each in found if each.form == name.lower())
-    return "\n\n## In short\n\n".join([_page(name, style).rstrip(), *own])
+        return _construct_text(found[0], style) if len(found) == 1 else _keyword_forms_text(name, found, style)
+    own = (_construct_text(each, style) for each in found if each.form == name.lower())
+    return "\n\n## In short\n\n".join([_page_text(name, style).rstrip(), *own])
 
 
-def _construct(found: constructs.Construct, style: Style) -> str:
+def _construct_text(found: constructs.Construct, style: Style) -> str:
     lines = (line for paragraph in found.paragraphs for line in wrap(paragraph, style.width))
     return "\n".join([*lines, "", indent(found.example, "  "), "", found.manual_pointer])
 
 
-def _forms(word: str, found: list[constructs.Construct], style: Style) -> str:
+def _keyword_forms_text(word: str, found: list[constructs.Construct], style: Style) -> str:
     rows: list[list[Cell]] = [[(f'"{c.form}"', "name"), (c.line.partition("#")[0].strip(), "plain")] for c in found]
     return f'`{word}` has several uses. Name one: `quorate explain "{found[0].form}"`\n\n{table(rows, style)}'
 
 
-def _page(name: str, style: Style) -> str:
+def _page_text(name: str, style: Style) -> str:
     try:
         found = page(name)
     except KeyError:
         verb = name.lower()
-        if verb in _commands():
+        if verb in _commands_without_page():
             return help_text(verb)
         return _manual_page(name) + ("\n" + help_text(verb) if verb in VERBS else "")
     body = manual.render_for_terminal(found.text.partition("\n")[2], "checker/quorate/explain")
-    operations = "\n" + _operations(style) if found.code == "trust" else ""
+    operations = "\n" + _operations_table(style) if found.code == "trust" else ""
     return style.paint(f"{found.code}: {found.title}", "strong") + "\n" + body + operations
 
 
 def _manual_page(name: str) -> str:
     found = manual.find(name)
     if found is None:
-        hints = filter(None, (did_you_mean(name, _names()), _mentions(name)))
+        hints = filter(None, (did_you_mean(name, _explainable_names()), _mentions_hint(name)))
         hint = " Otherwise, ".join(hints) or "`quorate explain list` shows all codes, topics and pages"
-        raise usage("Q0718", f"there is no page `{name}`", hint)
+        raise usage_error("Q0718", f"there is no page `{name}`", hint)
     return (
         manual.render_for_terminal(found.text, found.path.rpartition("/")[0])
         if found.path.endswith(".md")
@@ -106,7 +108,7 @@ def _manual_page(name: str) -> str:
     )
 
 
-def _mentions(word: str) -> str:
+def _mentions_hint(word: str) -> str:
     """A hint at the pages that use a word most often, with those about the language first."""
     pattern = re.compile(rf"\b{re.escape(word)}s?\b", re.IGNORECASE)
     uses = [p for p in manual.pages() if p.path.endswith(".md") and pattern.search(p.text)]
@@ -114,7 +116,7 @@ def _mentions(word: str) -> str:
     return "see " + " or ".join(f"`quorate explain {p.name}`" for p in uses[:3]) if uses else ""
 
 
-def _operations(style: Style) -> str:
+def _operations_table(style: Style) -> str:
     """The table of operations: their syntax, their meaning in the interpreter and in logic, and where they are
     undefined.
     """

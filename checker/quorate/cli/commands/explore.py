@@ -63,38 +63,38 @@ def command(
     exit code 2. SPEC can also be a TLA+ module.
     """
     from quorate.check.steering.saved_runs import read_run
-    from quorate.cli.explore_commands import Commands, Setup
+    from quorate.cli.explore_commands import Commands, SessionSetup
     from quorate.cli.load_specs import require_module
     from quorate.tla.request import ModuleChoice
 
     check_run_option(saved, about)
     run = None if saved is None else read_run(saved, about, [instance] if instance else [])
     require_module(choice := ModuleChoice(configs, libraries, without, retranslate=retranslate), [spec])
-    commands = Commands(console, Setup(spec, instance, overrides, states, run, invariants, watches, choice))
+    commands = Commands(console, SessionSetup(spec, instance, overrides, states, run, invariants, watches, choice))
     try:
         if not sys.stdin.isatty():
-            return _script(commands)
-        console.out(commands.greeting())
-        return _dialogue(commands)
+            return _run_script(commands)
+        console.print_result(commands.greeting_text())
+        return _run_interactive(commands)
     finally:
         commands.session.close()
 
 
-def _script(commands: Commands) -> Exit:
+def _run_script(commands: Commands) -> Exit:
     """Runs the commands of a pipe or file. Raises SpecError at the first wrong one."""
     if isinstance(sys.stdin, io.TextIOWrapper):
         sys.stdin.reconfigure(errors="replace")
     for line in sys.stdin:
-        if not commands.run(_cleaned(line)):
+        if not commands.run(_clean_line(line)):
             break
     return Exit.OK
 
 
-def _dialogue(commands: Commands) -> Exit:
+def _run_interactive(commands: Commands) -> Exit:
     """Runs the commands that a user types. Errors and interrupts end only the command."""
-    for line in _typed(commands):
+    for line in _prompt_lines(commands):
         try:
-            if not commands.run(_cleaned(line) or "steps"):
+            if not commands.run(_clean_line(line) or "steps"):
                 break
         except SpecError as error:
             commands.console.diagnose(error.diagnostics)
@@ -103,7 +103,7 @@ def _dialogue(commands: Commands) -> Exit:
     return Exit.OK
 
 
-def _typed(commands: Commands) -> Iterator[str]:
+def _prompt_lines(commands: Commands) -> Iterator[str]:
     """The lines that a user types, with history and completion if the system supports them."""
     try:
         import readline
@@ -117,13 +117,13 @@ def _typed(commands: Commands) -> Iterator[str]:
         try:
             yield input(f"[{commands.session.position}] ")
         except KeyboardInterrupt:
-            commands.console.out("")
+            commands.console.print_result("")
         except EOFError:
-            commands.console.out("")
+            commands.console.print_result("")
             return
 
 
-def _cleaned(line: str) -> str:
+def _clean_line(line: str) -> str:
     """The line without surrounding blanks, comments of a whole line, and control characters."""
     text = printable(line.expandtabs(1).strip())
     return "" if text.startswith("#") else text

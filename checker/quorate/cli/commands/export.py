@@ -7,7 +7,7 @@ from pathlib import Path
 import click
 
 from quorate.cli.exit_codes import Exit
-from quorate.cli.load_specs import read
+from quorate.cli.load_specs import read_specs
 from quorate.cli.next_command import recommend_page
 from quorate.cli.options import SET_IN_ALL, console_options, instance_option, set_option
 from quorate.cli.output.console import Console
@@ -31,7 +31,7 @@ def command(spec: str, out: str, instances: tuple[str, ...], overrides: dict[str
     from quorate.export.tla import export
     from quorate.interpret.instance import selected_instances
 
-    found = read([spec])
+    found = read_specs([spec])
     console.diagnose([*found.errors, *found.warnings])
     recommend_page(console, found.errors)
     if found.errors:
@@ -45,5 +45,5 @@ def command(spec: str, out: str, instances: tuple[str, ...], overrides: dict[str
         for name, text in module.files.items():
             save_text(text, str(directory / name))
         for configuration in module.configurations:
-            console.out(f"tlc -config {directory / configuration} {directory / module.name}.tla")
+            console.print_result(f"tlc -config {directory / configuration} {directory / module.name}.tla")
     return Exit.OK

@@ -9,7 +9,7 @@ import click
 from quorate.cli import command_line
 from quorate.cli.exit_codes import Exit
 from quorate.cli.load_specs import read_with_modules, require_module
-from quorate.cli.next_command import Next
+from quorate.cli.next_command import NextCommand
 from quorate.cli.options import SET_IN_ALL, console_options, instance_option, module_options
 from quorate.cli.output.console import Console
 from quorate.cli.output.output_files import save_document
@@ -34,7 +34,7 @@ _NOT_FOUND = "which was not found within the limit; try a larger `--max-states` 
 @spec_task(
     overrides=SET_IN_ALL,
     states=50_000,
-    most="Explore at most N states of each instance.",
+    states_help="Explore at most N states of each instance.",
     timeout="Time limit: 90, 5m.",
 )
 @click.option("--walks", type=click.IntRange(0), default=0, metavar="N", help="Add N random runs for each instance.")
@@ -70,7 +70,7 @@ def command(
         choice := ModuleChoice(configs, libraries, without, instances, task.overrides, retranslate=retranslate),
         [task.path],
     )
-    generated = _of_module if is_module(task.path) else _of_spec
+    generated = _generate_for_module if is_module(task.path) else _generate_for_spec
     is_covered, cuts = generated(task, choice, Walks(walks, length, seed) if walks else None, out or "-", console)
     if "interrupted" in cuts:
         return Exit.INTERRUPTED
@@ -78,21 +78,25 @@ def command(
         console.note(f"out of {' and '.join(sorted(cuts))}, so some scenarios are missing", "warn")
     elif not is_covered:
         limits = ("--max-states", "--states", "--time-limit", "--timeout")
-        words = command_line.adding("--max-states", str(10 * task.states), without=limits)
-        console.note(str(Next("search further", words)))
+        words = command_line.arguments_with("--max-states", str(10 * task.states), without=limits)
+        console.note(str(NextCommand("search further", words)))
     elif not walks:
-        console.note(str(Next("add random runs, which find more bugs", command_line.adding("--walks", "100"))))
+        console.note(
+            str(NextCommand("add random runs, which find more bugs", command_line.arguments_with("--walks", "100")))
+        )
     return Exit.OK if is_covered and not cuts else Exit.INCONCLUSIVE
 
 
-class _End(NamedTuple):
+class _GenerationResult(NamedTuple):
     """It `is_covered` if a larger search reaches no further goal."""
 
     is_covered: bool
     cuts: set[Cut]
 
 
-def _of_spec(task: SpecTask, choice: ModuleChoice, walks: Walks | None, out: str, console: Console) -> _End:
+def _generate_for_spec(
+    task: SpecTask, choice: ModuleChoice, walks: Walks | None, out: str, console: Console
+) -> _GenerationResult:
     from quorate.interpret.instance import selected_instances
     from quorate.scenarios.documents import to_json
     from quorate.scenarios.generation import generate_all
@@ -103,10 +107,12 @@ def _of_spec(task: SpecTask, choice: ModuleChoice, walks: Walks | None, out: str
         found = generate_all(spec, decls, task.states, task.timeout, progress, walks)
     save_document(to_json(found), out, console)
     _print_summary(found, console)
-    return _End(found.exhausted or not found.missed, {each.cut for each in found.suites if each.cut})
+    return _GenerationResult(found.exhausted or not found.missed, {each.cut for each in found.suites if each.cut})
 
 
-def _of_module(task: SpecTask, choice: ModuleChoice, walks: Walks | None, out: str, console: Console) -> _End:
+def _generate_for_module(
+    task: SpecTask, choice: ModuleChoice, walks: Walks | None, out: str, console: Console
+) -> _GenerationResult:
     from quorate.scenarios.documents import document
     from quorate.scenarios.modules import ModuleSuite
 
@@ -127,7 +133,7 @@ def _of_module(task: SpecTask, choice: ModuleChoice, walks: Walks | None, out: s
     console.note(f"{sum(len(x.scenarios) for x in suites)} scenarios of {sum(x.steps for x in suites)} steps")
     for goal in missed:
         console.note(f"not covered: {goal}, {_UNREACHABLE if is_exhausted else _NOT_FOUND}", "warn")
-    return _End(is_exhausted or not missed, {each.cut for each in suites if each.cut})
+    return _GenerationResult(is_exhausted or not missed, {each.cut for each in suites if each.cut})
 
 
 def _print_summary(found: Scenarios, console: Console) -> None:
@@ -140,10 +146,10 @@ def _print_summary(found: Scenarios, console: Console) -> None:
         for goal in found.excluded:
             console.note(f"unreachable: {goal}: excluded by the proved invariants")
     for goal in found.missed:
-        console.note(f"not covered: {goal}, {_why(found, goal)}", "warn")
+        console.note(f"not covered: {goal}, {_uncovered_reason(found, goal)}", "warn")
 
 
-def _why(found: Scenarios, goal: CoverageGoal) -> str:
+def _uncovered_reason(found: Scenarios, goal: CoverageGoal) -> str:
     """The reason why a goal is not covered."""
     if goal in found.excluded:
         return "which is excluded by the invariants, if they hold; check them with `quorate prove`"

@@ -15,7 +15,7 @@ from quorate.source import SpecError
 @click.argument("name", required=False, metavar="[COMMAND]")
 def command(name: str | None) -> Exit:
     """Print the options of COMMAND, or list the commands."""
-    Console().out(help_text(name))
+    Console().print_result(help_text(name))
     return Exit.OK
 
 

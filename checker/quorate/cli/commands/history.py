@@ -7,14 +7,21 @@ from collections.abc import Iterator
 import click
 
 from quorate.cli import command_line
-from quorate.cli.errors import usage
-from quorate.cli.exit_codes import Exit, worst
+from quorate.cli.errors import usage_error
+from quorate.cli.exit_codes import Exit, worst_exit_code
 from quorate.cli.next_command import recommend_after_errors, recommend_manual
-from quorate.cli.options import console_options, memory, time_limit_option
+from quorate.cli.options import console_options, parse_memory, time_limit_option
 from quorate.cli.output.console import Console
 from quorate.cli.output.output_files import save_document, save_report
 from quorate.cli.output.progress import ProgressLine
-from quorate.cli.output.report_files import STDOUT, JsonCommand, brief_option, check_brief, json_option, target
+from quorate.cli.output.report_files import (
+    STDOUT,
+    JsonCommand,
+    brief_option,
+    check_brief,
+    check_output_target,
+    json_option,
+)
 from quorate.history.check import Workload, check_files
 from quorate.history.models import LEVELS, MODELS, TRANSACTIONAL, levels_of
 from quorate.history.transactions.levels import ISOLATION
@@ -50,10 +57,12 @@ from quorate.verdict import Consistency
 @click.option("--merge", is_flag=True, help="Check the files as one history, ordered by the times of their events.")
 @click.option("--concatenate", is_flag=True, help="Check the files as one history, one file after the other.")
 @time_limit_option("Time limit for each check: 90, 5m.")
-@click.option("--memory", callback=memory, metavar="SIZE", help="Memory limit, such as 2G; default: 80% of all.")
+@click.option("--memory", callback=parse_memory, metavar="SIZE", help="Memory limit, such as 2G; default: 80% of all.")
 @json_option
 @brief_option
-@click.option("--junit", callback=target, metavar="FILE", help="Write JUnit XML with a test case for each level.")
+@click.option(
+    "--junit", callback=check_output_target, metavar="FILE", help="Write JUnit XML with a test case for each level."
+)
 @console_options
 def command(
     files: tuple[str, ...],
@@ -79,20 +88,20 @@ def command(
 
     check_brief(brief, json_target)
     if merge and concatenate:
-        raise usage("Q1040", "`--merge` and `--concatenate` exclude each other", "remove one of them")
+        raise usage_error("Q1040", "`--merge` and `--concatenate` exclude each other", "remove one of them")
     if json_target == junit == STDOUT:
-        raise usage("Q0714", "only one format can be written to stdout", "name a file for the other")
+        raise usage_error("Q0714", "only one format can be written to stdout", "name a file for the other")
     histories = [files] if merge or concatenate else [(file,) for file in files]
     workload, levels = Workload(model, initial, negative_balances), levels or levels_of(model)[:1]
     usable = machine.memory()
     most = memory or usable // 10 * 8
     answers, refused = list[Consistency](), list[Result]()
     # The guard looks only a few times a second, and one allocation can take all the rest.
-    with _Progress(console, "history") as progress, machine.allocation_limit(max(most, usable // 10 * 9)):
+    with _StageProgress(console, "history") as progress, machine.allocation_limit(max(most, usable // 10 * 9)):
         for paths in histories:
             checks = check_files(paths, workload, levels, timeout, merge, progress)
             try:
-                answers.extend(_within_limits(checks, timeout, most, progress))
+                answers.extend(_answers_with_limits(checks, timeout, most, progress))
             except SpecError as error:
                 refused.append(invalid(error.diagnostics, " + ".join(paths), "history"))
             if answers and answers[-1].cut == "interrupted":
@@ -100,8 +109,8 @@ def command(
     errors = list(dict.fromkeys(d for result in refused for d in result.diagnostics))
     console.diagnose(errors)
     if answers and STDOUT not in (json_target, junit):
-        console.out("\n\n".join(report(answer, console.style) for answer in answers))
-    code = Exit.USAGE if errors else worst(map(_code, answers))
+        console.print_result("\n\n".join(report(answer, console.style) for answer in answers))
+    code = Exit.USAGE if errors else worst_exit_code(map(_exit_code, answers))
     if json_target is not None and brief:
         from quorate.report.formats.brief import brief_of_histories
 
@@ -116,13 +125,13 @@ def command(
         hint = "give the command more memory, or check a shorter history"
         console.diagnose([Diagnostic("Q0722", "out of memory before the result", hint=hint)])
     if errors:
-        recommend_after_errors(errors, command_line.given())
+        recommend_after_errors(errors, command_line.current_arguments())
     elif STDOUT not in (json_target, junit):
         recommend_manual(console, code)
     return code
 
 
-class _Progress(ProgressLine):
+class _StageProgress(ProgressLine):
     """The progress of a task that names its stage, and is asked by a timer to show it."""
 
     def __init__(self, console: Console, label: str) -> None:
@@ -134,12 +143,12 @@ class _Progress(ProgressLine):
 
     def tick(self) -> None:
         elapsed = self.clock.seconds
-        if self.due(elapsed):
+        if self.is_due(elapsed):
             self.show(f"{self.stage}, {seconds(elapsed)}, {memory_used() >> 20:,} MiB", elapsed)
 
 
-def _within_limits(
-    answers: Iterator[Consistency], timeout: float | None, memory: int, progress: _Progress
+def _answers_with_limits(
+    answers: Iterator[Consistency], timeout: float | None, memory: int, progress: _StageProgress
 ) -> Iterator[Consistency]:
     """The answers, each computed within the limits, until one is interrupted."""
     while True:
@@ -152,7 +161,7 @@ def _within_limits(
             return
 
 
-def _code(answer: Consistency) -> Exit:
+def _exit_code(answer: Consistency) -> Exit:
     if answer.cut == "interrupted":
         return Exit.INTERRUPTED
     if answer.is_empty:

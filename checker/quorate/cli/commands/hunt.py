@@ -55,4 +55,4 @@ def command(
     def explore_module(module: ModuleInstance, budget: Budget, progress: Any) -> Verdict:
         return module.hunt(plan, options_for(budget), progress)
 
-    return run.each(explore, explore_module, timeout=timeout or TIMEOUT, memory=memory, seed=plan.seed)
+    return run.explore_all(explore, explore_module, timeout=timeout or TIMEOUT, memory=memory, seed=plan.seed)

@@ -9,12 +9,12 @@ from pathlib import Path
 
 import click
 
-from quorate.cli.errors import usage
+from quorate.cli.errors import usage_error
 from quorate.cli.exit_codes import Exit
-from quorate.cli.next_command import Next
+from quorate.cli.next_command import NextCommand
 from quorate.cli.options import console_options, module_options, set_option
 from quorate.cli.output.console import Console
-from quorate.cli.output.output_files import create
+from quorate.cli.output.output_files import create_new_file
 
 
 @click.command("import")
@@ -52,9 +52,11 @@ def command(
     request, *others = requests
     if others:
         names = ", ".join(f"`{each.config_path}`" for each in requests)
-        raise usage("Q0713", f"a spec is written for one configuration, got {names}", "name one with `--config`")
-    path = Path(out or _file_name(request.config_path.stem))
-    taken = usage("Q0724", f"`{path}` exists, so nothing was written", "delete it, or name another file with `--out`")
+        raise usage_error("Q0713", f"a spec is written for one configuration, got {names}", "name one with `--config`")
+    path = Path(out or _spec_file_name(request.config_path.stem))
+    taken = usage_error(
+        "Q0724", f"`{path}` exists, so nothing was written", "delete it, or name another file with `--out`"
+    )
     if out != "-" and os.path.lexists(path):
         raise taken
     with SearchProgress(console, module):
@@ -62,14 +64,14 @@ def command(
     console.diagnose(found.warnings)
     text = found.loaded.spec.source.text
     if out == "-":
-        console.document(text.removesuffix("\n"))
+        console.print_document(text.removesuffix("\n"))
         return Exit.OK
-    if not create(path, text):
+    if not create_new_file(path, text):
         raise taken
-    console.out(f"created {path}")
-    console.note(str(Next("explore its states", ["check", str(path)])))
+    console.print_result(f"created {path}")
+    console.note(str(NextCommand("explore its states", ["check", str(path)])))
     return Exit.OK
 
 
-def _file_name(stem: str) -> str:
+def _spec_file_name(stem: str) -> str:
     return re.sub(r"(?<=[a-z0-9])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z])", "_", stem).lower() + ".spec"

@@ -7,41 +7,44 @@ from typing import Any
 
 import click
 
-from quorate.cli.errors import usage
+from quorate.cli.errors import usage_error
 from quorate.cli.exit_codes import Exit
-from quorate.cli.former_names import Renamed
+from quorate.cli.former_names import RenamedOption
 from quorate.cli.load_specs import read_with_modules, refuse_for_modules
-from quorate.cli.next_command import conclude
+from quorate.cli.next_command import report_and_recommend
 from quorate.cli.options import (
     console_options,
-    duration,
     invariant_option,
     jobs_option,
     lemma_option,
-    memory,
     module_options,
+    parse_duration,
+    parse_memory,
     specs_argument,
     time_limit_option,
 )
 from quorate.cli.output.console import Console
-from quorate.cli.output.report_files import Formats, JsonCommand, format_options, together
+from quorate.cli.output.report_files import Formats, JsonCommand, combine_options, format_options
 from quorate.source import is_module
 from quorate.support.resource_limits import ResourceGuard
 from quorate.tla.request import ModuleChoice
 
-solver_options = together(
+solver_options = combine_options(
     click.option(
         "--solver-limit",
         "timeout",
-        cls=Renamed,
+        cls=RenamedOption,
         former=["--timeout"],
-        callback=duration,
+        callback=parse_duration,
         metavar="SECONDS",
         help="Work for each obligation, in seconds of an idle core; default: 20.",
     ),
     click.option("--seed", type=click.IntRange(0), default=0, metavar="N", help="Seed of the solver."),
     click.option(
-        "--memory", callback=memory, metavar="SIZE", help="Memory limit, such as 2G. On Linux, it includes the solvers."
+        "--memory",
+        callback=parse_memory,
+        metavar="SIZE",
+        help="Memory limit, such as 2G. On Linux, it includes the solvers.",
     ),
     jobs_option(),
     click.option("--cache/--no-cache", default=True, help="Reuse earlier proofs."),
@@ -49,7 +52,7 @@ solver_options = together(
 )
 
 
-def time_to_load(files: Sequence[str], solver_limit: float | None) -> float | None:
+def load_time_limit(files: Sequence[str], solver_limit: float | None) -> float | None:
     """The limit of the solver also ends a spec that takes too long. A translation can need much longer."""
     return None if any(map(is_module, files)) else solver_limit
 
@@ -60,7 +63,7 @@ def time_to_load(files: Sequence[str], solver_limit: float | None) -> float | No
 @time_limit_option("Time limit for each search; default: 10m.", "total", former=["--total"])
 @click.option(
     "--resume",
-    cls=Renamed,
+    cls=RenamedOption,
     former=["--continue"],
     is_flag=True,
     help="Start from the candidates of an unfinished search.",
@@ -105,14 +108,14 @@ def command(
 
     if write and invariants:
         hint = "declare the invariant in the file, since the proofs of the lemmas can need it"
-        raise usage("Q0713", "`--write` cannot be used with `--invariant`", hint)
+        raise usage_error("Q0713", "`--write` cannot be used with `--invariant`", hint)
     refuse_for_modules(files, {"--guesses": guesses}, "name those that are true with `--lemma`")
     choice = ModuleChoice(configs, libraries, without, invariants=invariants, lemmas=lemmas, retranslate=retranslate)
-    with ResourceGuard(total or time_to_load(files, solver["timeout"]), memory):
+    with ResourceGuard(total or load_time_limit(files, solver["timeout"]), memory):
         found = read_with_modules(files, choice, console, for_proof=True)
     console.diagnose_specs(found.errors, found.warnings)
     if found.errors:
-        return conclude(console, formats, found.results, found.warnings)
+        return report_and_recommend(console, formats, found.results, found.warnings)
     guessed = None if guesses is None else read_source(guesses)
     request = RepairRequest(solver, total, memory, write, resume, full, guessed, choice)
     return repair_files(found, request, formats, console)

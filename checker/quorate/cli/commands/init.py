@@ -12,7 +12,7 @@ from quorate.bundle.manual import ManualPage
 from quorate.ci.spec_files import files_in, specs_at
 from quorate.cli.exit_codes import Exit
 from quorate.cli.output.console import Console
-from quorate.cli.output.output_files import create
+from quorate.cli.output.output_files import create_new_file
 from quorate.cli.output.progress import SearchProgress
 from quorate.report.text.style import Cell, table
 from quorate.source import is_module
@@ -43,7 +43,7 @@ def command(directory: Path, system: str | None) -> Exit:
     console = Console()
 
     def add(name: str, text: str, remark: str) -> list[Cell]:
-        if create(directory / name, text):
+        if create_new_file(directory / name, text):
             return [("created", "good"), (str(directory / name), "name"), (remark, "plain")]
         return [("kept", "warn"), (str(directory / name), "name"), ("it exists already", "plain")]
 
@@ -71,7 +71,9 @@ def command(directory: Path, system: str | None) -> Exit:
     next_rows: list[list[Cell]] = [[(step, "strong"), (f"# {why}", "plain")] for step, why in steps.items()]
     change = "" if directory == Path() else f"  cd {shlex.quote(str(directory))}\n"
     proposal = f"\n\nFor the modules of TLA+, the settings need:\n{tables.rstrip()}" if tables and has_settings else ""
-    console.out(f"{table(rows, console.style, indent=0)}{proposal}\n\nNext:\n{change}{table(next_rows, console.style)}")
+    console.print_result(
+        f"{table(rows, console.style, indent=0)}{proposal}\n\nNext:\n{change}{table(next_rows, console.style)}"
+    )
     return Exit.OK
 
 

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import click
 
-from quorate.cli.errors import usage
+from quorate.cli.errors import usage_error
 from quorate.cli.exit_codes import Exit
 from quorate.cli.next_command import recommend_page
 from quorate.cli.options import console_options
@@ -35,14 +35,14 @@ def command(files: tuple[str, ...], console: Console) -> Exit:
             errors += error.diagnostics
         else:
             if not console.quiet:
-                console.out(f"{printable(file)}: {outcome}")
+                console.print_result(f"{printable(file)}: {outcome}")
     recommend_page(console, errors)
     return Exit.USAGE if errors else Exit.OK
 
 
 def _translate(file: str) -> str:
     """Update the translation in a file, and return what to say about it."""
-    from quorate.cli.output.spec_files import changed, require_editable
+    from quorate.cli.output.spec_files import apply_changes, require_editable
     from quorate.tla.lexical import read
     from quorate.tla.loading import deep_calls
     from quorate.tla.pluscal.updating import update_translation
@@ -57,10 +57,10 @@ def _translate(file: str) -> str:
     require_editable(file)
     before = Path(file).read_bytes()
     if read(file).text != source.text:
-        raise usage("Q0715", f"`{file}` is not written, because it has just changed", "run the command again")
+        raise usage_error("Q0715", f"`{file}` is not written, because it has just changed", "run the command again")
     outcome = "translated"
     if any(line.strip() for change in changes for line in source.lines[change.line - 1 : change.end_line - 1]):
         save_bytes(before, backup := file.removesuffix(".tla") + ".old")
         outcome += f"; the earlier file is kept as {printable(backup)}"
-    save_bytes(changed(before, changes), os.path.realpath(file))
+    save_bytes(apply_changes(before, changes), os.path.realpath(file))
     return outcome

@@ -6,25 +6,25 @@ from typing import Any
 
 import click
 
-from quorate.cli.commands.infer import solver_options, time_to_load
-from quorate.cli.errors import usage
+from quorate.cli.commands.infer import load_time_limit, solver_options
+from quorate.cli.errors import usage_error
 from quorate.cli.exit_codes import Exit
-from quorate.cli.former_names import Renamed
+from quorate.cli.former_names import RenamedOption
 from quorate.cli.load_specs import read_with_modules, refuse_for_modules
-from quorate.cli.next_command import conclude
+from quorate.cli.next_command import report_and_recommend
 from quorate.cli.options import (
     console_options,
-    duration,
     invariant_option,
     lemma_option,
     module_options,
+    parse_duration,
     set_option,
     specs_argument,
     time_limit_option,
     watch_option,
 )
 from quorate.cli.output.console import Console
-from quorate.cli.output.report_files import Formats, JsonCommand, format_options, output_file
+from quorate.cli.output.report_files import Formats, JsonCommand, check_output_file, format_options
 from quorate.support.resource_limits import ResourceGuard
 from quorate.tla.request import ModuleChoice
 
@@ -34,7 +34,7 @@ from quorate.tla.request import ModuleChoice
 @click.option(
     "--finite",
     "instance",
-    cls=Renamed,
+    cls=RenamedOption,
     former=["-i", "--instance"],
     metavar="INSTANCE",
     help="Check induction for this instance, instead of all sizes.",
@@ -63,9 +63,9 @@ from quorate.tla.request import ModuleChoice
 @click.option(
     "--proof-graph",
     "dot",
-    cls=Renamed,
+    cls=RenamedOption,
     former=["--dot"],
-    callback=output_file,
+    callback=check_output_file,
     metavar="FILE",
     help="Write the proof graph for Graphviz.",
 )
@@ -74,7 +74,7 @@ from quorate.tla.request import ModuleChoice
 @click.option("--suggest", is_flag=True, hidden=True)
 @click.option("--repair", is_flag=True, hidden=True)  # with the next three, the former spelling of `quorate infer`
 @click.option("--write", is_flag=True, hidden=True)
-@click.option("--total", callback=duration, hidden=True)
+@click.option("--total", callback=parse_duration, hidden=True)
 @click.option("--resume", "--continue", "resume", is_flag=True, hidden=True)
 @click.option("--profile", is_flag=True, help="Prove again, and print the CPU time of each phase.")
 @click.option("--full", is_flag=True, help="Show all counterexamples to induction, with complete states.")
@@ -117,37 +117,41 @@ def command(
     _check_repair_options(repair)
     refuse_for_modules(files, {"--finite": instance}, "write one with `quorate import`")
     choice = ModuleChoice(configs, libraries, without, invariants=invariants, lemmas=lemmas, retranslate=retranslate)
-    with ResourceGuard(time_limit or time_to_load(files, solver["timeout"]), memory):
+    with ResourceGuard(time_limit or load_time_limit(files, solver["timeout"]), memory):
         found = read_with_modules(files, choice, console, watches, for_proof=True)
     console.diagnose_specs(found.errors, found.warnings)
     if found.errors:
-        return conclude(console, formats, found.results, found.warnings)
+        return report_and_recommend(console, formats, found.results, found.warnings)
     if repair:
         from quorate.cli.repairing import RepairRequest, repair_files
 
         search = RepairRequest(solver, total or time_limit, memory, write, resume, full, choice=choice)
         return repair_files(found, search, formats, console)
     if overrides and instance is None:
-        raise usage(
+        raise usage_error(
             "Q0713", "`--set` needs `--finite`", "add `--finite INSTANCE`; without it, the proof is for all sizes"
         )
     if listing:
         list_obligations(found, solver["only"], dict(formats.targets).get("json"), console)
         return Exit.OK
     if k > 1 and instance is None:
-        raise usage("Q0713", "`--k` needs `--finite`", "k-induction is available only for a finite instance")
+        raise usage_error("Q0713", "`--k` needs `--finite`", "k-induction is available only for a finite instance")
     if solver["only"] and instance is not None:
-        raise usage("Q0713", "`--only` cannot be used with `--finite`", "it selects a part of a proof for every size")
+        raise usage_error(
+            "Q0713", "`--only` cannot be used with `--finite`", "it selects a part of a proof for every size"
+        )
     if solver["recheck"] and instance is not None:
-        raise usage("Q0713", "`--recheck` cannot be used with `--finite`", "cvc5 checks only proofs for every size")
-    request = ProofRequest(solver, instance, k, full, not formats.fill_stdout, time_limit, memory, overrides)
+        raise usage_error(
+            "Q0713", "`--recheck` cannot be used with `--finite`", "cvc5 checks only proofs for every size"
+        )
+    request = ProofRequest(solver, instance, k, full, not formats.uses_stdout, time_limit, memory, overrides)
     results = list(proof_results(found, request, console, found.watchers(watches)))
     if dot is not None:
         draw_graphs(results, dot)
-    return conclude(console, formats, results, found.warnings)
+    return report_and_recommend(console, formats, results, found.warnings)
 
 
-_OF_REPAIR = ("write", "total", "resume")
+_REPAIR_OPTIONS = ("write", "total", "resume")
 _NOT_WITH_REPAIR = (
     "invariants",
     "watches",
@@ -171,6 +175,8 @@ def _check_repair_options(repair: bool) -> None:
         given = context.get_parameter_source(option.name or "") is click.core.ParameterSource.COMMANDLINE
         if given and repair and option.name in _NOT_WITH_REPAIR:
             hint = "run `quorate infer --write` first, and then prove the file with this option"
-            raise usage("Q0713", f"`{option.opts[-1]}` cannot be used with `--repair`", hint)
-        if given and not repair and option.name in _OF_REPAIR:
-            raise usage("Q0713", f"`{option.opts[-1]}` is an option of the search for lemmas", "use `quorate infer`")
+            raise usage_error("Q0713", f"`{option.opts[-1]}` cannot be used with `--repair`", hint)
+        if given and not repair and option.name in _REPAIR_OPTIONS:
+            raise usage_error(
+                "Q0713", f"`{option.opts[-1]}` is an option of the search for lemmas", "use `quorate infer`"
+            )

@@ -7,7 +7,7 @@ from contextlib import closing
 
 import click
 
-from quorate.cli.errors import usage
+from quorate.cli.errors import usage_error
 from quorate.cli.exit_codes import Exit
 from quorate.cli.output.console import Console
 from quorate.support import processes
@@ -23,7 +23,7 @@ def command(arguments: tuple[str, ...]) -> int:
     from quorate.cli.rerunning import Rerun
 
     if arguments[0] in ("rerun", "lsp") or "-" in arguments[1:2]:
-        raise usage("Q0713", f"`{' '.join(arguments[:2])}` cannot be repeated", "try `quorate rerun check FILE`")
+        raise usage_error("Q0713", f"`{' '.join(arguments[:2])}` cannot be repeated", "try `quorate rerun check FILE`")
     console = Console()
     processes.adopt_orphans()
     try:
@@ -36,7 +36,7 @@ def command(arguments: tuple[str, ...]) -> int:
                     return current.code or Exit.OK
                 else:
                     console.note(f"exit code {current.code}; waiting for a save, or Ctrl-C")
-                    current.keep_imports()
-                console.note(f"\n--- {os.path.relpath(current.next_save())} has changed\n")
+                    current.preload_imports()
+                console.note(f"\n--- {os.path.relpath(current.wait_for_save())} has changed\n")
     except KeyboardInterrupt:
         return Exit.INTERRUPTED

@@ -5,8 +5,8 @@ from __future__ import annotations
 import click
 
 from quorate.cli.errors import check_variables
-from quorate.cli.exit_codes import Exit, of_outcome, worst
-from quorate.cli.former_names import Renamed
+from quorate.cli.exit_codes import Exit, exit_code_for, worst_exit_code
+from quorate.cli.former_names import RenamedOption
 from quorate.cli.options import console_options, witness_option
 from quorate.cli.output.console import Console
 from quorate.cli.output.report_files import Formats, JsonCommand, format_options, report_of
@@ -26,7 +26,7 @@ from quorate.verdict import Outcome, Trace, Verdict
 @click.option(
     "--variable",
     "only",
-    cls=Renamed,
+    cls=RenamedOption,
     former=["--only"],
     multiple=True,
     metavar="VARIABLE",
@@ -48,35 +48,37 @@ def command(
     """Print a verdict or trace that `quorate check --json=FILE.json` or `--itf` has saved."""
     data = read_json(file)
     found = saved_results(file, data)
-    check_variables((*only, *hide), [v for trace in _traces(found) for v in trace.variables], "no trace has a variable")
+    check_variables(
+        (*only, *hide), [v for trace in _all_traces(found) for v in trace.variables], "no trace has a variable"
+    )
     view = View(full, frozenset(only), frozenset(hide))
     if isinstance(found, Trace):
         formats.write_trace(console, found, omitted_end(data))
-        if not formats.fill_stdout:
-            console.out(f"{render_trace(found, console.style, view)}\n\n{omitted_end(data)}".rstrip("\n"))
+        if not formats.uses_stdout:
+            console.print_result(f"{render_trace(found, console.style, view)}\n\n{omitted_end(data)}".rstrip("\n"))
         if is_itf(data):
             console.note("ITF has no types, so sequences are counted from 1; `--json` saves the whole verdict", "soft")
         return Exit.OK
-    formats.write(console, _as_saved(file, data) if formats.brief else report_of(read_results(data)))
-    for verdict in () if formats.fill_stdout else found:
+    formats.write(console, _saved_report(file, data) if formats.brief else report_of(read_results(data)))
+    for verdict in () if formats.uses_stdout else found:
         if console.quiet:
-            console.out(named_sentence(f"{verdict.spec} {verdict.instance}", answer(verdict), console.style))
+            console.print_result(named_sentence(f"{verdict.spec} {verdict.instance}", answer(verdict), console.style))
         else:
-            console.out(report(verdict, console.style, view, frozenset(witness)) + "\n")
+            console.print_result(report(verdict, console.style, view, frozenset(witness)) + "\n")
     return Exit.OK
 
 
-def _as_saved(file: str, data: object) -> Report:
+def _saved_report(file: str, data: object) -> Report:
     """The saved outcomes and exit code. A single verdict, or a file that `show` has written, has no code of its own."""
     try:
         results, code = read_outcomes(data)
     except NotAVerdict as error:
         raise unsuitable(f"`{file}` has a result that cannot be read: {error}") from None
-    codes = (of_outcome(each.outcome) for each in results if each.outcome is not Outcome.SKIPPED)
-    return report_of(results, exit_code=code or worst(codes))
+    codes = (exit_code_for(each.outcome) for each in results if each.outcome is not Outcome.SKIPPED)
+    return report_of(results, exit_code=code or worst_exit_code(codes))
 
 
-def _traces(found: tuple[Verdict, ...] | Trace) -> list[Trace]:
+def _all_traces(found: tuple[Verdict, ...] | Trace) -> list[Trace]:
     if isinstance(found, Trace):
         return [found]
     shown = [p.trace for v in found for p in v.properties if p.trace]

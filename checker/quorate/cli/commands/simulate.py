@@ -8,7 +8,7 @@ import click
 
 from quorate.cli.exit_codes import Exit
 from quorate.cli.options import module_options, run_options, time_limit_option
-from quorate.cli.output.prints import MOST_LINES, show_prints
+from quorate.cli.output.prints import MAX_LINES, show_prints
 from quorate.support.budget import Budget
 from quorate.verdict import Verdict
 
@@ -50,5 +50,5 @@ def command(run: Exploration, walks: int, length: int, seed: int | None, timeout
     def explore_module(module: ModuleInstance, budget: Budget, progress: Any) -> Verdict:
         return module.simulate(chosen, Options(budget=budget, stop_at_first=not go_on, deadlock=run.deadlock), progress)
 
-    with show_prints(run.console.note, MOST_LINES):
-        return run.each(explore, explore_module, timeout=timeout, seed=chosen.seed, simulates=True)
+    with show_prints(run.console.note, MAX_LINES):
+        return run.explore_all(explore, explore_module, timeout=timeout, seed=chosen.seed, simulates=True)

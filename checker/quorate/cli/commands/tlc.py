@@ -11,12 +11,12 @@ from typing import TYPE_CHECKING
 
 import click
 
-from quorate.cli.errors import exceeded, usage
+from quorate.cli.errors import limit_diagnostic, usage_error
 from quorate.cli.output.console import Console
 from quorate.cli.output.prints import show_prints
 from quorate.cli.output.progress import SearchProgress
 from quorate.cli.tlc.arguments import TlcArguments, parse_arguments
-from quorate.cli.tlc.warnings import select_doubts, select_sany_errors
+from quorate.cli.tlc.warnings import select_compatibility_warnings, select_sany_errors
 from quorate.report.formats import tlc
 from quorate.report.formats.tlc import TlcExit, TlcResult, tlc_error
 from quorate.source import Diagnostic, SpecError
@@ -64,7 +64,7 @@ def command(words: tuple[str, ...]) -> int:
     """
     console, clock = Console(), Stopwatch()
     if words in (("-version",), ("--version",)):  # scripts test for Java in this way
-        console.out(f"quorate {__version__}")
+        console.print_result(f"quorate {__version__}")
         return TlcExit.SUCCESS
     try:
         arguments = parse_arguments(words, os.environ)
@@ -73,11 +73,11 @@ def command(words: tuple[str, ...]) -> int:
         return TlcExit.COMMAND_LINE
     console = Console(quiet=not arguments.shows_warnings)
     try:
-        with show_prints(console.out):
+        with show_prints(console.print_result):
             code = _check_and_dump(arguments, console)
     except (SpecError, Stopped) as error:
         code = _print_error(_describe_error(error), _diagnostics_of(error), console)
-    console.out(tlc.finish_line(clock.seconds, datetime.now().astimezone()))
+    console.print_result(tlc.finish_line(clock.seconds, datetime.now().astimezone()))
     return code
 
 
@@ -91,8 +91,10 @@ def _check_and_dump(arguments: TlcArguments, console: Console) -> TlcExit:
     if mistakes := select_sany_errors(warnings := model.warnings):
         return _print_error(tlc.BAD_MODULE, mistakes, console)
     _refuse_unfit_options(arguments, model)
-    doubts = select_doubts(warnings)  # these are printed after the search, which can add or resolve some
-    console.diagnose(each for each in warnings if each not in doubts)
+    compatibility = select_compatibility_warnings(
+        warnings
+    )  # these are printed after the search, which can add or resolve some
+    console.diagnose(each for each in warnings if each not in compatibility)
     kept: list[KeptStates] = []
     budget = Budget(arguments.limit_seconds)
     with ExitStack() as searches:
@@ -103,10 +105,10 @@ def _check_and_dump(arguments: TlcArguments, console: Console) -> TlcExit:
 
         with SearchProgress(console, model.name) as progress, ResourceGuard(arguments.limit_seconds):
             verdict = _search(model, arguments, budget, progress, keep if arguments.states_file else None)
-        Console().diagnose(doubts := select_doubts(model.warnings))
-        result = tlc.tlc_result(verdict, doubts, model.initial_predicates)
+        Console().diagnose(compatibility := select_compatibility_warnings(model.warnings))
+        result = tlc.tlc_result(verdict, compatibility, model.initial_predicates)
         if result.code is not TlcExit.SUCCESS:  # a success is announced only after the dumps
-            _print_verdict(verdict, result, doubts, arguments, model.request.seed, console)
+            _print_verdict(verdict, result, compatibility, arguments, model.request.seed, console)
         if verdict.cut != "interrupted":
             try:
                 with SearchProgress(console, f"dump of {model.name}") as progress:
@@ -115,7 +117,7 @@ def _check_and_dump(arguments: TlcArguments, console: Console) -> TlcExit:
                 failure = tlc_error(result.code or TlcExit.OTHER, "A dump is not written.")
                 return _print_error(failure, _diagnostics_of(error), console)
     if result.code is TlcExit.SUCCESS:
-        _print_verdict(verdict, result, doubts, arguments, model.request.seed, console)
+        _print_verdict(verdict, result, compatibility, arguments, model.request.seed, console)
     return result.code
 
 
@@ -128,7 +130,7 @@ def _refuse_unfit_options(arguments: TlcArguments, model: ModuleInstance) -> Non
             raise errors.BadConfiguration("`-simulate` needs a behaviour, and the configuration has none", None, hint)
     elif arguments.asks_depth_first and config.view and not config.postcondition:
         message = f"`StateDeque` can change which states `VIEW {config.view.text}` hides, and is not supported with it"
-        raise usage("Q0712", message, "delete the option to search breadth-first, or delete the view")
+        raise usage_error("Q0712", message, "delete the option to search breadth-first, or delete the view")
 
 
 def _search(
@@ -159,19 +161,19 @@ def _search(
 
 
 def _print_error(result: TlcResult, diagnostics: Sequence[Diagnostic], console: Console) -> TlcExit:
-    console.out("\n".join(result.lines))
+    console.print_result("\n".join(result.lines))
     console.diagnose(diagnostics)
     return result.code
 
 
 def _diagnostics_of(error: SpecError | Stopped) -> Sequence[Diagnostic]:
-    return error.diagnostics if isinstance(error, SpecError) else [exceeded(error)]
+    return error.diagnostics if isinstance(error, SpecError) else [limit_diagnostic(error)]
 
 
 def _print_verdict(
     verdict: Verdict,
     result: TlcResult,
-    doubts: Sequence[Diagnostic],
+    warnings: Sequence[Diagnostic],
     arguments: TlcArguments,
     seed: int,
     console: Console,
@@ -181,14 +183,14 @@ def _print_verdict(
 
     # Scripts search for words such as "deadlock", which the table of a success also has.
     is_brief = result.code is TlcExit.SUCCESS and not arguments.shows_coverage
-    if doubts and not verdict.failures:  # the report could say `holds`
+    if warnings and not verdict.failures:  # the report could say `holds`
         text = "unknown: TLC may get another result"
     else:
         text = _describe_success(verdict, seed, console) if is_brief else report(verdict, console.style)
     if arguments.asks_depth_first and not arguments.simulates:
         assumption = f", {verdict.assumption}" if verdict.assumes_view else ""
         text += f"\nnote: `StateDeque` has no effect: the search was breadth-first{assumption}"
-    console.out("\n".join([*result.lines, "", text, "", *tlc.statistics_lines(verdict)]))
+    console.print_result("\n".join([*result.lines, "", text, "", *tlc.statistics_lines(verdict)]))
 
 
 def _describe_success(verdict: Verdict, seed: int, console: Console) -> str:

@@ -10,7 +10,7 @@ from quorate.report.results import Result
 from quorate.report.text.style import printable
 from quorate.report.text.summary import result_line
 
-_MOST_SHOWN = 3
+_MAX_SHOWN = 3
 
 
 class Board(ProgressLine):
@@ -21,7 +21,7 @@ class Board(ProgressLine):
         self.number, self.finished = number, 0
         self.running: dict[Job, str] = {}
 
-    def advance(self, event: JobEvent) -> None:
+    def show_event(self, event: JobEvent) -> None:
         """Shows that a job has started, advanced or been postponed."""
         from quorate.search.engine import ReducedProgress
 
@@ -36,7 +36,7 @@ class Board(ProgressLine):
                 self.console.note(f"memory is short, so {event.job.file} {event.job.name} starts again later", "soft")
         self._redraw()
 
-    def done(self, job: Job, result: Result) -> None:
+    def show_result(self, job: Job, result: Result) -> None:
         """Shows the result of a job."""
         self.running.pop(job, None)
         self.finished += 1
@@ -47,5 +47,7 @@ class Board(ProgressLine):
     def _redraw(self) -> None:
         if self.live:
             running = [f"{job.file} {job.name}{states}" for job, states in self.running.items()]
-            more = f" and {len(running) - _MOST_SHOWN} more" if len(running) > _MOST_SHOWN else ""
-            self._renew(printable(f"{self.finished}/{self.number} done; {', '.join(running[:_MOST_SHOWN])}{more}"))
+            more = f" and {len(running) - _MAX_SHOWN} more" if len(running) > _MAX_SHOWN else ""
+            self._update_live_line(
+                printable(f"{self.finished}/{self.number} done; {', '.join(running[:_MAX_SHOWN])}{more}")
+            )

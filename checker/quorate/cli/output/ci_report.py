@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 from dataclasses import replace
 
-from quorate.cli.errors import usage
+from quorate.cli.errors import usage_error
 from quorate.cli.exit_codes import Exit
 from quorate.cli.output.console import Console
 from quorate.cli.output.report_files import Formats
@@ -14,16 +14,16 @@ from quorate.report.results import Report
 from quorate.report.text.summary import failures, overview, tally
 
 
-def publish(console: Console, report: Report, formats: Formats, github: bool) -> None:
+def publish_report(console: Console, report: Report, formats: Formats, github: bool) -> None:
     """Writes the report in all requested ways."""
-    if not formats.fill_stdout:
-        _print(console, report)
+    if not formats.uses_stdout:
+        _print_report(console, report)
     formats.write(console, replace(report, is_project=True))
     if github:
         _report_to_github(console, report, formats)
 
 
-def _print(console: Console, report: Report) -> None:
+def _print_report(console: Console, report: Report) -> None:
     """Prints the failures with their traces, a table of all results, and a summary line."""
     style = console.style
     if not console.quiet:
@@ -32,8 +32,8 @@ def _print(console: Console, report: Report) -> None:
             "\n".join(style.fitted(f"{f.level}: {f.title} ({f.source}:{f.line})") for f in remarks(report.results))
         ]
         if text := "\n\n".join(block for block in blocks if block):
-            console.out(text + "\n")
-    console.out(style.fitted(tally(report, style)))
+            console.print_result(text + "\n")
+    console.print_result(style.fitted(tally(report, style)))
 
 
 def _report_to_github(console: Console, report: Report, formats: Formats) -> None:
@@ -43,12 +43,14 @@ def _report_to_github(console: Console, report: Report, formats: Formats) -> Non
     """
     from quorate.report.formats.github import summary, workflow_commands
 
-    console.commands(workflow_commands(report), on_stderr=formats.fill_stdout)
-    _append("GITHUB_STEP_SUMMARY", summary(report))
-    _append("GITHUB_OUTPUT", f"exit-code={report.exit_code}\noutcome={Exit(report.exit_code).name.lower()}\n")
+    console.print_ci_commands(workflow_commands(report), on_stderr=formats.uses_stdout)
+    _append_to_runner_file("GITHUB_STEP_SUMMARY", summary(report))
+    _append_to_runner_file(
+        "GITHUB_OUTPUT", f"exit-code={report.exit_code}\noutcome={Exit(report.exit_code).name.lower()}\n"
+    )
 
 
-def _append(variable: str, text: str) -> None:
+def _append_to_runner_file(variable: str, text: str) -> None:
     """Appends to the file in an environment variable of the runner. Raises SpecError (Q0715) if it fails."""
     if not (path := os.environ.get(variable)):
         return
@@ -56,6 +58,6 @@ def _append(variable: str, text: str) -> None:
         with open(path, "a", encoding="utf-8") as file:
             file.write(text)
     except OSError as error:
-        raise usage(
+        raise usage_error(
             "Q0715", f"`{path}` cannot be written: {error.strerror}", f"check the environment variable `{variable}`"
         ) from None

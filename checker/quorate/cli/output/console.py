@@ -31,25 +31,25 @@ class Console:
     @property
     def style(self) -> Style:
         """The width, colours and characters that stdout supports."""
-        return self._look(sys.stdout)
+        return self._style_of(sys.stdout)
 
     @property
     def on_terminal(self) -> bool:
         """Whether stderr is a terminal that can update a line."""
         return _is_terminal(sys.stderr) and os.environ.get("TERM") != "dumb"
 
-    def out(self, text: str) -> None:
+    def print_result(self, text: str) -> None:
         """Prints a result."""
         self._print(sys.stdout, text)
 
-    def document(self, text: str) -> bool:
+    def print_document(self, text: str) -> bool:
         """Prints JSON, XML or HTML. Commands for CI runners are escaped, which does not change the content.
 
         Returns False if the reader has just closed the pipe.
         """
         return _write(sys.stdout, inert(text, "&#{};" if text.startswith("<") else "\\u{:04x}") + "\n")
 
-    def exact(self, text: str) -> None:
+    def print_verbatim(self, text: str) -> None:
         """Prints a text unchanged and as UTF-8, for a program that reads it.
 
         Raises SpecError (Q0715) if the text could manipulate a terminal or a CI runner.
@@ -61,27 +61,27 @@ class Console:
             sys.stdout.reconfigure(encoding="utf-8")
         _write(sys.stdout, text)
 
-    def commands(self, lines: Iterable[str], *, on_stderr: bool) -> None:
+    def print_ci_commands(self, lines: Iterable[str], *, on_stderr: bool) -> None:
         """Prints commands for a CI runner. All other output is cleaned of such commands."""
         _write(sys.stderr if on_stderr else sys.stdout, "".join(f"{line}\n" for line in lines))
 
     def note(self, text: str, tone: Tone = "plain") -> None:
-        """Prints a remark to stderr, unless quiet."""
+        """Prints a note to stderr, unless quiet."""
         if not self.quiet:
-            self._print(sys.stderr, self._look(sys.stderr).paint(self._fitted(text), tone))
+            self._print(sys.stderr, self._style_of(sys.stderr).paint(self._wrap_for_stderr(text), tone))
 
     def diagnose(self, diagnostics: Iterable[Diagnostic]) -> None:
         """Prints diagnostics with their excerpts. Omits warnings when quiet."""
-        style = self._look(sys.stderr)
+        style = self._style_of(sys.stderr)
         shown = [each for each in diagnostics if not (self.quiet and each.severity is Severity.WARNING)]
         for number, diagnostic in enumerate(shown):
             if number:
                 self._print(sys.stderr, "")
             head, *rest = diagnostic.render().split("\n")
             if diagnostic.hint:
-                rest[-1] = self._fitted(rest[-1])
+                rest[-1] = self._wrap_for_stderr(rest[-1])
             tone: Tone = "bad" if diagnostic.severity is Severity.ERROR else "warn"
-            label, colon, sentence = self._fitted(head).partition(": ")
+            label, colon, sentence = self._wrap_for_stderr(head).partition(": ")
             painted = style.paint(label, tone) + colon + style.paint(sentence, "strong")
             self._print(sys.stderr, "\n".join([painted, *rest]))
 
@@ -91,18 +91,18 @@ class Console:
         if warnings:
             self.note("")
 
-    def _fitted(self, text: str) -> str:
-        return self._look(sys.stderr).fitted(text)
+    def _wrap_for_stderr(self, text: str) -> str:
+        return self._style_of(sys.stderr).fitted(text)
 
     def _print(self, stream: TextIO, text: str) -> None:
-        _write(stream, clean(text, color=self._look(stream).color) + "\n")
+        _write(stream, clean(text, color=self._style_of(stream).color) + "\n")
 
-    def _look(self, stream: TextIO) -> Style:
+    def _style_of(self, stream: TextIO) -> Style:
         terminal = _is_terminal(stream)
         width = shutil.get_terminal_size((PIPED_WIDTH, 24)).columns if terminal or "COLUMNS" in os.environ else 0
-        return Style(max(40, width or PIPED_WIDTH), self._colors(terminal), _is_unicode(stream), terminal)
+        return Style(max(40, width or PIPED_WIDTH), self._uses_color(terminal), _is_unicode(stream), terminal)
 
-    def _colors(self, terminal: bool) -> bool:
+    def _uses_color(self, terminal: bool) -> bool:
         """`--color`, then NO_COLOR (https://no-color.org), then FORCE_COLOR, then whether it is a terminal."""
         if self.color != "auto":
             return self.color == "always"
@@ -135,15 +135,15 @@ def _write(stream: TextIO, text: str) -> bool:
         stream.write(text.encode(encoding, "replace").decode(encoding))
         stream.flush()
     except BrokenPipeError:
-        silence(stream)
+        redirect_to_null(stream)
         return False
     except OSError as error:
-        silence(stream)
+        redirect_to_null(stream)
         hint = "check the free space on the disk"
         raise SpecError([Diagnostic("Q0715", f"the output cannot be written: {error.strerror}", hint=hint)]) from None
     return True
 
 
-def silence(stream: TextIO) -> None:
+def redirect_to_null(stream: TextIO) -> None:
     """Redirect a stream to the null device, so that closing it at exit does not fail again."""
     os.dup2(os.open(os.devnull, os.O_WRONLY), stream.fileno())

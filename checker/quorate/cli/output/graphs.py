@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from quorate.cli.errors import check_variables, usage
+from quorate.cli.errors import check_variables, usage_error
 from quorate.cli.output.console import Console
 from quorate.cli.output.output_files import save_text
 from quorate.cli.output.progress import SearchProgress
@@ -12,15 +12,15 @@ from quorate.source import SpecError
 from quorate.support.frozen import frozen
 from quorate.verdict import Assurance, StateGraph, Verdict
 
-DRAWN = 4_000
+MAX_DRAWN_NODES = 4_000
 """The maximal number of nodes. Larger drawings are unreadable, and slow in browsers."""
 
-VISITED = 20_000
+MAX_MERGED_STATES = 20_000
 """The maximal number of states that are merged into nodes."""
 
 
 @frozen
-class Graphs:
+class GraphRequest:
     """The requested graphs: files for DOT and HTML, and the variables by which states are merged."""
 
     dot: str | None
@@ -40,37 +40,39 @@ class Graphs:
         from quorate.report.html.graph import dot, draw, graph_page
         from quorate.search.answer import TooManyStates
 
-        most = VISITED if self.by else DRAWN
-        counted = _counted(verdict)
+        most = MAX_MERGED_STATES if self.by else MAX_DRAWN_NODES
+        counted = _exact_state_count(verdict)
         if counted is not None and counted > most:
-            raise self._too_many(verdict.instance, f"{counted:,} states", most)
+            raise self._too_large_error(verdict.instance, f"{counted:,} states", most)
         try:
             with SearchProgress(console, f"graph of {verdict.instance}") as progress:
                 graph = graph_of(most, progress)
         except TooManyStates as many:
-            raise self._too_many(verdict.instance, f"more than {many.seen:,} states", most) from None
-        drawing = draw(graph, self._names(graph))
-        if len(drawing.nodes) > DRAWN:
-            raise self._too_many(verdict.instance, f"{len(drawing.nodes):,} nodes by {', '.join(drawing.names)}", DRAWN)
+            raise self._too_large_error(verdict.instance, f"more than {many.seen:,} states", most) from None
+        drawing = draw(graph, self._merge_variables(graph))
+        if len(drawing.nodes) > MAX_DRAWN_NODES:
+            raise self._too_large_error(
+                verdict.instance, f"{len(drawing.nodes):,} nodes by {', '.join(drawing.names)}", MAX_DRAWN_NODES
+            )
         if self.dot is not None:
             save_text(dot(drawing), self.dot)
         if self.page is not None:
             save_text(graph_page(drawing), self.page)
 
-    def _names(self, graph: StateGraph) -> list[str] | None:
+    def _merge_variables(self, graph: StateGraph) -> list[str] | None:
         if self.by is None:
             return None
         names = [name.strip() for name in self.by.split(",") if name.strip()]
         check_variables(names, graph.variables, "`--by`: there is no variable")
         return names
 
-    def _too_many(self, instance: str, found: str, most: int) -> SpecError:
+    def _too_large_error(self, instance: str, found: str, most: int) -> SpecError:
         ways = "use `--depth N` to draw only the first N steps, `--set` to make the instance smaller"
         ways += "" if self.by else ", or `--by VARIABLE` to merge states with the same value of a variable"
-        return usage("Q0721", f"`{instance}` has {found}; at most {most:,} can be drawn", ways)
+        return usage_error("Q0721", f"`{instance}` has {found}; at most {most:,} can be drawn", ways)
 
 
-def _counted(verdict: Verdict) -> int | None:
+def _exact_state_count(verdict: Verdict) -> int | None:
     """The number of states, if the verdict is exhaustive and has merged none."""
     if verdict.assurance is Assurance.EXHAUSTIVE and not (
         verdict.census.symmetry or verdict.census.reduced or verdict.view

@@ -17,14 +17,14 @@ import click
 from quorate.cli.app import quorate
 from quorate.cli.exit_codes import Exit
 from quorate.cli.output.console import Console
-from quorate.cli.output.output_files import reported
+from quorate.cli.output.output_files import written_reports
 from quorate.cli.output.report_files import STDOUT, Formats, JsonCommand, report_of, with_json_values
 from quorate.report.results import Report, invalid
 from quorate.source import Diagnostic, SpecError, has_spec_suffix
 from quorate.support.version import __version__
 from quorate.verdict import Outcome
 
-_BEGINNINGS = {
+_FILE_SIGNATURES = {
     "json": rb'\{\s*"format": "quorate[.-](verdicts|brief|outline|obligations|conformance|history)"',
     "junit": rb"(<\?xml.*)?<testsuite",
     "sarif": rb'\{\s*"\$schema": "[^"]*sarif',
@@ -45,13 +45,13 @@ def write_missing_reports(arguments: Sequence[str], code: Exit, diagnostics: Seq
     except FileNotFoundError:  # the working directory was deleted
         report = Report((result,), exit_code=code, version=__version__)
     is_brief = "--brief" in takewhile("--".__ne__, arguments)
-    for name, target in _requested(arguments):
+    for name, target in _requested_reports(arguments):
         with suppress(SpecError, OSError):  # the first error is the one to report
-            if target not in reported and _may_write(name, target):
+            if target not in written_reports and _may_write(name, target):
                 Formats(((name, target),), brief=is_brief).write(Console(), report)
 
 
-def _requested(arguments: Sequence[str]) -> Iterator[tuple[str, str]]:
+def _requested_reports(arguments: Sequence[str]) -> Iterator[tuple[str, str]]:
     """The formats with their targets, except for a file that may also be an input."""
     verb = next((word for word in arguments if not word.startswith("-")), "")
     command = quorate.get_command(click.Context(quorate), verb)
@@ -60,7 +60,7 @@ def _requested(arguments: Sequence[str]) -> Iterator[tuple[str, str]]:
     flags = {flag for each in command.params for flag in each.opts}
     words = [part for word in with_json_values(arguments) for part in word.split("=", word.startswith("--"))]
     values = dict(pairwise(takewhile("--".__ne__, words)))
-    for name in _BEGINNINGS:
+    for name in _FILE_SIGNATURES:
         if f"--{name}" in flags and (target := values.get(f"--{name}")):
             is_input = sum(_is_same_file(word, target) for word in words) > 1
             is_input |= (verb, name) == ("show", "json") and target in arguments  # `show --json saved.json`
@@ -84,4 +84,4 @@ def _may_write(name: str, target: str) -> bool:
         return True
     with open(target, "rb") as file:
         beginning = file.read(1 << 16)
-    return not beginning or re.match(_BEGINNINGS[name], beginning, re.DOTALL) is not None
+    return not beginning or re.match(_FILE_SIGNATURES[name], beginning, re.DOTALL) is not None

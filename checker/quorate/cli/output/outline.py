@@ -28,13 +28,13 @@ class Entry:
     role: str | None = None
 
 
-def entries(spec: ir.Spec) -> tuple[Entry, ...]:
+def outline_entries(spec: ir.Spec) -> tuple[Entry, ...]:
     """The declarations of a spec, in the order of the file."""
-    found = [*_types(spec), *_state(spec), *_behaviour(spec), *_properties(spec)]
+    found = [*_type_entries(spec), *_state_entries(spec), *_behaviour_entries(spec), *_property_entries(spec)]
     return tuple(sorted(found, key=lambda entry: entry.line))
 
 
-def _types(spec: ir.Spec) -> list[Entry]:
+def _type_entries(spec: ir.Spec) -> list[Entry]:
     found = [Entry("sort", d.name, "(single)" if d.single else "", d.span.line) for d in spec.sorts]
     found += [Entry("order", d.name, "from zero" if d.from_zero else "", d.span.line) for d in spec.orders]
     for q in spec.quorums:
@@ -47,14 +47,14 @@ def _types(spec: ir.Spec) -> list[Entry]:
             found.append(Entry("type", r.name, f"= {' | '.join(map(show, r.members.values()))}", r.span.line))
         elif isinstance(r, ir.UnionDecl):
             cases = zip(enums.pop(show(r.fields[0][1])).values, r.cases, strict=True)
-            text = ", ".join(name + (_fields(fields) if fields else "") for name, fields in cases)
+            text = ", ".join(name + (_fields_text(fields) if fields else "") for name, fields in cases)
             found.append(Entry("enum", r.name, f"= {text}", r.span.line))
         else:
-            found.append(Entry("record", r.name, _fields(r.fields), r.span.line))
+            found.append(Entry("record", r.name, _fields_text(r.fields), r.span.line))
     found += [Entry("enum", d.name, f"= {', '.join(d.values)}", d.span.line) for d in enums.values()]
     for m in spec.messages:
         ends = (f" from {show(m.sender)}" if m.sender else "") + (f" to {show(m.receiver)}" if m.receiver else "")
-        found.append(Entry("message", m.name, _fields(m.fields) + ends, m.span.line))
+        found.append(Entry("message", m.name, _fields_text(m.fields) + ends, m.span.line))
     for network in spec.networks:
         if network.span is not None:
             kinds = f" for {', '.join(network.messages)}" if network.messages else ""
@@ -62,7 +62,7 @@ def _types(spec: ir.Spec) -> list[Entry]:
     return found
 
 
-def _state(spec: ir.Spec) -> list[Entry]:
+def _state_entries(spec: ir.Spec) -> list[Entry]:
     found = [Entry("constant", d.name, f": {show(d.type)}", d.span.line) for d in spec.constants if not d.origin]
     for v in spec.variables:
         if v.of_network or v.kind in ("limit", "queued"):
@@ -74,7 +74,7 @@ def _state(spec: ir.Spec) -> list[Entry]:
     return found
 
 
-def _behaviour(spec: ir.Spec) -> list[Entry]:
+def _behaviour_entries(spec: ir.Spec) -> list[Entry]:
     found = [Entry("role", d.name, "", d.span.line) for d in spec.roles]
     for a in spec.actions:
         if a.kind in ("crash", "stop", "lie", "lose", "partition", "heal") or a.releases:
@@ -82,18 +82,22 @@ def _behaviour(spec: ir.Spec) -> list[Entry]:
         hidden = ("self",) if a.role else ()
         parameters = [b for b in a.parameters if b.name not in hidden]
         if a.kind == "on":
-            found.append(Entry("on", str(a.message), _binders(parameters[-1:], named_only=True), a.span.line, a.role))
+            found.append(
+                Entry("on", str(a.message), _binders_text(parameters[-1:], named_only=True), a.span.line, a.role)
+            )
         else:
-            found.append(Entry(a.kind, a.name, _binders(parameters), a.span.line, a.role))
+            found.append(Entry(a.kind, a.name, _binders_text(parameters), a.span.line, a.role))
     for p in (p for p in spec.procedures if " " not in p.name):  # the others are generated for `sync`
-        found.append(Entry("procedure", p.name, _binders([b for b in p.parameters if b.name != "self"]), p.span.line))
+        found.append(
+            Entry("procedure", p.name, _binders_text([b for b in p.parameters if b.name != "self"]), p.span.line)
+        )
     for d in (d for d in spec.definitions if " " not in d.name):  # the others are copies that read other variables
-        binders = _binders([b for b in d.parameters if b.name != "self"])
+        binders = _binders_text([b for b in d.parameters if b.name != "self"])
         found.append(Entry("define", d.name, f"{binders}: {show(d.type)}", d.span.line))
     return found
 
 
-def _properties(spec: ir.Spec) -> list[Entry]:
+def _property_entries(spec: ir.Spec) -> list[Entry]:
     found = [Entry(p.kind, p.name, "", p.span.line) for p in spec.claims]
     found += [Entry("proof", p.name, f"from {', '.join(p.premises)}", p.span.line) for p in spec.proofs]
     found += [
@@ -106,11 +110,11 @@ def _properties(spec: ir.Spec) -> list[Entry]:
     return found
 
 
-def _fields(fields: tuple[tuple[str, Type], ...]) -> str:
+def _fields_text(fields: tuple[tuple[str, Type], ...]) -> str:
     return f"({', '.join(f'{name}: {show(type_)}' for name, type_ in fields)})" if fields else ""
 
 
-def _binders(binders: list[ir.Binder] | tuple[ir.Binder, ...], *, named_only: bool = False) -> str:
+def _binders_text(binders: list[ir.Binder] | tuple[ir.Binder, ...], *, named_only: bool = False) -> str:
     if not binders:
         return ""
     return f"({', '.join(b.name if named_only else f'{b.name}: {show(b.type)}' for b in binders)})"
@@ -126,15 +130,15 @@ def _module_entries(instance: ModuleInstance) -> Iterator[Entry]:
 
 
 def module_outline_text(instance: ModuleInstance, style: Style) -> str:
-    return _text(f"module {instance.name}", instance.request.path, _module_entries(instance), style)
+    return _render_outline(f"module {instance.name}", instance.request.path, _module_entries(instance), style)
 
 
 def outline_text(spec: ir.Spec, style: Style) -> str:
     """The outline as text, with members of a role indented below it."""
-    return _text(f"spec {spec.name}", spec.source.name, entries(spec), style)
+    return _render_outline(f"spec {spec.name}", spec.source.name, outline_entries(spec), style)
 
 
-def _text(title: str, file: str, declarations: Iterable[Entry], style: Style) -> str:
+def _render_outline(title: str, file: str, declarations: Iterable[Entry], style: Style) -> str:
     lines = [style.paint(title, "strong") + style.paint(f"  {file}", "soft")]
     for e in declarations:
         inside = e.role is not None or "." in e.name
@@ -159,7 +163,7 @@ def outline_document(found: LoadedSpecs, diagnostics: Iterable[Diagnostic], exit
 
 def outline_to_json(spec: ir.Spec) -> dict[str, Any]:
     """The outline as JSON: the spec's name and its declarations."""
-    return _to_json(spec.name, entries(spec))
+    return _to_json(spec.name, outline_entries(spec))
 
 
 def _to_json(name: str, declarations: Iterable[Entry]) -> dict[str, Any]:

@@ -8,12 +8,12 @@ from collections.abc import Iterable
 from pathlib import Path
 from typing import Any
 
-from quorate.cli.errors import usage
+from quorate.cli.errors import usage_error
 from quorate.cli.output.console import Console
 
 _OPEN_FILES = ("/dev", "/dev/fd", "/proc/self/fd")
 
-reported: set[str] = set()
+written_reports: set[str] = set()
 """The targets to which the running command has written a report."""
 
 
@@ -27,10 +27,10 @@ def save_document(data: Any, target: str, console: Console) -> None:
 def save_report(text: str, target: str, console: Console) -> None:
     """Like `save_document`, for the text of any format."""
     if target == "-":
-        console.document(text.removesuffix("\n"))
+        console.print_document(text.removesuffix("\n"))
     else:
         save_text(text, target)
-    reported.add(target)
+    written_reports.add(target)
 
 
 def save_text(text: str, target: str) -> None:
@@ -52,7 +52,7 @@ def save_pieces(pieces: Iterable[bytes], target: str) -> None:
     special = os.path.exists(path) and not path.is_file()  # unlike Path.exists, it accepts names that are too long
     special |= os.path.islink(path) and str(path.parent) in _OPEN_FILES
     if os.path.islink(path) and not special:
-        path = _behind(path)
+        path = _resolve_safe_link(path)
     # Not derived from the name of the file, which may have the maximal length.
     draft = path if special else path.with_name(f".quorate.{os.getpid()}")
     try:
@@ -63,13 +63,13 @@ def save_pieces(pieces: Iterable[bytes], target: str) -> None:
                 shutil.copymode(path, draft)
             draft.replace(path)
     except OSError as error:
-        raise usage("Q0715", f"`{target}` cannot be written: {error.strerror}") from None
+        raise usage_error("Q0715", f"`{target}` cannot be written: {error.strerror}") from None
     finally:
         if not special:
             draft.unlink(missing_ok=True)
 
 
-def _behind(link: Path) -> Path:
+def _resolve_safe_link(link: Path) -> Path:
     """The file of a symbolic link. A checkout is not trusted, so its links must not lead to arbitrary files."""
     file = Path(os.path.realpath(link))
     if file.suffix != link.suffix:
@@ -78,10 +78,12 @@ def _behind(link: Path) -> Path:
         where = "outside of the working directory"
     else:
         return file
-    raise usage("Q0715", f"`{link}` is a symbolic link to `{file}`, {where}", "name that file, or delete the link")
+    raise usage_error(
+        "Q0715", f"`{link}` is a symbolic link to `{file}`, {where}", "name that file, or delete the link"
+    )
 
 
-def create(path: Path, text: str) -> bool:
+def create_new_file(path: Path, text: str) -> bool:
     """Writes a new file for the user to edit, and its directories. Returns False if the name is taken."""
     make_directory(path.parent)
     created = False
@@ -94,7 +96,7 @@ def create(path: Path, text: str) -> bool:
     except OSError as error:
         if created:  # a second attempt would keep the incomplete file
             path.unlink(missing_ok=True)
-        raise usage("Q0715", f"`{path}` cannot be written: {error.strerror}") from None
+        raise usage_error("Q0715", f"`{path}` cannot be written: {error.strerror}") from None
     return True
 
 
@@ -103,5 +105,7 @@ def make_directory(path: Path) -> Path:
     try:
         path.mkdir(parents=True, exist_ok=True)
     except OSError as error:
-        raise usage("Q0715", f"`{path}` cannot be a directory: {error.strerror}", "name another directory") from None
+        raise usage_error(
+            "Q0715", f"`{path}` cannot be a directory: {error.strerror}", "name another directory"
+        ) from None
     return path

@@ -7,7 +7,7 @@ from contextlib import contextmanager
 
 from quorate.source import Span, SpecError
 
-MOST_LINES = 1000
+MAX_LINES = 1000
 """For a command whose result is a report, which more lines would bury."""
 
 

@@ -19,17 +19,17 @@ if TYPE_CHECKING:
     from quorate.search.progress import Decision, DiskProgress, Progress
     from quorate.verdict import ObligationResult, PropertyResult
 
-FIRST_PLAIN, EVERY_PLAIN = 2.0, 5.0
+FIRST_PLAIN_SECONDS, PLAIN_INTERVAL_SECONDS = 2.0, 5.0
 """Seconds before the first plain line, and between plain lines."""
 
-FIRST_WAIT = 10.0
+FIRST_WAIT_SECONDS = 10.0
 """Seconds before a plain line reports a compilation."""
 
-FIRST_LIVE = 0.7
+FIRST_LIVE_SECONDS = 0.7
 """Seconds before the live line appears."""
 
 
-def sentence(progress: Progress, memory: int) -> str:
+def progress_text(progress: Progress, memory: int) -> str:
     """The statistics of a running search on one line. `memory` is in bytes, or 0 if unknown."""
     from quorate.search.engine import ReducedProgress
     from quorate.search.interpreted.simulate import WalkProgress
@@ -54,10 +54,10 @@ def sentence(progress: Progress, memory: int) -> str:
         f"{rate:,.0f} {unit}/s",
     ]
     parts += [f"{memory / (1 << 20):,.0f} MiB"] if memory else []
-    return ", ".join(parts + ([_on_disk(progress.disk)] if progress.disk else []))
+    return ", ".join(parts + ([_disk_usage_text(progress.disk)] if progress.disk else []))
 
 
-def announcement(news: Sequence[Decision], open_: Sequence[str]) -> str:
+def decisions_text(news: Sequence[Decision], open_: Sequence[str]) -> str:
     """The properties that have just been decided, and those that are left, on one line."""
     from quorate.report.text.exploration import some_names
     from quorate.verdict.words import engine_name, word_of_status
@@ -69,7 +69,7 @@ def announcement(news: Sequence[Decision], open_: Sequence[str]) -> str:
     return "; ".join(f"{what}: {some_names(names)}" for what, names in {**groups, **left}.items())
 
 
-def _on_disk(disk: DiskProgress) -> str:
+def _disk_usage_text(disk: DiskProgress) -> str:
     used = f"{disk.bytes / (1 << 20):,.0f} MiB on disk"
     if not disk.left:
         return used
@@ -87,7 +87,7 @@ class ProgressLine:
         self.status: Any = None
         self.drawing = False
         self.clock = Stopwatch()
-        self.next = FIRST_LIVE if self.live else FIRST_PLAIN
+        self.next = FIRST_LIVE_SECONDS if self.live else FIRST_PLAIN_SECONDS
 
     def __enter__(self) -> Self:
         return self
@@ -96,35 +96,35 @@ class ProgressLine:
         if self.status is not None:
             self.status.stop()
 
-    def promptly(self) -> Self:
+    def start_early(self) -> Self:
         """Let the first plain line appear as early as a live one. This is for work in several stages."""
-        self.next = FIRST_LIVE
+        self.next = FIRST_LIVE_SECONDS
         return self
 
-    def due(self, elapsed: float) -> bool:
+    def is_due(self, elapsed: float) -> bool:
         """Whether the line must be updated, `elapsed` seconds after the start."""
         return not self.console.quiet and elapsed >= self.next
 
     def show(self, text: str, elapsed: float) -> None:
         line = printable(f"{self.label}: {text}")
         if not self.live:
-            self.next = elapsed + EVERY_PLAIN
+            self.next = elapsed + PLAIN_INTERVAL_SECONDS
             self.console.note(line, "soft")
         elif not self.drawing:  # a timer's signal can interrupt the start of a live line, and would start a second one
             self.drawing = True
             try:
-                self._renew(line)
+                self._update_live_line(line)
             finally:
                 self.drawing = False
 
-    def say(self, text: str) -> None:
+    def print_permanent(self, text: str) -> None:
         """Print a line that stays, above a live line."""
         if self.status is not None:
             self.status.stop()
             self.status = None
         self.console.note(printable(f"{self.label}: {text}"), "warn")
 
-    def _renew(self, line: str) -> None:
+    def _update_live_line(self, line: str) -> None:
         if self.status is None:
             from rich.console import Console as RichConsole
             from rich.markup import escape
@@ -146,34 +146,34 @@ class SearchProgress(ProgressLine):
     """The properties of a check, until it has said how to skip the last open ones."""
 
     def __enter__(self) -> Self:
-        self.listening = on_wait.set(self._wait)
+        self.listening = on_wait.set(self._show_waiting)
         return self
 
     def __exit__(self, *_: object) -> None:
         on_wait.reset(self.listening)
         super().__exit__()
 
-    def _wait(self, activity: str) -> None:
+    def _show_waiting(self, activity: str) -> None:
         elapsed = self.clock.seconds
-        if self.due(elapsed) and (self.live or elapsed >= FIRST_WAIT):
+        if self.is_due(elapsed) and (self.live or elapsed >= FIRST_WAIT_SECONDS):
             self.show(f"{activity}, {seconds(elapsed)}", elapsed)
 
     def __call__(self, progress: Progress) -> None:
         if news := [each for each in progress.decided if each.name not in self.announced]:
             self.announced |= {each.name for each in news}
-            self.say(announcement(news, progress.open))
+            self.print_permanent(decisions_text(news, progress.open))
         if progress.warning not in ("", self.warned):
             self.warned = progress.warning
-            self.say(progress.warning)
+            self.print_permanent(progress.warning)
         elapsed = max(progress.seconds, self.clock.seconds if progress.stage else 0)  # a stage counts from its start
-        if self.due(elapsed):
+        if self.is_due(elapsed):
             from quorate.support.machine import memory_used
 
             decided = {each.name for each in (*progress.decided, *progress.results)}
             if decided and (advice := advice_to_skip([each for each in self.wanted if each.name not in decided])):
                 self.wanted = ()
-                self.say(advice)
-            self.show(sentence(progress, memory_used()), elapsed)
+                self.print_permanent(advice)
+            self.show(progress_text(progress, memory_used()), elapsed)
 
 
 class CountProgress(ProgressLine):
@@ -181,7 +181,7 @@ class CountProgress(ProgressLine):
 
     def __call__(self, done: int, of: int) -> None:
         elapsed = self.clock.seconds
-        if self.due(elapsed):
+        if self.is_due(elapsed):
             total = f" of {of:,}" if of else ""
             self.show(f"{done:,}{total}, {seconds(elapsed)}", elapsed)
 
@@ -195,34 +195,34 @@ class ProofProgressLine(CountProgress):
         self.refusals: list[str] = []
         self.printed, self.has_begun = 0, False
 
-    def prepare(self) -> None:
+    def show_preparation(self) -> None:
         """Show that work goes on before the first obligation is tried."""
-        self._say_refusals()
-        if not self.has_begun and self.due(elapsed := self.clock.seconds):
+        self._print_refusals()
+        if not self.has_begun and self.is_due(elapsed := self.clock.seconds):
             self.show(f"translating the spec, {seconds(elapsed)}", elapsed)
 
-    def refuse(self, refused: Sequence[ObligationResult]) -> None:
+    def record_refusals(self, refused: Sequence[ObligationResult]) -> None:
         """Take note of what unsupported constructs prevent. It is printed before all other results."""
         from quorate.report.text.proof import refusals_in_brief
 
         self.refusals += refusals_in_brief(refused)
-        self._say_refusals()
+        self._print_refusals()
 
-    def _say_refusals(self) -> None:
-        if self.clock.seconds >= FIRST_PLAIN:
+    def _print_refusals(self) -> None:
+        if self.clock.seconds >= FIRST_PLAIN_SECONDS:
             due, self.refusals = self.refusals, []
             for text in due:
-                self.say(text)
+                self.print_permanent(text)
 
-    def note(self, latest: ObligationResult | None) -> None:
+    def record_result(self, latest: ObligationResult | None) -> None:
         """Take note of a result, and print the failures that are due."""
         from quorate.report.text.proof import distinct, in_brief
         from quorate.verdict import Status
 
         self.has_begun = True
-        self._say_refusals()
+        self._print_refusals()
         if latest is not None and latest.status is not Status.HOLDS:
             self.failures = distinct([*self.failures, latest])
-        while self.printed < len(self.failures) and self.clock.seconds >= FIRST_PLAIN:
+        while self.printed < len(self.failures) and self.clock.seconds >= FIRST_PLAIN_SECONDS:
             self.printed += 1
-            self.say(in_brief(self.failures[self.printed - 1]))
+            self.print_permanent(in_brief(self.failures[self.printed - 1]))

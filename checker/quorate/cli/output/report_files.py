@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any, TypeVar
 
 import click
 
-from quorate.cli.errors import usage
+from quorate.cli.errors import usage_error
 from quorate.cli.exit_codes import Exit
 from quorate.cli.output.console import Console
 from quorate.cli.output.help_layout import GroupedCommand
@@ -31,7 +31,7 @@ STDOUT = "-"
 
 _F = TypeVar("_F", bound=Callable[..., Any])
 
-_TEXTS = {
+_TEXT_FORMATS = {
     "junit": "quorate.report.formats.junit",
     "sarif": "quorate.report.formats.sarif",
     "gitlab": "quorate.report.formats.gitlab",
@@ -39,7 +39,7 @@ _TEXTS = {
 }
 """Formats with one text for the whole report: the name of the option, and the module with a function of that name."""
 
-_ANY_FILE = ("itf",)
+_DIRECTORY_OPTIONS = ("itf",)
 """Options that may name a directory."""
 
 
@@ -56,14 +56,16 @@ class Formats:
     stdout_taken: bool = False
     brief: bool = False
 
-    def beside(self, target: str | None) -> Formats:
+    def with_other_output(self, target: str | None) -> Formats:
         """The formats beside other output to this target. Raises SpecError (Q0714) if they have the same one."""
         for name in (name for name, own in self.targets if own == target):
-            raise usage("Q0714", f"`--{name}` and another option both write to `{target}`", "name a file for each")
+            raise usage_error(
+                "Q0714", f"`--{name}` and another option both write to `{target}`", "name a file for each"
+            )
         return replace(self, stdout_taken=target == STDOUT)
 
     @property
-    def fill_stdout(self) -> bool:
+    def uses_stdout(self) -> bool:
         """Whether a format goes to stdout, so that other output must not."""
         return self.stdout_taken or any(target == STDOUT for _, target in self.targets)
 
@@ -84,7 +86,7 @@ class Formats:
 
                 save_document(json.document(report) if document is None else document, target, console)
             else:
-                save_report(getattr(import_module(_TEXTS[name]), name)(report), target, console)
+                save_report(getattr(import_module(_TEXT_FORMATS[name]), name)(report), target, console)
 
     def write_trace(self, console: Console, trace: Trace, sequel: str = "") -> None:
         """Writes a trace without a verdict as HTML. Raises SpecError (Q0717) for other formats, which need a
@@ -95,7 +97,7 @@ class Formats:
         for name, target in self.targets:
             if name != "html":
                 hint = "this format needs a verdict, written by `quorate check --json=FILE`"
-                raise usage("Q0717", f"`--{name}`: the file contains only a trace", hint)
+                raise usage_error("Q0717", f"`--{name}`: the file contains only a trace", hint)
             save_report(trace_page(trace, sequel), target, console)
 
     def _write_traces(self, console: Console, report: Report, target: Path) -> None:
@@ -124,10 +126,12 @@ def report_of(
     """The report of a command, with the version and the directories of this run."""
     root = work_tree(Path.cwd()) or Path.cwd()
     base = Path.cwd().relative_to(root).as_posix()
-    return Report(tuple(results), tuple(warnings), exit_code, __version__, root.as_posix(), base, started or now())
+    return Report(
+        tuple(results), tuple(warnings), exit_code, __version__, root.as_posix(), base, started or utc_timestamp()
+    )
 
 
-def now() -> str:
+def utc_timestamp() -> str:
     """The current time in ISO 8601, for reports."""
     from datetime import UTC, datetime
 
@@ -137,7 +141,7 @@ def now() -> str:
 # --- options ----------------------------------------------------------------------------------------
 
 
-def together(*options: Callable[[Any], Any]) -> Callable[[_F], _F]:
+def combine_options(*options: Callable[[Any], Any]) -> Callable[[_F], _F]:
     """One decorator for several options. The help lists them in this order."""
 
     def decorate(body: _F) -> _F:
@@ -148,24 +152,24 @@ def together(*options: Callable[[Any], Any]) -> Callable[[_F], _F]:
     return decorate
 
 
-def target(context: click.Context, parameter: click.Parameter, value: str | None) -> str | None:
+def check_output_target(context: click.Context, parameter: click.Parameter, value: str | None) -> str | None:
     """Checks a target: `-` for stdout, or an output file."""
-    return value if value == STDOUT else output_file(context, parameter, value)
+    return value if value == STDOUT else check_output_file(context, parameter, value)
 
 
-def output_file(_: click.Context, parameter: click.Parameter, value: str | None) -> str | None:
+def check_output_file(_: click.Context, parameter: click.Parameter, value: str | None) -> str | None:
     """Checks that an output file can be written and is not a spec."""
     if value is None:
         return value
     if has_spec_suffix(value):
         raise click.BadParameter(f"`{value}` is a spec, which would be overwritten")
     path = Path(value)
-    if parameter.name in _ANY_FILE and path.suffix != ".json":
+    if parameter.name in _DIRECTORY_OPTIONS and path.suffix != ".json":
         return value
     there = os.path.exists(path)  # unlike a Path, it takes a name that is too long
     writable = not path.is_dir() and os.access(path, os.W_OK) if there else os.access(path.parent, os.W_OK)
     if not writable:
-        raise usage("Q0715", f"`{value}` cannot be written", "check that the directory exists and is writable")
+        raise usage_error("Q0715", f"`{value}` cannot be written", "check that the directory exists and is writable")
     return value
 
 
@@ -198,7 +202,7 @@ def with_json_values(arguments: Iterable[str]) -> list[str]:
 
 
 json_option = click.option(
-    "--json", "json_target", callback=target, metavar="[=FILE]", help="Print JSON, or write it to a file."
+    "--json", "json_target", callback=check_output_target, metavar="[=FILE]", help="Print JSON, or write it to a file."
 )
 brief_option = click.option(
     "--brief", is_flag=True, help="With --json: only the verdict, the failed clause and the changes of each step."
@@ -208,21 +212,24 @@ brief_option = click.option(
 def check_brief(brief: bool, json_target: str | None) -> None:
     """Raises SpecError (Q0713) if there is no JSON to shorten."""
     if brief and json_target is None:
-        raise usage("Q0713", "`--brief` needs `--json`", "add `--json`; for a short text, use `--quiet` instead")
+        raise usage_error("Q0713", "`--brief` needs `--json`", "add `--json`; for a short text, use `--quiet` instead")
 
 
-_OPTIONS = together(
+_OPTIONS = combine_options(
     json_option,
     brief_option,
     click.option(
-        "--junit", callback=target, metavar="FILE", help="Write JUnit XML with a test case for each property."
+        "--junit",
+        callback=check_output_target,
+        metavar="FILE",
+        help="Write JUnit XML with a test case for each property.",
     ),
-    click.option("--sarif", callback=target, metavar="FILE", help="Write SARIF 2.1.0 for code scanning."),
-    click.option("--gitlab", callback=target, metavar="FILE", help="Write GitLab's code-quality JSON."),
-    click.option("--html", callback=target, metavar="FILE", help="Write an HTML page with the traces."),
+    click.option("--sarif", callback=check_output_target, metavar="FILE", help="Write SARIF 2.1.0 for code scanning."),
+    click.option("--gitlab", callback=check_output_target, metavar="FILE", help="Write GitLab's code-quality JSON."),
+    click.option("--html", callback=check_output_target, metavar="FILE", help="Write an HTML page with the traces."),
     click.option(
         "--itf",
-        callback=target,
+        callback=check_output_target,
         metavar="PATH",
         help="Write counterexamples in the ITF format: FILE.json, or a directory.",
     ),
@@ -234,10 +241,13 @@ def format_options(body: Callable[..., Exit]) -> Callable[..., Exit]:
 
     @functools.wraps(body)
     def command(**given: Any) -> Exit:
-        where = {"json": given.pop("json_target"), **{name: given.pop(name) for name in (*_TEXTS, *_ANY_FILE)}}
+        where = {
+            "json": given.pop("json_target"),
+            **{name: given.pop(name) for name in (*_TEXT_FORMATS, *_DIRECTORY_OPTIONS)},
+        }
         requested = tuple((name, target) for name, target in where.items() if target is not None)
         if sum(target == STDOUT for _, target in requested) > 1:
-            raise usage("Q0714", "only one format can be written to stdout", "name a file for each of the others")
+            raise usage_error("Q0714", "only one format can be written to stdout", "name a file for each of the others")
         check_brief(brief := given.pop("brief"), where["json"])
         return body(formats=Formats(requested, frozenset(given.get("witness", ())), brief=brief), **given)
 

@@ -7,25 +7,25 @@ import re
 from collections.abc import Sequence
 from pathlib import Path
 
-from quorate.cli.errors import usage
+from quorate.cli.errors import usage_error
 from quorate.cli.output.output_files import save_bytes
 from quorate.files import STANDARD_INPUT, compression, encoding_of
 from quorate.language.syntax.parser import read_source
 from quorate.source import Source, SpecError
 from quorate.verdict.repair import TextChange
 
-_MARK = "\ufeff"
+_BYTE_ORDER_MARK = "\ufeff"
 
 
 def require_editable(file: str) -> None:
     """Raises SpecError (Q0715) unless `edit_in_place` can write the file, so that no search ends in vain."""
     real = os.path.realpath(file)
     if file == STANDARD_INPUT or not os.path.isfile(real):
-        raise usage("Q0715", f"`{file}` cannot be written: it is not a regular file", "leave out `--write`")
+        raise usage_error("Q0715", f"`{file}` cannot be written: it is not a regular file", "leave out `--write`")
     if not os.access(real, os.W_OK) or not os.access(os.path.dirname(real), os.W_OK):
-        raise usage("Q0715", f"`{file}` cannot be written", "check that the file and its directory are writable")
-    if method := compression(_content(file)):
-        raise usage("Q0715", f"`{file}` cannot be written: it is compressed", f"unpack it with `{method} -d`")
+        raise usage_error("Q0715", f"`{file}` cannot be written", "check that the file and its directory are writable")
+    if method := compression(_read_bytes(file)):
+        raise usage_error("Q0715", f"`{file}` cannot be written: it is compressed", f"unpack it with `{method} -d`")
 
 
 def edit_in_place(file: str, sources: Sequence[Source], changes: Sequence[TextChange]) -> None:
@@ -34,19 +34,19 @@ def edit_in_place(file: str, sources: Sequence[Source], changes: Sequence[TextCh
     Raises SpecError (Q0715) if the file cannot be written, or if one of the sources is no longer the text of its file.
     """
     require_editable(file)
-    before = _content(file)
+    before = _read_bytes(file)
     for source in sources:
         if not is_current(source):
             message = f"`{file}` is not written: `{source.name}` has changed during the search"
-            raise usage("Q0715", message, "run the command again, or paste the lemmas")
-    save_bytes(changed(before, changes), os.path.realpath(file))
+            raise usage_error("Q0715", message, "run the command again, or paste the lemmas")
+    save_bytes(apply_changes(before, changes), os.path.realpath(file))
 
 
-def _content(file: str) -> bytes:
+def _read_bytes(file: str) -> bytes:
     try:
         return Path(file).read_bytes()
     except OSError as error:
-        raise usage("Q0715", f"`{file}` cannot be written: {error.strerror}") from None
+        raise usage_error("Q0715", f"`{file}` cannot be written: {error.strerror}") from None
 
 
 def is_current(source: Source) -> bool:
@@ -57,13 +57,13 @@ def is_current(source: Source) -> bool:
         return False
 
 
-def changed(content: bytes, changes: Sequence[TextChange]) -> bytes:
+def apply_changes(content: bytes, changes: Sequence[TextChange]) -> bytes:
     """The content of a file after changes, which are in order. New lines end like the first line."""
     encoding = encoding_of(content)
     errors = "surrogateescape" if encoding == "utf-8" else "surrogatepass"
     text = content.decode(encoding, errors)
     ends = list(re.finditer(r"\r\n|\r|\n", text))
-    starts = [len(text) - len(text.lstrip(_MARK)), *(end.end() for end in ends)]
+    starts = [len(text) - len(text.lstrip(_BYTE_ORDER_MARK)), *(end.end() for end in ends)]
     stops = [*(end.start() for end in ends), len(text)]
 
     def offset(line: int, column: int) -> int:

@@ -31,8 +31,8 @@ from quorate.verdict import Outcome, Variable, Verdict, value_to_json
 if TYPE_CHECKING:
     from quorate.tla.direct.kept import KeptStates
 
-_LINES = 1_000  # that are written at once
-_REMEMBERED = 1 << 12  # texts of the values of one variable
+_LINES_PER_WRITE = 1_000  # that are written at once
+_CACHED_TEXTS = 1 << 12  # texts of the values of one variable
 
 
 def symmetry_for_dump(decl: ir.InstanceDecl, asked: bool | None) -> bool | None:
@@ -51,7 +51,7 @@ class Dump:
 
 
 @contextmanager
-def of_spec(spec: ir.Spec, kept: list[Visited]) -> Iterator[Dump | None]:
+def spec_dump(spec: ir.Spec, kept: list[Visited]) -> Iterator[Dump | None]:
     """The states of the last search, if there was one."""
     if not kept:
         yield None
@@ -59,11 +59,11 @@ def of_spec(spec: ir.Spec, kept: list[Visited]) -> Iterator[Dump | None]:
     visited = kept.pop()
     stored = {v.name for v in visited.interpreter.spec.variables}
     omitted = [f"`{v.name}`" for v in spec.variables if v.name not in stored and v.kind in ("ghost", "sent")]
-    yield Dump(visited.answer, _lines(visited), omitted)
+    yield Dump(visited.answer, _state_lines(visited), omitted)
 
 
 @contextmanager
-def of_module(kept: list[KeptStates]) -> Iterator[Dump | None]:
+def module_dump(kept: list[KeptStates]) -> Iterator[Dump | None]:
     """The same for a module. All of its searches end with the block."""
     with ExitStack() as stack:
         for each in kept:
@@ -74,7 +74,7 @@ def of_module(kept: list[KeptStates]) -> Iterator[Dump | None]:
         yield Dump(kept[-1].answer, (json.dumps(each, separators=(",", ":")) for each in states)) if kept else None
 
 
-def dump(verdict: Verdict, states: Dump | None, target: str, console: Console) -> None:
+def write_dump(verdict: Verdict, states: Dump | None, target: str, console: Console) -> None:
     """Writes the states to a file or to stdout. A warning that some are missing is printed also with `--quiet`."""
     loud = replace(console, quiet=False)
     if target == STDOUT:
@@ -84,17 +84,17 @@ def dump(verdict: Verdict, states: Dump | None, target: str, console: Console) -
         loud.note(f"no dump is written: the search {why}", "warn")
         return
     if target == STDOUT:  # a live line would take over stdout
-        if not all(map(console.document, _pieces(states, lambda _: None))):
+        if not all(map(console.print_document, _line_batches(states, lambda _: None))):
             return
     else:
         with ProgressLine(console, f"dump of {verdict.instance}") as line:
 
             def progress(done: int) -> None:
-                if line.due(elapsed := line.clock.seconds):
+                if line.is_due(elapsed := line.clock.seconds):
                     line.show(f"{done:,} of {states.answer.states:,} states", elapsed)
 
-            save_pieces((f"{piece}\n".encode() for piece in _pieces(states, progress)), target)
-    gaps = list(_gaps(states.answer, verdict))
+            save_pieces((f"{piece}\n".encode() for piece in _line_batches(states, progress)), target)
+    gaps = list(_incompleteness_warnings(states.answer, verdict))
     where, whole = "stdout" if target == STDOUT else target, "" if gaps else ": all that this instance reaches"
     console.note(f"wrote {count(states.answer.states, 'state')} to {where}{whole}")
     for gap in gaps:
@@ -103,7 +103,7 @@ def dump(verdict: Verdict, states: Dump | None, target: str, console: Console) -
         console.note(f"the dump leaves out what no checked property reads: {', '.join(states.omitted)}")
 
 
-def _gaps(answer: Answer, verdict: Verdict) -> Iterator[str]:
+def _incompleteness_warnings(answer: Answer, verdict: Verdict) -> Iterator[str]:
     if any(found.subject == ERROR for found in answer.found):
         yield "the dump may be incomplete: an operation is undefined"
     elif answer.end is End.FOUND:
@@ -118,33 +118,33 @@ def _gaps(answer: Answer, verdict: Verdict) -> Iterator[str]:
         yield "of the states that agree in the view of the instance, the dump has at most one"
 
 
-def _pieces(states: Dump, progress: Callable[[int], None]) -> Iterator[str]:
-    for done in range(0, states.answer.states, _LINES):
+def _line_batches(states: Dump, progress: Callable[[int], None]) -> Iterator[str]:
+    for done in range(0, states.answer.states, _LINES_PER_WRITE):
         progress(done)
-        yield "\n".join(islice(states.lines, _LINES))
+        yield "\n".join(islice(states.lines, _LINES_PER_WRITE))
 
 
-def _lines(visited: Visited) -> Iterator[str]:
+def _state_lines(visited: Visited) -> Iterator[str]:
     """An object for each state. It also has the open constants and the counters of limits, so no two are equal."""
     instance = visited.interpreter.instance
     types = {each.name: each.type for each in instance.spec.constants}
 
     @cache
     def writers(domains: Domains) -> list[Callable[[Value], str]]:
-        return [_member(domains, Variable(v.name, v.role).full_name, v.type) for v in instance.spec.variables]
+        return [_member_writer(domains, Variable(v.name, v.role).full_name, v.type) for v in instance.spec.variables]
 
     @cache
     def constants(world: int) -> list[str]:
         domains = instance.worlds[world].domains
-        return [_member(domains, name, types[name])(value) for name, value in instance.constants(world)]
+        return [_member_writer(domains, name, types[name])(value) for name, value in instance.constants(world)]
 
     for state in visited:
         members = map(call, writers(instance.worlds[state[-1]].domains), state)
         yield "{" + ",".join([*constants(state[-1]), *members]) + "}"
 
 
-def _member(domains: Domains, name: str, type_: ty.Type) -> Callable[[Value], str]:
-    @lru_cache(_REMEMBERED)
+def _member_writer(domains: Domains, name: str, type_: ty.Type) -> Callable[[Value], str]:
+    @lru_cache(_CACHED_TEXTS)
     def text(value: Value) -> str:
         return json.dumps({name: value_to_json(to_value(domains, type_, value))}, separators=(",", ":"))[1:-1]
 

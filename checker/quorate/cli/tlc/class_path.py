@@ -26,7 +26,7 @@ _MODULES_OF_KNOWN_JARS = frozenset({
 """Those that they ship. Somebody can have added others to such a jar."""
 _LIST_OF_OVERRIDES = "tlc2/overrides/TLCOverrides.class"
 _MANIFEST = "META-INF/MANIFEST.MF"
-_MOST_MANIFEST_BYTES = 16_000_000
+_MAX_MANIFEST_BYTES = 16_000_000
 
 
 def refuse_unread_files(
@@ -78,12 +78,12 @@ def _read_jar(jar: Path) -> tuple[set[str], str]:
         return set(), ""
     with archive:
         manifests = [member for member in archive.infolist() if member.filename.upper() == _MANIFEST]
-        if sum(member.file_size for member in manifests) > _MOST_MANIFEST_BYTES:
-            raise _unreadable(jar)
+        if sum(member.file_size for member in manifests) > _MAX_MANIFEST_BYTES:
+            raise _manifest_error(jar)
         try:
             return {*archive.namelist()}, b"\n".join(map(archive.read, manifests)).decode("utf-8", "surrogateescape")
         except (OSError, EOFError, BadZipFile, RuntimeError, zlib.error):
-            raise _unreadable(jar) from None
+            raise _manifest_error(jar) from None
 
 
 def _list_manifest_entries(manifest: str, jar: Path) -> Iterator[Path]:
@@ -93,14 +93,14 @@ def _list_manifest_entries(manifest: str, jar: Path) -> Iterator[Path]:
         try:
             parts = urlsplit(url)
         except ValueError:
-            raise _unreadable(jar) from None
+            raise _manifest_error(jar) from None
         if parts.scheme not in ("", "file") or parts.netloc not in ("", "localhost") or "\0" in unquote(url):
-            raise _unreadable(jar)
+            raise _manifest_error(jar)
         path = os.fsdecode(unquote(parts.path, errors="surrogateescape").encode("utf-8", "surrogateescape"))
         for home in (jar.parent, Path(os.path.realpath(jar)).parent):  # the jar can be a link
             yield Path(os.path.normpath(home / path))
 
 
-def _unreadable(jar: Path) -> BadModule:
+def _manifest_error(jar: Path) -> BadModule:
     hint = "take the jar off the class path"
     return BadModule(f"the `Class-Path` in the manifest of `{jar}` cannot be followed", None, hint)

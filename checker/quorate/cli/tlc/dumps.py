@@ -6,7 +6,7 @@ from collections.abc import Iterable, Sequence
 from pathlib import Path
 
 from quorate.check.modules import ModuleInstance
-from quorate.cli.errors import usage
+from quorate.cli.errors import usage_error
 from quorate.cli.output.output_files import make_directory, save_pieces
 from quorate.cli.tlc.arguments import TlcArguments
 from quorate.report.formats.tlc_files import dot_lines, dump_entries, trace_json
@@ -40,12 +40,12 @@ def write_dumps(
         _save(dump_entries(kept[-1].states() if kept else ()), arguments.states_file)
     if arguments.graph_file and not verdict.cut:
         styles = arguments.graph_styles
-        graph = _searched_graph(model, verdict, budget, progress)
+        graph = _explore_graph(model, verdict, budget, progress)
         lines = dot_lines(graph, has_labels="actionlabels" in styles, has_colors="colorize" in styles)
         _save(lines, arguments.graph_file)
 
 
-def _searched_graph(model: ModuleInstance, verdict: Verdict, budget: Budget, progress: OnProgress) -> StateGraph:
+def _explore_graph(model: ModuleInstance, verdict: Verdict, budget: Budget, progress: OnProgress) -> StateGraph:
     """After a violation, the graph ends one step beyond the search, because the whole can be infinite."""
     if not model.module.has_behaviour:
         return StateGraph(model.name, verdict.instance, (), (), (), 0, (), (), frozenset())
@@ -55,7 +55,7 @@ def _searched_graph(model: ModuleInstance, verdict: Verdict, budget: Budget, pro
             return model.state_graph("-dump dot", _MAX_GRAPH_STATES, options, progress)
     except TooManyStates:
         message = f"`-dump dot` writes at most {_MAX_GRAPH_STATES:,} states"
-        raise usage("Q0721", message, "use smaller constants, or `-dump FILE` for only the states") from None
+        raise usage_error("Q0721", message, "use smaller constants, or `-dump FILE` for only the states") from None
 
 
 def _save(pieces: Iterable[str], target: str) -> None:

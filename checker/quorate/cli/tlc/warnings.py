@@ -12,7 +12,7 @@ _HARMLESS = frozenset({"Q1112", "Q1131"})
 _REFUSED_BY_SANY = "Q1120"
 
 
-def select_doubts(warnings: Iterable[Diagnostic]) -> list[Diagnostic]:
+def select_compatibility_warnings(warnings: Iterable[Diagnostic]) -> list[Diagnostic]:
     """Return the warnings with which TLC's result may differ."""
     return [each for each in warnings if each.code not in _HARMLESS]
 

@@ -10,9 +10,9 @@ from pathlib import Path
 import click
 
 from quorate.cli import command_line
-from quorate.cli.errors import usage
-from quorate.cli.exit_codes import Exit, worst
-from quorate.cli.next_command import Next, recommend_page
+from quorate.cli.errors import usage_error
+from quorate.cli.exit_codes import Exit, worst_exit_code
+from quorate.cli.next_command import NextCommand, recommend_page
 from quorate.cli.options import console_options, only_specs_option, specs_by_default
 from quorate.cli.output.console import Console
 from quorate.cli.output.output_files import save_bytes
@@ -35,23 +35,23 @@ def command(files: tuple[str, ...], check: bool, diff: bool, only_specs: bool, c
     spaces.
     """
     codes, errors = list[Exit](), list[Diagnostic]()
-    for file in _files(files, only_specs):
-        code, found = _format(file, check, diff, console)
+    for file in _files_to_format(files, only_specs):
+        code, found = _format_file(file, check, diff, console)
         codes.append(code)
         errors += found
     if not codes and only_specs:
         return Exit.OK
     if not codes:
         console.note("there are no specs to format")
-        console.note(str(Next("write a first one", ["init"])))
-    elif worst(codes) is Exit.VIOLATED and STANDARD_INPUT not in files:
-        words = [word for word in command_line.given() if word not in ("--check", "--diff")]
-        console.note(str(Next("format the files", words)))
+        console.note(str(NextCommand("write a first one", ["init"])))
+    elif worst_exit_code(codes) is Exit.VIOLATED and STANDARD_INPUT not in files:
+        words = [word for word in command_line.current_arguments() if word not in ("--check", "--diff")]
+        console.note(str(NextCommand("format the files", words)))
     recommend_page(console, errors)
-    return worst(codes)
+    return worst_exit_code(codes)
 
 
-def _files(given: tuple[str, ...], only_specs: bool) -> Iterator[str]:
+def _files_to_format(given: tuple[str, ...], only_specs: bool) -> Iterator[str]:
     from quorate.ci.spec_files import specs_at, without_non_specs
 
     given = without_non_specs(given) if only_specs else given
@@ -59,7 +59,7 @@ def _files(given: tuple[str, ...], only_specs: bool) -> Iterator[str]:
     yield from specs_at([Path(file) for file in given if file != STANDARD_INPUT])
 
 
-def _format(file: str, check: bool, diff: bool, console: Console) -> tuple[Exit, tuple[Diagnostic, ...]]:
+def _format_file(file: str, check: bool, diff: bool, console: Console) -> tuple[Exit, tuple[Diagnostic, ...]]:
     from quorate.formatting.formatter import formatted
     from quorate.language.syntax.parser import read_source
 
@@ -73,20 +73,20 @@ def _format(file: str, check: bool, diff: bool, console: Console) -> tuple[Exit,
     if diff:
         _print_changes(source, text, console)
     elif file == STANDARD_INPUT and not check:
-        console.exact(text)
+        console.print_verbatim(text)
     elif changed:
         if not check:
-            _save(text, file)
+            _save_formatted(text, file)
         if not console.quiet:
-            console.out(f"{source.name}: {'not formatted' if check else 'formatted'}")
+            console.print_result(f"{source.name}: {'not formatted' if check else 'formatted'}")
     return Exit.VIOLATED if check and changed else Exit.OK, ()
 
 
-def _save(text: str, file: str) -> None:
+def _save_formatted(text: str, file: str) -> None:
     """Writes a file with the encoding and the line ends that it had. A symbolic link remains one."""
     before = Path(file).read_bytes()
     if method := compression(before):
-        raise usage("Q0715", f"`{file}` cannot be written: it is compressed", pipe_hint(method, file))
+        raise usage_error("Q0715", f"`{file}` cannot be written: it is compressed", pipe_hint(method, file))
     encoding = encoding_of(before)
     mark = "\ufeff" if encoding != "utf-8" and before.startswith("\ufeff".encode(encoding)) else ""
     ends = "\r\n" if "\r\n".encode(encoding) in before else "\n"
@@ -95,13 +95,13 @@ def _save(text: str, file: str) -> None:
 
 def _print_changes(source: Source, text: str, console: Console) -> None:
     tones: dict[str, Tone] = {"+": "good", "-": "bad"}
-    changes = unified_diff(_lines(source.text), _lines(text), source.name, source.name, lineterm="")
+    changes = unified_diff(_diff_lines(source.text), _diff_lines(text), source.name, source.name, lineterm="")
     lines = [console.style.paint(line, tones.get(line[0], "plain")) for line in changes]
     if lines:
-        console.out("\n".join(lines))
+        console.print_result("\n".join(lines))
 
 
-def _lines(text: str) -> list[str]:
+def _diff_lines(text: str) -> list[str]:
     """The lines of a text, as `diff` shows them."""
     lines = text.split("\n")
     return lines[:-1] if not lines[-1] else [*lines[:-1], f"{lines[-1]}\n\\ No newline at end of file"]

@@ -7,7 +7,7 @@ from dataclasses import replace
 import click
 
 from quorate.cli.exit_codes import Exit
-from quorate.cli.former_names import hide
+from quorate.cli.former_names import hide_option
 from quorate.cli.load_specs import read_with_modules
 from quorate.cli.next_command import recommend
 from quorate.cli.options import console_options, module_options, specs_argument
@@ -48,16 +48,16 @@ def command(
     document = outline_document(found, (*found.errors, *remarks), code) if outline else None
     formats = replace(formats, brief=False) if outline else formats  # an outline has only one form
     formats.write(console, report_of(found.results, remarks, code), document)
-    for _, loaded in found.loaded if outline and not formats.fill_stdout else ():
-        console.out(outline_text(loaded.written, console.style) + "\n")
-    for module in found.modules if outline and not formats.fill_stdout else ():
-        console.out(module_outline_text(module, console.style) + "\n")
-    if not (formats.fill_stdout or console.quiet):
+    for _, loaded in found.loaded if outline and not formats.uses_stdout else ():
+        console.print_result(outline_text(loaded.written, console.style) + "\n")
+    for module in found.modules if outline and not formats.uses_stdout else ():
+        console.print_result(module_outline_text(module, console.style) + "\n")
+    if not (formats.uses_stdout or console.quiet):
         errors, warnings = count_or_no(len(found.errors), "error"), count_or_no(len(remarks), "warning")
-        console.out(f"{count_or_no(len(files), 'file')}: {errors}, {warnings}")
+        console.print_result(f"{count_or_no(len(files), 'file')}: {errors}, {warnings}")
     if found.errors:
         recommend(console, formats, found.results)
     return code
 
 
-hide(command, "--itf")  # there are no runs to write
+hide_option(command, "--itf")  # there are no runs to write

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import click
 
-from quorate.cli.errors import usage
+from quorate.cli.errors import usage_error
 from quorate.support.host import install_command
 from quorate.support.version import __version__
 
@@ -23,5 +23,5 @@ def command() -> int:
         if (error.name or "").partition(".")[0] not in ("pygls", "lsprotocol"):
             raise
         hint = f"install it in the environment of Quorate: `{install_command('pygls>=3,<4')}`"
-        raise usage("Q0730", "the language server needs the package `pygls`", hint) from None
+        raise usage_error("Q0730", "the language server needs the package `pygls`", hint) from None
     return 0 if serve(__version__) else 1  # the protocol defines these exit codes

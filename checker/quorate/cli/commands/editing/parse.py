@@ -7,7 +7,7 @@ from typing import Literal
 import click
 
 from quorate.cli.exit_codes import Exit
-from quorate.cli.load_specs import read
+from quorate.cli.load_specs import read_specs
 from quorate.cli.options import color_option, specs_argument
 from quorate.cli.output.console import Console
 from quorate.cli.output.output_files import save_document
@@ -23,11 +23,11 @@ def command(files: tuple[str, ...], json_target: str | None, color: Literal["aut
     from quorate.cli.output.outline import outline_document, outline_text
 
     console = Console(color)
-    found = read(files)
+    found = read_specs(files)
     console.diagnose(found.errors)
     code = Exit.USAGE if found.errors else Exit.OK
     if json_target is not None:
         save_document(outline_document(found, found.errors, code), json_target, console)
     if json_target != "-" and found.loaded:
-        console.out("\n\n".join(outline_text(loaded.written, console.style) for _, loaded in found.loaded))
+        console.print_result("\n\n".join(outline_text(loaded.written, console.style) for _, loaded in found.loaded))
     return code
