@@ -37,7 +37,7 @@ LIMITS = [
     ("limits", "native.compiler.lower.functions.actions", "MOST_GROUPS"),
     ("limits", "native.compiler.lower.functions.initial_states", "MOST_LOOPS MOST_BYTES"),
     ("limits", "reduction.native.library", "MOST_NODES"),
-    ("limits", "conform.match.messages", "MOST_ASSIGNMENTS"),
+    ("limits", "conform.match.messages", "MAX_ASSIGNMENTS"),
 ]
 
 

@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any
 
 from quorate.conform.conformance import ConformanceOptions, conform
-from quorate.conform.resolve.map_file import Renaming
+from quorate.conform.resolve.map_file import NameMap
 from quorate.language.ir import Spec
 from quorate.language.load import load_source
 from quorate.source import Source
@@ -101,7 +101,7 @@ def text(lines: Iterable[Json]) -> str:
 
 
 def check(
-    directory: Path, spec: Spec, *files: Iterable[Json], renaming: Renaming | None = None, **options: Any
+    directory: Path, spec: Spec, *files: Iterable[Json], renaming: NameMap | None = None, **options: Any
 ) -> Conformance:
     paths = [directory / f"{i}.ndjson" for i in range(len(files))]
     for path, lines in zip(paths, files, strict=True):

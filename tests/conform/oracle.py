@@ -14,7 +14,7 @@ from functools import cache, cached_property
 from itertools import permutations, takewhile
 from typing import Any
 
-from quorate.conform.stepping.single_step import Done
+from quorate.conform.stepping.single_step import TakenStep
 from quorate.interpret.domains import Value
 from quorate.interpret.interpreter import State
 from quorate.language import ir
@@ -49,7 +49,7 @@ class Step:
     writer: EventWriter
     before: State
     number: int
-    done: Done
+    done: TakenStep
     node: Any
     sent: tuple[tuple[str, Value], ...]
     taken: tuple[str, Value] | None
@@ -188,7 +188,7 @@ class Oracle:
             ]
         return self._steps[state]
 
-    def step(self, state: State, number: int, done: Done) -> Step:
+    def step(self, state: State, number: int, done: TakenStep) -> Step:
         action = self.spec.actions[number]
         node = None if action.role is None else self.nodes[action.role][done.taken.choices[0][1]]
         taken = self.writer.received(done) if action.kind in ("on", "lose") else None

@@ -19,7 +19,7 @@ from pathlib import Path
 from typing import Any
 
 from quorate.conform.conformance import ConformanceOptions, conform
-from quorate.conform.resolve.map_file import Renaming
+from quorate.conform.resolve.map_file import NameMap
 from quorate.language.load import load_source
 from quorate.source import Source
 from quorate.verdict import Conformance, Conforms
@@ -159,7 +159,7 @@ class Observed:
         for i, lines in enumerate(self.files):
             paths.append(str(directory / f"{i}.ndjson"))
             Path(paths[-1]).write_text("".join(json.dumps(line) + "\n" for line in lines))
-        renaming = Renaming(hidden=self.hidden, most_hidden=self.most_hidden, ignore=self.ignore, lost_steps=False)
+        renaming = NameMap(hidden=self.hidden, most_hidden=self.most_hidden, ignore=self.ignore, lost_steps=False)
         return conform(
             self.writer.full_spec, paths, renaming, ConformanceOptions(overrides=self.writer.overrides(), **options)
         )

@@ -17,7 +17,7 @@ from quorate.cli.exit_codes import Exit
 from quorate.conform.conformance import ConformanceOptions, conform
 from quorate.conform.match.messages import Hypothesis, MessageMatcher
 from quorate.conform.resolve.map_file import read_map
-from quorate.conform.stepping.single_step import Blocked, Done, Driver
+from quorate.conform.stepping.single_step import BlockedStep, Driver, TakenStep
 from quorate.language.ir import Spec
 from quorate.language.load import load_source
 from quorate.source import Source, SpecError
@@ -447,13 +447,13 @@ def test_each_of_ten_thousand_events_is_tried_once(
             kept.append(len(run.known) + sum(len(v) for v in run.state if isinstance(v, frozenset)))
             yield run
 
-    def attempt(driver: Driver, *args: Any) -> Iterator[Done | Blocked]:
+    def attempt(driver: Driver, *args: Any) -> Iterator[TakenStep | BlockedStep]:
         tried["steps"] += 1
         return attempted(driver, *args)
 
-    followed, attempted = MessageMatcher.after, Driver.attempt
-    monkeypatch.setattr(MessageMatcher, "after", after)
-    monkeypatch.setattr(Driver, "attempt", attempt)
+    followed, attempted = MessageMatcher.runs_after_event, Driver.try_action
+    monkeypatch.setattr(MessageMatcher, "runs_after_event", after)
+    monkeypatch.setattr(Driver, "try_action", attempt)
     plan = replace(planned(protocol, 3, 5, features), operations=operations, end=1e6)
     head, *events = simulate(plan, PROTOCOLS[protocol], record=True).trace
     assert len(events) >= 10_000

@@ -54,13 +54,13 @@ def test_the_command_lists_all_kinds(tmp_path: Path, monkeypatch: pytest.MonkeyP
 
 
 def test_only_actions_with_the_reported_effects_are_tried(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    tried, attempt = set(), Driver.attempt
+    tried, attempt = set(), Driver.try_action
 
     def counted(driver: Driver, state: Any, action: int, *rest: Any) -> Any:
         tried.add(driver.spec.actions[action].label)
         return attempt(driver, state, action, *rest)
 
-    monkeypatch.setattr(Driver, "attempt", counted)
+    monkeypatch.setattr(Driver, "try_action", counted)
     event = {"node": "a", "set": write(1)["set"]}
     assert check(tmp_path, journal(), [HEAD, event]).answer is Conforms.YES
     assert tried == {"write", "on Copy"}

@@ -119,7 +119,7 @@ def translated(events: Events) -> object:
         log = EtcdLog(lines, unchecked := UncheckedLines())
     except SpecError:
         return None
-    return [data for _, data in log.translate(lines)], list(unchecked.not_done())
+    return [data for _, data in log.translate(lines)], list(unchecked.checks_not_done())
 
 
 @pytest.mark.slow

@@ -5,7 +5,7 @@ import re
 from itertools import permutations
 
 import pytest
-from quorate.conform.resolve.map_file import Renaming
+from quorate.conform.resolve.map_file import NameMap
 from quorate.source import SpecError
 from quorate.verdict import Conforms
 
@@ -89,7 +89,7 @@ def test_a_renaming_that_permutes_the_nodes_keeps_the_verdict(tmp_path, kind, re
         {{"node": N0, "action": "ack", "args": {{"n": N2}}, "sent": [{{"id": "m", "type": "Ok", "to": N2}}]}},
         {{"node": N2, "action": "on Ok", {receipt}}}]"""
     for names in permutations("012"):
-        renaming = Renaming(nodes={name: i for i, name in enumerate(names)}, fields={"src": "from"})
+        renaming = NameMap(nodes={name: i for i, name in enumerate(names)}, fields={"src": "from"})
         for sender, answer in (("N0", Conforms.YES), ("N1", Conforms.NO)):
             lines = json.loads(re.sub(r"N(\d)", lambda m, n=names: n[int(m[1])], text.replace("N9", sender)))
             assert check(tmp_path, spec, lines, renaming=renaming).answer is answer
@@ -98,7 +98,7 @@ def test_a_renaming_that_permutes_the_nodes_keeps_the_verdict(tmp_path, kind, re
 def test_two_names_of_a_node_cannot_have_two_values_in_a_map(tmp_path):
     with pytest.raises(SpecError, match="two values for one key"):
         lines = [{"node": 0, "is": {"acked": {"x": True, "0": False}}}]
-        verdict(tmp_path, ACKS, lines, renaming=Renaming(nodes={"x": 0}))
+        verdict(tmp_path, ACKS, lines, renaming=NameMap(nodes={"x": 0}))
 
 
 def inc(node, seq, c):
@@ -121,7 +121,7 @@ def inc(node, seq, c):
     ],
 )
 def test_a_line_of_the_trace_is_not_missing(tmp_path, lines, answer):
-    assert verdict(tmp_path, COUNTER, lines, renaming=Renaming(nodes={"x": "a"}, ignore={"noise"})) == answer
+    assert verdict(tmp_path, COUNTER, lines, renaming=NameMap(nodes={"x": "a"}, ignore={"noise"})) == answer
 
 
 @pytest.mark.parametrize(("seq", "g", "answer"), [(2, 3, "in part"), (1, 2, "yes"), (1, 3, "no")])

@@ -5,7 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from quorate.conform.resolve.map_file import Renaming
+from quorate.conform.resolve.map_file import NameMap
 from quorate.verdict import Conforms
 
 from tests.conform.checking import HEAD, Json, apart, check, journal, raft, raft_log, share, write
@@ -35,7 +35,7 @@ def test_other_differences_are_deviations(events: list[Json], tmp_path: Path) ->
 
 
 def test_a_map_file_can_forbid_lost_steps(tmp_path: Path) -> None:
-    strict = Renaming(lost_steps=False)
+    strict = NameMap(lost_steps=False)
     assert check(tmp_path, journal(), [HEAD, restart("a", "v1")], renaming=strict).answer is Conforms.NO
 
 

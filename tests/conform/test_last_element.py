@@ -84,8 +84,8 @@ def test_an_order_can_end_with_the_last_key_of_a_set_or_map(condition, left_out,
 
 def test_no_order_is_folded_for_a_spec_with_an_unknown_construct(monkeypatch):
     spec = load_source(Source("last.spec", SPEC.format("not last"))).spec
-    assert foldable.Foldable(spec, (), (), ()).orders == {"Term"}
+    assert foldable.FoldingAnalysis(spec, (), (), ()).orders == {"Term"}
     known = foldable.ALLOWED.constructs
     fewer = replace(known, handled=known.handled - {Form(ir.Not)})
     monkeypatch.setattr(foldable, "ALLOWED", replace(foldable.ALLOWED, constructs=fewer))
-    assert "does not support `Not`" in foldable.Foldable(spec, (), (), ()).rigid["Term"]
+    assert "does not support `Not`" in foldable.FoldingAnalysis(spec, (), (), ()).unfoldable_reasons["Term"]

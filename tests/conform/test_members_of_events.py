@@ -5,7 +5,7 @@ import json
 import pytest
 from quorate.conform.conformance import conform
 from quorate.conform.match.coverage import FIRST_RESTART, LINES_WHILE_DOWN
-from quorate.conform.resolve.map_file import Renaming
+from quorate.conform.resolve.map_file import NameMap
 from quorate.record import Recorder
 from quorate.source import SpecError
 from quorate.verdict import Conforms
@@ -226,7 +226,7 @@ def test_two_names_of_a_node_cannot_both_give_its_state(tmp_path):
         spec_of(PINGS.format("fifo")),
         logs[:1],
         [logs[1], BY_A],
-        renaming=Renaming(nodes={"x": "a", "y": "a"}),
+        renaming=NameMap(nodes={"x": "a", "y": "a"}),
     )
     assert unchecked(found).startswith(UNCLEAR)
 
@@ -254,7 +254,7 @@ def test_variables_need_one_start_before_all_events(tmp_path):
 
 @pytest.mark.parametrize(("limit", "named"), [(1, True), (5, False)])
 def test_a_constant_that_the_map_file_replaces_is_named(limit, named, tmp_path):
-    lines, renaming = counting(1, 2, constants={"limit": limit}), Renaming(constants={"limit": 5})
+    lines, renaming = counting(1, 2, constants={"limit": limit}), NameMap(constants={"limit": 5})
     assert ("`limit`" in unchecked(check(tmp_path, spec_of(COUNTER), lines, renaming=renaming))) == named
 
 
@@ -297,7 +297,7 @@ def test_in_transit_replaces_the_initial_messages(network, tmp_path):
 
 def test_a_start_can_have_the_names_of_the_trace(tmp_path):
     header = {"trace": 1, "nodes": {"Node": ["x", "b"]}, "start": {"x": {"n": 1}}}
-    spec, renaming = spec_of(PINGS.format("fifo")), Renaming(fields={"n": "count"}, nodes={"x": "a"})
+    spec, renaming = spec_of(PINGS.format("fifo")), NameMap(fields={"n": "count"}, nodes={"x": "a"})
     for count, answer in ((2, YES), (1, NO)):
         found = check(tmp_path, spec, [header, {**BY_A, "node": "x", "set": {"n": count}}], renaming=renaming)
         assert (found.answer, found.not_done) == (answer, ())
@@ -315,7 +315,7 @@ role Node
 
 def test_a_map_file_applies_to_qualified_names(tmp_path):
     clear = {"node": "a", "action": "clear"}
-    renaming = Renaming(unlogged=frozenset({"voted"}))
+    renaming = NameMap(unlogged=frozenset({"voted"}))
     assert (
         check(tmp_path, spec_of(VOTES), [{**HEAD, "complete": ["Node.voted"]}, clear], renaming=renaming).answer is YES
     )
@@ -352,7 +352,7 @@ def test_initial_messages_that_may_be_gone_are_named(network, others, tmp_path):
 
 def test_no_hidden_step_can_come_before_the_first_state(tmp_path):
     lines = [HEAD, {**RESTART, "base": {}, "set": {"count": 0}}]
-    found = check(tmp_path, spec_of(PINGS.format("fifo")), lines, renaming=Renaming(hidden=("Node.ping",)))
+    found = check(tmp_path, spec_of(PINGS.format("fifo")), lines, renaming=NameMap(hidden=("Node.ping",)))
     assert "a first `restart`" in unchecked(found)
 
 
@@ -406,7 +406,7 @@ def test_a_first_state_is_on_disk_in_each_spelling(start, last, answer, tmp_path
     ("values", "error"), [({"queue[0]": None}, "not a position"), ({"marks": {"x": True, "y": False}}, "two values")]
 )
 def test_a_value_that_would_be_dropped_is_an_error(values, error, tmp_path):
-    lines, renaming = [HEAD, {"node": "a", "action": "write", "is": values}], Renaming(nodes={"x": "b", "y": "b"})
+    lines, renaming = [HEAD, {"node": "a", "action": "write", "is": values}], NameMap(nodes={"x": "b", "y": "b"})
     with pytest.raises(SpecError, match=error):
         check(tmp_path, spec_of(STORE), lines, renaming=renaming)
 
@@ -437,7 +437,7 @@ def test_an_action_named_restart_does_not_postpone_the_crash(tmp_path):
 def test_what_a_postponed_crash_leaves_open_is_named(crash, restart, hidden, named, tmp_path):
     spec = spec_of(STORE.replace("role Node", "message Ping from Node to Node\nnetwork fifo, breaking\nrole Node"))
     lines = [HEAD, {"node": "a", "action": "write", "seq": 1}, {**CRASH, **crash}, {**RESTART, **restart}]
-    found = unchecked(check(tmp_path, spec, lines, renaming=Renaming(hidden=hidden)))
+    found = unchecked(check(tmp_path, spec, lines, renaming=NameMap(hidden=hidden)))
     assert named in found and bool(found) == bool(named)
 
 
@@ -459,7 +459,7 @@ def test_an_action_outside_of_roles_does_not_show_that_a_node_is_up(count, answe
 
 
 def test_hidden_steps_of_a_node_that_is_down_are_named(tmp_path):
-    lines, renaming = [HEAD, CRASH, {**RESTART, "set": {"count": 2}}], Renaming(hidden=("Node.ping",))
+    lines, renaming = [HEAD, CRASH, {**RESTART, "set": {"count": 2}}], NameMap(hidden=("Node.ping",))
     assert "no hidden or missing step" in unchecked(check(tmp_path, spec_of(VOLATILE), lines, renaming=renaming))
 
 
@@ -473,7 +473,7 @@ def test_a_start_that_loses_an_unlogged_field_causes_no_rejection(tmp_path):
     lines = [starting(a=1), {**PING, "sent": [M2]}]
     spec = spec_of(PINGS.format("fifo"))
     assert check(tmp_path, spec, lines).answer is YES
-    assert check(tmp_path, spec, lines, renaming=Renaming(unlogged=frozenset({"count"}))).answer is Conforms.UNKNOWN
+    assert check(tmp_path, spec, lines, renaming=NameMap(unlogged=frozenset({"count"}))).answer is Conforms.UNKNOWN
 
 
 def test_a_numbered_line_of_a_logger_is_named(tmp_path):

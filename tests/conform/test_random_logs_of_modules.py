@@ -6,7 +6,7 @@ from random import Random
 
 import pytest
 from quorate.conform.modules.conformance import conform_module
-from quorate.conform.resolve.map_file import Renaming
+from quorate.conform.resolve.map_file import NameMap
 from quorate.tla.errors import Refusal
 from quorate.tla.loading import LoadedModule, deep_calls
 from quorate.tla.request import Request
@@ -118,7 +118,7 @@ def test_walks_conform_and_corrupted_walks_have_the_answer_of_the_oracle(first, 
             for each in [events, *(corrupted(events, chance) for _ in range(4) if events)]:
                 path.write_text("".join(json.dumps(event) + "\n" for event in each))
                 found, accepted = (
-                    conform_module(oracle.module, [str(path)], Renaming(hidden=hidden)),
+                    conform_module(oracle.module, [str(path)], NameMap(hidden=hidden)),
                     oracle.accepted(each, hidden),
                 )
                 right = Conforms.YES if accepted == len(each) else Conforms.NO

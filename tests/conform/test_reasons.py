@@ -5,8 +5,8 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from quorate.conform.match.conflicts import RECENT, Trail, shortened
-from quorate.conform.resolve.map_file import Renaming
+from quorate.conform.match.conflicts import RECENT_STEPS, Trail, shorten_trail
+from quorate.conform.resolve.map_file import NameMap
 from quorate.report.text.conform import report
 from quorate.report.text.style import Style
 from quorate.report.text.trace import View
@@ -55,7 +55,7 @@ def test_each_event_can_need_another_unnamed_element(tmp_path: Path) -> None:
 def test_only_declared_nodes_are_not_added_for_a_count(tmp_path: Path, sorts: tuple[str], answer: Conforms) -> None:
     spec = spec_of(f"{SLOTS}action offer\n    require size(used) < size(Slot)\n")
     events = [step("take", "a", s="a"), step("offer", "a")]
-    assert check(tmp_path, spec, events, renaming=Renaming(node_sorts=sorts)).answer is answer
+    assert check(tmp_path, spec, events, renaming=NameMap(node_sorts=sorts)).answer is answer
 
 
 def test_a_trace_can_need_an_exact_size(tmp_path: Path) -> None:
@@ -78,13 +78,13 @@ def test_a_count_in_a_true_guard_leaves_a_rejection(tmp_path: Path) -> None:
 
 def test_a_shortened_trail_has_the_last_change_of_each_cell() -> None:
     trail = Trail(None, None, [(0,)])
-    for _ in range(2 * RECENT):
+    for _ in range(2 * RECENT_STEPS):
         trail = Trail(trail, None, [(1,)])
-    changes, rest = [], shortened(trail)
+    changes, rest = [], shorten_trail(trail)
     while rest is not None:
         changes += rest.changed
         rest = rest.before
-    assert changes == [(1,)] * RECENT + [(0,)]
+    assert changes == [(1,)] * RECENT_STEPS + [(0,)]
 
 
 def test_data_can_have_the_names_of_a_node_with_a_role(tmp_path: Path) -> None:
@@ -92,7 +92,7 @@ def test_data_can_have_the_names_of_a_node_with_a_role(tmp_path: Path) -> None:
         f"{SLOTS}sort Node\nrole Node\n    durable v: Slot? = none\n    action put(s in Slot)\n        v := s\n"
     )
     events = [step("put", "1", s=0), step("put", "2", s=1)]
-    assert check(tmp_path, spec, events, renaming=Renaming(nodes={"1": 0, "2": 1})).answer is Conforms.YES
+    assert check(tmp_path, spec, events, renaming=NameMap(nodes={"1": 0, "2": 1})).answer is Conforms.YES
 
 
 @pytest.mark.parametrize(
@@ -132,14 +132,14 @@ def test_the_reason_is_first_and_many_changes_need_full(tmp_path: Path) -> None:
     ],
 )
 def test_two_names_of_a_node_without_a_role(tmp_path: Path, more: str, sorts: tuple[str], answer: Conforms) -> None:
-    events, renaming = [step("take", s="a"), step("take", s="7f")], Renaming(nodes={"7f": "a"}, node_sorts=sorts)
+    events, renaming = [step("take", s="a"), step("take", s="7f")], NameMap(nodes={"7f": "a"}, node_sorts=sorts)
     assert check(tmp_path, spec_of(SLOTS + more), events, renaming=renaming).answer is answer
 
 
 def test_each_unused_entry_of_a_map_file_is_a_warning(tmp_path: Path) -> None:
     tables = {name: {"x": "y"} for name in ("fields", "messages", "nodes", "none", "node_of")}
     tables |= {"actions": {"x": "y", "get": "take"}, "values": {"s": {"x": "y", "a": "b"}}}
-    renaming = Renaming(**tables, ignore=frozenset("x"), unlogged=frozenset("x"), most_hidden=2)
+    renaming = NameMap(**tables, ignore=frozenset("x"), unlogged=frozenset("x"), most_hidden=2)
     *unused, last = check(tmp_path, spec_of(SLOTS), [step("get", s="a")], renaming=renaming).warnings
     assert ["match for `x` in" in each for each in unused] == [True] * 9 and "most_hidden" in last
 
@@ -190,7 +190,7 @@ action see(k in 0..9)
     [([2], None, Conforms.UNKNOWN), ([2], 1, Conforms.NO), ([2], 2, Conforms.YES), ([0, 0], None, Conforms.NO)],
 )
 def test_only_the_user_limits_hidden_steps(tmp_path: Path, seen: list[int], most: int | None, answer: Conforms) -> None:
-    renaming = Renaming(hidden=("up",), most_hidden=most)
+    renaming = NameMap(hidden=("up",), most_hidden=most)
     found = check(tmp_path, spec_of(COUNTER), [step("see", k=k) for k in seen], renaming=renaming)
     assert found.answer is answer and any("most_hidden" in note for note in found.notes) == (most == 1)
 
@@ -198,7 +198,7 @@ def test_only_the_user_limits_hidden_steps(tmp_path: Path, seen: list[int], most
 def test_the_limit_of_hidden_steps_affects_later_pieces(tmp_path: Path) -> None:
     spec = spec_of(replaced(COUNTER, ("n < 3", "n < 3 and not done"), ("not done and n == k", "n != 1 and n >= k")))
     events = [{"trace": 1, "ordered": True}, *(step("see", k=k) for k in (0, 0, 0, 0, 2))]
-    assert "most_hidden" in check(tmp_path, spec, events, renaming=Renaming(hidden=("up",)), window=2).reason
+    assert "most_hidden" in check(tmp_path, spec, events, renaming=NameMap(hidden=("up",)), window=2).reason
 
 
 @pytest.mark.parametrize("nodes", ["quorum Most of N", "role N\n    durable x: Bool = false"])

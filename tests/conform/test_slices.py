@@ -8,7 +8,7 @@ from random import Random
 import pytest
 from quorate.conform.match import search
 from quorate.conform.match.slices import Slicer
-from quorate.conform.resolve.map_file import Renaming
+from quorate.conform.resolve.map_file import NameMap
 from quorate.verdict import Conforms
 
 from tests.catalogue import THOROUGH
@@ -70,9 +70,9 @@ def test_slices_agree_with_the_search_of_all_orders(tmp_path: Path, monkeypatch:
                 | ({"is": {random.choice(["x", "m[2]"]): random.randint(1, 2)}} if random.random() < 0.15 else {})
                 for node in random.choices("uvw", k=7)
             ]
-            found, renaming = [], Renaming(hidden=("r",) * (random.random() < 0.1), most_hidden=1)
+            found, renaming = [], NameMap(hidden=("r",) * (random.random() < 0.1), most_hidden=1)
             for patience in (0, 10**6):
-                monkeypatch.setattr(search, "_PATIENCE", patience)
+                monkeypatch.setattr(search, "_POINTS_BEFORE_SLICING", patience)
                 found.append(check(tmp_path, spec, events, renaming=renaming, most_states=10**6).answer)
             assert found[0] is found[1] is not Conforms.UNKNOWN, (text, events)
     assert answers.count(True) > 10 < answers.count(False)

@@ -6,7 +6,7 @@ from itertools import islice
 from pathlib import Path
 
 import pytest
-from quorate.conform.stepping.single_step import Done, Driver
+from quorate.conform.stepping.single_step import Driver, TakenStep
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter, State
@@ -49,8 +49,8 @@ def test_steps_equal_those_of_the_interpreter(path: Path) -> None:
         taken = [
             (number, result.taken.state)
             for number in range(len(instance.spec.actions))
-            for result in driver.attempt(state, number, {})
-            if isinstance(result, Done)
+            for result in driver.try_action(state, number, {})
+            if isinstance(result, TakenStep)
         ]
         assert sorted(taken, key=repr) == sorted(expected.steps, key=repr)
 

@@ -12,7 +12,7 @@ from typing import Any
 import pytest
 from quorate.cli import run
 from quorate.conform.conformance import ConformanceOptions, conform
-from quorate.conform.read.line_patterns import LinePattern, line_pattern
+from quorate.conform.read.line_patterns import LinePattern, parse_line_pattern
 from quorate.conform.resolve.map_file import read_map
 from quorate.report.text.conform import sentence, to_json
 from quorate.source import SpecError
@@ -148,8 +148,8 @@ def test_groups_become_values() -> None:
         "set": {"log[{i:d}]": ["{z:x}", "{z:s}", "{i}"]},
         "sent": [{"id": "{z}", "type": "Ack", "fields": {"id": "{z}"}}],
     }
-    pattern = line_pattern(entry)
-    assert pattern.filled(next(pattern.matches("a 007 10 true")).groupdict()) == {
+    pattern = parse_line_pattern(entry)
+    assert pattern.fill_event(next(pattern.matches("a 007 10 true")).groupdict()) == {
         "node": "a",
         "args": {"ok": True, "to": None},
         "set": {"log[7]": [16, "10", "007"]},
@@ -158,9 +158,9 @@ def test_groups_become_values() -> None:
 
 
 def test_a_group_can_be_a_list() -> None:
-    pattern = line_pattern({"pattern": r"(?P<s>[\d ,]*);", "node": "a", "set": {"ids": "{s:*h}", "all": "{s:*}"}})
-    assert pattern.filled({"s": "161, 16 7"})["set"] == {"ids": ["a1", 10, 7], "all": [161, 16, 7]}
-    assert pattern.filled({"s": ""})["set"] == {"ids": [], "all": []}
+    pattern = parse_line_pattern({"pattern": r"(?P<s>[\d ,]*);", "node": "a", "set": {"ids": "{s:*h}", "all": "{s:*}"}})
+    assert pattern.fill_event({"s": "161, 16 7"})["set"] == {"ids": ["a1", 10, 7], "all": [161, 16, 7]}
+    assert pattern.fill_event({"s": ""})["set"] == {"ids": [], "all": []}
 
 
 @pytest.mark.parametrize("number", ["1f", "100000000"], ids=["small", "folded"])

@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 from quorate.conform.read.events import TraceFiles
-from quorate.conform.resolve.map_file import Renaming
+from quorate.conform.resolve.map_file import NameMap
 from quorate.language.ir import Spec
 from quorate.language.load import load_source
 from quorate.source import Source
@@ -93,7 +93,7 @@ def test_a_restart_reads_back_what_the_disk_can_have(name: str, network: str, tm
 def test_syncs_can_be_hidden(tmp_path: Path) -> None:
     events = [HEAD, write(1), write(2), CRASH, restart(1)]
     assert check(tmp_path, mirror(), events).answer is Conforms.NO
-    assert check(tmp_path, mirror(), events, renaming=Renaming(hidden=("Node.sync last",))).answer is Conforms.YES
+    assert check(tmp_path, mirror(), events, renaming=NameMap(hidden=("Node.sync last",))).answer is Conforms.YES
 
 
 def test_the_first_state_is_on_the_disk(tmp_path: Path) -> None:

@@ -2,8 +2,8 @@
 
 import pytest
 from quorate.conform.read.events import Event, TraceLine
-from quorate.conform.resolve.map_file import Renaming
-from quorate.conform.resolve.members import Reading, unused_members
+from quorate.conform.resolve.map_file import NameMap
+from quorate.conform.resolve.members import EventForm, unused_members
 from quorate.report.text.conform import sentence
 from quorate.source import SpecError
 from quorate.verdict import Conforms
@@ -108,7 +108,7 @@ def test_an_id_that_is_only_heard_is_named(tmp_path):
 
 def test_a_hidden_action_outside_of_roles_can_change_a_node_that_is_down(tmp_path):
     lines = [HEAD, CRASH, {**RESTART, "set": {"awake": True}}]
-    assert "changes a node" in sentence(check(tmp_path, spec_of(NODES), lines, renaming=Renaming(hidden=("wake",))))
+    assert "changes a node" in sentence(check(tmp_path, spec_of(NODES), lines, renaming=NameMap(hidden=("wake",))))
 
 
 def test_events_with_unknown_messages_conform_only_in_part(tmp_path):
@@ -124,4 +124,4 @@ def test_a_value_after_the_end_of_a_sequence_is_an_error(place, tmp_path):
 
 def test_an_empty_id_and_an_empty_base_count_as_members():
     event = Event(TraceLine("log", 1, ""), received="", base={})
-    assert unused_members(event, Reading.NO_STEP) == ["received", "base"]
+    assert unused_members(event, EventForm.NO_STEP) == ["received", "base"]

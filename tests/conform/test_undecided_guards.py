@@ -3,7 +3,7 @@
 from itertools import permutations
 
 import pytest
-from quorate.conform.resolve.map_file import Renaming
+from quorate.conform.resolve.map_file import NameMap
 from quorate.source import SpecError
 from quorate.verdict import Conforms
 
@@ -34,7 +34,7 @@ HEAD, WHY = {"trace": 1}, "the key may not be logged"
 def answers(directory, text, *lanes, **more):
     for order in permutations(enumerate(lanes)):
         logs = ([HEAD, *({**event, "node": f"n{i}"} for event in events)] for i, events in order)
-        yield check(directory, spec_of(text), *logs, renaming=Renaming(undecided={"ok": WHY}, **more))
+        yield check(directory, spec_of(text), *logs, renaming=NameMap(undecided={"ok": WHY}, **more))
 
 
 ENTER, CLOSE, RING = step("enter"), step("close"), step("ring")
@@ -64,7 +64,7 @@ def test_a_hidden_step_that_stops_at_such_a_guard_prevents_a_rejection(tmp_path)
 def test_a_fault_that_does_not_depend_on_such_a_guard_is_rejected(lanes, tmp_path):
     for order in permutations(lanes):
         logs = ([HEAD, *({**event, "node": events[0]["action"]} for event in events)] for events in order)
-        found = check(tmp_path, spec_of(DOOR), *logs, renaming=Renaming(undecided={"ok": WHY}), all_deviations=True)
+        found = check(tmp_path, spec_of(DOOR), *logs, renaming=NameMap(undecided={"ok": WHY}), all_deviations=True)
         assert found.answer is Conforms.NO
 
 

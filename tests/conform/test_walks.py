@@ -13,7 +13,7 @@ from typing import Any
 
 import pytest
 from quorate.conform.conformance import ConformanceOptions, conform
-from quorate.conform.resolve.map_file import Renaming
+from quorate.conform.resolve.map_file import NameMap
 from quorate.verdict import Conformance, Conforms
 
 from tests.catalogue import by_spec, seeds
@@ -33,7 +33,7 @@ every_spec = pytest.mark.parametrize("path", by_spec(SPECS))
 def follow(tmp_path: Path) -> Callable[..., Conformance]:
     """Check events of an instance, from one file or several."""
 
-    def check(writer: EventWriter, *files: Iterable[Json], renaming: Renaming | None = None) -> Conformance:
+    def check(writer: EventWriter, *files: Iterable[Json], renaming: NameMap | None = None) -> Conformance:
         paths = []
         for i, events in enumerate(files):
             paths.append(str(tmp_path / f"{i}.ndjson"))
@@ -136,7 +136,7 @@ def test_a_map_translates_all_names(path: Path, follow: Callable[..., Conformanc
     events = walk(writer, random.Random(40), 15).events()
     nodes = {f"10.0.0.{i}:7": n for i, n in enumerate(n for s in events[0]["nodes"].values() for n in s)}
     fields = {f"my{f.title()}": f for f in events[0]["complete"]}
-    renaming = Renaming(
+    renaming = NameMap(
         actions={f"do {a.name}": a.label for a in writer.spec.actions},
         fields=fields,
         messages={f"{m.name}Request": m.name for m in writer.spec.messages},

@@ -9,7 +9,7 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
-from quorate.conform.stepping.single_step import Done, Driver
+from quorate.conform.stepping.single_step import Driver, TakenStep
 from quorate.interpret.domains import Value
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import State
@@ -32,7 +32,7 @@ class Walk:
     """A run: its steps, each with the state before it."""
 
     writer: EventWriter
-    steps: tuple[tuple[State, Done], ...]
+    steps: tuple[tuple[State, TakenStep], ...]
 
     def events(self, plain: bool = False) -> list[Json]:
         """Return the complete trace. With `plain`, it has no ids, so receipts repeat the content of the message."""
@@ -92,14 +92,14 @@ class EventWriter:
             "constants": {c.name: trace_value(domains, c.type, constants[c.name]) for c in self.spec.constants},
         }
 
-    def event(self, before: State, done: Done) -> Json:
+    def event(self, before: State, done: TakenStep) -> Json:
         event, role = self.step(before, done), self.spec.actions[done.taken.action].role
         old = self.fields(before, event.get("node"), role)
         new = self.fields(done.taken.state, event.get("node"), role)
         event["set"] = {place: value for place, value in new.items() if old[place] != value}
         return event
 
-    def step(self, before: State, done: Done) -> Json:
+    def step(self, before: State, done: TakenStep) -> Json:
         """Return the event without the fields."""
         action, domains = self.spec.actions[done.taken.action], self.driver.domains(before)
         event: Json = {"action": action.label}
@@ -114,7 +114,7 @@ class EventWriter:
         event["sent"] = [self.message(*sent, domains) for sent in self.sent(before, done)]
         return event
 
-    def restart(self, node: Any, done: Done) -> Json:
+    def restart(self, node: Any, done: TakenStep) -> Json:
         """Return the restart of a node, with the durable fields that differ from their initial values."""
         role = self.spec.actions[done.taken.action].role
         domains, first = self.driver.domains(done.taken.state), next(iter(self.driver.initial()))
@@ -140,12 +140,12 @@ class EventWriter:
                 found[v.short_name if own else f"{name}.{v.short_name}"] = trace_value(domains, v.type.value, value)
         return found
 
-    def received(self, done: Done) -> tuple[str, Value] | None:
+    def received(self, done: TakenStep) -> tuple[str, Value] | None:
         given = done.taken.choices[: len(self.spec.actions[done.taken.action].parameters)]
         taken = [(b.type.name, value) for b, value in given if isinstance(b.type, ty.Message)]
         return taken[0] if taken and not self.spec.actions[done.taken.action].releases else None
 
-    def sent(self, before: State, done: Done) -> Sequence[tuple[str, Value]]:
+    def sent(self, before: State, done: TakenStep) -> Sequence[tuple[str, Value]]:
         sets = {m.name for m in self.spec.messages if self.spec.network_of(m.name).kind == "set"}
         carried = TraceWriter(self.driver, before).sent_by(before, done.taken) if self.spec.has_transit else ()
         recorded = ((str(self.spec.variables[i].message), message) for i, message in done.sent)
@@ -180,5 +180,5 @@ def walk(writer: EventWriter, rng: random.Random, length: int) -> Walk:
     return Walk(writer, tuple(steps))
 
 
-def ways(driver: Driver, state: State, action: int) -> Iterator[Done]:
-    return (result for result in driver.attempt(state, action, {}) if isinstance(result, Done))
+def ways(driver: Driver, state: State, action: int) -> Iterator[TakenStep]:
+    return (result for result in driver.try_action(state, action, {}) if isinstance(result, TakenStep))

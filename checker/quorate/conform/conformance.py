@@ -10,19 +10,19 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import field, replace
 
 from quorate.conform.match.coverage import FIRST_RESTART, LINES_WHILE_DOWN
-from quorate.conform.match.successors import GivenUp
+from quorate.conform.match.successors import SearchAbandoned
 from quorate.conform.pieces.doubts import CUT_OFF
-from quorate.conform.pieces.piece_check import Findings, PieceJob, TooLarge, check_piece
+from quorate.conform.pieces.piece_check import Findings, PieceJob, TooManyElements, check_piece
 from quorate.conform.pieces.splitting import Pieces
 from quorate.conform.read.events import Event, Header, TraceFiles, open_trace
 from quorate.conform.read.formats import adapter_for
 from quorate.conform.read.text_logs import open_text
-from quorate.conform.reading import with_reading
+from quorate.conform.reading import with_reading_warnings
 from quorate.conform.resolve.events import crashes_at_restart
 from quorate.conform.resolve.first_state import unclear_starts
-from quorate.conform.resolve.map_file import Renaming
+from quorate.conform.resolve.map_file import NameMap
 from quorate.conform.stepping.action_bodies import later_assertions
-from quorate.conform.stepping.foldable import Foldable
+from quorate.conform.stepping.foldable import FoldingAnalysis
 from quorate.conform.stepping.undecided_guards import undecided_guards
 from quorate.interpret.instance import MOST_ELEMENTS
 from quorate.language import ir
@@ -34,8 +34,8 @@ from quorate.support.budget import STOPS, Budget
 from quorate.support.frozen import frozen
 from quorate.verdict import Conformance, Conforms, Deviation
 
-_ONE_START = "give the whole first state in the first line of the first file"
-_DOUBTS = {
+_ONE_START_HINT = "give the whole first state in the first line of the first file"
+_UNCERTAIN_REJECTIONS = {
     LINES_WHILE_DOWN: "a node has lines between its `crash` and its `restart`; remove them, or their `node`",
     FIRST_RESTART: "a first `restart` with `base` may not give the right state; use `start`",
 }
@@ -67,7 +67,7 @@ class ConformanceOptions:
 def conform(
     spec: ir.Spec,
     files: Sequence[str],
-    renaming: Renaming | None = None,
+    renaming: NameMap | None = None,
     options: ConformanceOptions | None = None,
     progress: ProgressCallback | None = None,
     announce: Callable[[Deviation], None] | None = None,
@@ -78,9 +78,9 @@ def conform(
     """
     options = options or ConformanceOptions()
     budget = Budget(options.timeout)
-    renaming = replace(renaming or Renaming(), used=set())
-    opened = _opened(spec, files, renaming, options)
-    trace = renaming.trace(opened)
+    renaming = replace(renaming or NameMap(), used=set())
+    opened = _open_logs(spec, files, renaming, options)
+    trace = renaming.rename_trace(opened)
     if trace.header.spec is not None and trace.header.spec != spec.name:
         message = f"the trace belongs to the spec `{trace.header.spec}`, not to `{spec.name}`"
         hint = f"pass the file of the spec `{trace.header.spec}`"
@@ -93,7 +93,7 @@ def conform(
         trace,
         renaming,
         guards,
-        Foldable(spec, trace.header.nodes, trace.header.constants, options.overrides),
+        FoldingAnalysis(spec, trace.header.nodes, trace.header.constants, options.overrides),
         options.overrides,
         options.most_states,
         budget,
@@ -101,33 +101,35 @@ def conform(
         options.all_deviations,
         progress,
     )
-    answer = _as_a_whole(job) or _in_pieces(job, announce)
+    answer = _check_whole_trace(job) or _check_in_pieces(job, announce)
     doubts = []
     for each in unclear_starts(trace, renaming):
         file, line = each.where.file, each.where.line
         trace.unchecked.add("whether a `start` fits the other headers and events", file, line)
         if not each.is_later:
-            doubts.append(f"the `start` in line {line} of {file} may not fit the others; {_ONE_START}")
+            doubts.append(f"the `start` in line {line} of {file} may not fit the others; {_ONE_START_HINT}")
     if any(len(new.set) < len(old.set) for old, new in zip(opened.header.start, trace.header.start, strict=True)):
         doubts.append("the map file removes a field from `start`; take it out of `unlogged`")
-    doubts += [why for check, why in _DOUBTS.items() if check in answer.not_done]
+    doubts += [why for check, why in _UNCERTAIN_REJECTIONS.items() if check in answer.not_done]
     if answer.answer is Conforms.NO and doubts:
-        answer = _doubted(answer, doubts[0])
+        answer = _make_inconclusive(answer, doubts[0])
     if answer.answer is Conforms.YES:
         limits = () if trace.translation is None else (trace.translation.limits,)
-        not_done = (*answer.not_done, *trace.unchecked.not_done())
+        not_done = (*answer.not_done, *trace.unchecked.checks_not_done())
         answer = replace(answer, notes=(*answer.notes, *limits), not_done=not_done)
-    return replace(answer, notes=(*answer.notes, *_unchecked(written, spec)), seconds=budget.clock.seconds)
+    return replace(
+        answer, notes=(*answer.notes, *_unchecked_assertion_notes(written, spec)), seconds=budget.clock.seconds
+    )
 
 
-def _doubted(answer: Conformance, why: str) -> Conformance:
+def _make_inconclusive(answer: Conformance, why: str) -> Conformance:
     """The answer for a rejection that may rest on a wrong reading of the trace."""
     reason = f"an event is rejected, but {why}"
     deviations = tuple(replace(each, doubt=each.doubt or reason) for each in answer.deviations)
     return replace(answer, answer=Conforms.UNKNOWN, reason=reason, deviations=deviations)
 
 
-def _opened(spec: ir.Spec, files: Sequence[str], renaming: Renaming, options: ConformanceOptions) -> TraceFiles:
+def _open_logs(spec: ir.Spec, files: Sequence[str], renaming: NameMap, options: ConformanceOptions) -> TraceFiles:
     if renaming.text is None:
         return open_trace(files, options.follow, adapter_for(options.format, spec, options.follow), options.ignored)
     if options.format != "quorate":
@@ -136,7 +138,7 @@ def _opened(spec: ir.Spec, files: Sequence[str], renaming: Renaming, options: Co
     return open_text(files, renaming.text, options.follow)
 
 
-def _unchecked(written: ir.Spec, spec: ir.Spec) -> Iterator[str]:
+def _unchecked_assertion_notes(written: ir.Spec, spec: ir.Spec) -> Iterator[str]:
     """A note for each assertion that was removed with the ghost state."""
     before, kept = (
         [(a.qualified, s.span) for a in each.actions for s in later_assertions(a)] for each in (written, spec)
@@ -154,28 +156,28 @@ def _check_ordered(spec: ir.Spec, header: Header) -> None:
             raise SpecError([Diagnostic("Q0616", message, span, hint)])
 
 
-def _as_a_whole(job: PieceJob) -> Conformance | None:
+def _check_whole_trace(job: PieceJob) -> Conformance | None:
     """The answer for a trace that is short, or that cannot be divided; None for others. Raises SpecError (Q1021)."""
     long = job.trace.follow or job.trace.is_longer(job.window)
-    if long and not _indivisible(job):
+    if long and not _why_indivisible(job):
         return None
     if job.trace.follow:
-        raise _needs_pieces(job, "`--follow` checks a trace in pieces")
+        raise _indivisible_error(job, "`--follow` checks a trace in pieces")
     try:
-        whole = replace(job, least_margin=0) if _indivisible(job) else job
-        answer = _answer(job, check_piece(whole, Findings()), finished=True)
-    except TooLarge as name:
-        if _indivisible(job):
+        whole = replace(job, min_margin=0) if _why_indivisible(job) else job
+        answer = _build_result(job, check_piece(whole, Findings()), finished=True)
+    except TooManyElements as name:
+        if _why_indivisible(job):
             why = f"the trace needs more than {MOST_ELEMENTS:,} elements of {name}, too many for one piece"
-            raise _needs_pieces(job, why) from None
+            raise _indivisible_error(job, why) from None
         return None
     job.trace.check_unchanged()
     if long:
-        return replace(answer, notes=(*answer.notes, f"the trace was not checked in pieces: {_indivisible(job)}"))
+        return replace(answer, notes=(*answer.notes, f"the trace was not checked in pieces: {_why_indivisible(job)}"))
     return answer
 
 
-def _indivisible(job: PieceJob) -> str:
+def _why_indivisible(job: PieceJob) -> str:
     """The reason why the trace cannot be checked in pieces; empty if it can."""
     if job.spec.other_networks:
         return "some messages have a network of their own"
@@ -185,20 +187,20 @@ def _indivisible(job: PieceJob) -> str:
         return "in a `breaking` network, the position of a restart depends on all later events"
     if crashes_at_restart(job.spec):
         return "nodes send messages on restart, so the effect of a `crash` event depends on later events"
-    for name, reason in job.foldable.rigid.items():
+    for name, reason in job.foldable.unfoldable_reasons.items():
         return f"the header does not list the elements of {name}, and {reason}"
     return ""
 
 
-def _needs_pieces(job: PieceJob, why: str) -> SpecError:
+def _indivisible_error(job: PieceJob, why: str) -> SpecError:
     hint = "list all elements in `nodes` of the header, or check a short and complete log"
-    return SpecError([Diagnostic("Q1021", f"{why}, but {_indivisible(job)}", hint=hint)])
+    return SpecError([Diagnostic("Q1021", f"{why}, but {_why_indivisible(job)}", hint=hint)])
 
 
 # --- pieces -----------------------------------------------------------------------------------------
 
 
-def _in_pieces(job: PieceJob, announce: Callable[[Deviation], None] | None) -> Conformance:
+def _check_in_pieces(job: PieceJob, announce: Callable[[Deviation], None] | None) -> Conformance:
     pieces = Pieces(job.trace, job.renaming, job.piece_size, job.window, job.budget)
     job = replace(job, side_by_side=pieces.side_by_side)
     found, events, last = Findings(), 0, False
@@ -212,20 +214,20 @@ def _in_pieces(job: PieceJob, announce: Callable[[Deviation], None] | None) -> C
                     announce(deviation)
             if found.end is None:
                 break
-    except (GivenUp, *STOPS) as reason:
-        found = found.stopped_by(reason)
-    return _answer(job, replace(found, events=events), finished=last)
+    except (SearchAbandoned, *STOPS) as reason:
+        found = found.with_stop_reason(reason)
+    return _build_result(job, replace(found, events=events), finished=last)
 
 
 def _check_with_recent(
     job: PieceJob, recent: deque[tuple[Findings, Sequence[Event]]], before: Findings, piece: Sequence[Event], last: bool
 ) -> Findings:
     """Check a piece. If a choice in the `recent` pieces can have caused a rejection, check them again together."""
-    found = _divided(job, before, piece, last)
+    found = _check_or_halve(job, before, piece, last)
     doubted = any(each.doubt == CUT_OFF and each not in before.deviations for each in found.deviations)
     if recent and doubted and not found.stopped:
         before, piece = recent[0][0], [*(event for _, events in recent for event in events), *piece]
-        found = _divided(job, before, piece, last)
+        found = _check_or_halve(job, before, piece, last)
         recent.clear()
     recent.append((before, piece))
     if found.deviations != before.deviations or len(piece) > job.window:
@@ -235,23 +237,23 @@ def _check_with_recent(
     return found
 
 
-def _divided(job: PieceJob, before: Findings, piece: Sequence[Event], last: bool) -> Findings:
+def _check_or_halve(job: PieceJob, before: Findings, piece: Sequence[Event], last: bool) -> Findings:
     """Check a piece, in halves if it needs too many elements."""
     try:
         return check_piece(job, before, piece, last)
-    except TooLarge as name:
+    except TooManyElements as name:
         if len(piece) < 2:
             reason = f"the state and the next event have more than {MOST_ELEMENTS:,} elements of {name}"
             return replace(before, stopped=reason, end=None)
-    middle = _divided(job, before, piece[: len(piece) // 2], False)
-    return middle if middle.end is None else _divided(job, middle, piece[len(piece) // 2 :], last)
+    middle = _check_or_halve(job, before, piece[: len(piece) // 2], False)
+    return middle if middle.end is None else _check_or_halve(job, middle, piece[len(piece) // 2 :], last)
 
 
 # --- the answer -------------------------------------------------------------------------------------
 
 
-def _answer(job: PieceJob, found: Findings, finished: bool) -> Conformance:
-    shown, reason = found.shown, _reason(found, finished)
+def _build_result(job: PieceJob, found: Findings, finished: bool) -> Conformance:
+    shown, reason = found.shown, _why_incomplete(found, finished)
     answer = Conformance(
         spec=job.spec.name,
         files=job.trace.files,
@@ -264,7 +266,7 @@ def _answer(job: PieceJob, found: Findings, finished: bool) -> Conformance:
         fault=shown.event if shown else None,
         trace=shown.trace if shown else None,
         earlier=shown.steps - len(shown.trace.steps) if shown and shown.trace else 0,
-        notes=tuple(_notes(job, found)),
+        notes=tuple(_result_notes(job, found)),
         reason=reason,
         cut=found.cut,
         deviations=found.deviations,
@@ -274,10 +276,10 @@ def _answer(job: PieceJob, found: Findings, finished: bool) -> Conformance:
         warnings=(*found.spellings.values(),),
         not_done=(*found.not_done,),
     )
-    return with_reading(answer, job.trace, job.renaming, found.ambiguity)
+    return with_reading_warnings(answer, job.trace, job.renaming, found.ambiguity)
 
 
-def _reason(found: Findings, finished: bool) -> str:
+def _why_incomplete(found: Findings, finished: bool) -> str:
     """Why the check is incomplete; empty if it is complete."""
     total = f" of {found.events:,}" if finished else ""
     if found.stopped:
@@ -287,7 +289,7 @@ def _reason(found: Findings, finished: bool) -> str:
     return "all events depend on messages from before the start" if found.assumed == found.events > 0 else ""
 
 
-def _notes(job: PieceJob, found: Findings) -> Iterator[str]:
+def _result_notes(job: PieceJob, found: Findings) -> Iterator[str]:
     if found.unseen:
         yield f"the search added {found.unseen} step{'s' * (found.unseen > 1)} that the trace does not have"
     if found.lost:
@@ -296,7 +298,7 @@ def _notes(job: PieceJob, found: Findings) -> Iterator[str]:
         yield f"events that were not checked, because the content of their message is unknown: {found.assumed:,}"
     if not found.deviates:
         return
-    yield from sorted(found.remarks)
+    yield from sorted(found.notes)
     for name in ordered_sorts(job.spec):
         yield f"`choose` took the elements of {name} in the order of the header; the trace may fit another order"
     if job.renaming.hidden and job.renaming.most_hidden is not None:

@@ -7,29 +7,31 @@ from dataclasses import replace
 
 from quorate.conform.read.events import TraceFiles
 from quorate.conform.read.text_logs import TextTrace
-from quorate.conform.resolve.map_file import Renaming
+from quorate.conform.resolve.map_file import NameMap
 from quorate.verdict import Conformance, Conforms, TextLogCounts, UnreadLines
 
 
-def with_reading(answer: Conformance, trace: TraceFiles, renaming: Renaming, ambiguity: str = "") -> Conformance:
+def with_reading_warnings(
+    answer: Conformance, trace: TraceFiles, renaming: NameMap, ambiguity: str = ""
+) -> Conformance:
     """Return the answer with these signs. Some of them, and an `ambiguity`, turn "conforms" into "unknown"."""
     logs = trace.counts() if isinstance(trace, TextTrace) else ()
     silent = [f"no pattern matches a line of {log.file}" for log in logs if answer.finished and not log.events]
     text, is_read = renaming.text, answer.finished or trace.follow
-    not_done = tuple(text.not_done(logs)) if text and is_read else ()
+    not_done = tuple(text.checks_not_done(logs)) if text and is_read else ()
     has_checks = text is not None and text.checks is not None
-    unclear = list(filter(None, (ambiguity, *silent, *_unread(logs, decisive=True))))
+    unclear = list(filter(None, (ambiguity, *silent, *_unread_line_warnings(logs, decisive=True))))
     if answer.answer is Conforms.YES:
         undone = f"not checked: {'; '.join(each.text for each in not_done)}" if not_done and has_checks else ""
         if reason := unclear[0] if unclear else undone:
             answer = replace(answer, answer=Conforms.UNKNOWN, reason=reason)
-    unused = (*_unmatched(() if has_checks else logs), *renaming.unused()) if is_read else ()
-    doubtful = (*(each for each in unclear if each not in answer.reason), *_unread(logs, decisive=False))
+    unused = (*_unmatched_pattern_warnings(() if has_checks else logs), *renaming.unused_warnings()) if is_read else ()
+    doubtful = (*(each for each in unclear if each not in answer.reason), *_unread_line_warnings(logs, decisive=False))
     warnings = (*doubtful, *answer.warnings, *unused)
     return replace(answer, logs=logs, warnings=warnings, not_done=(*not_done, *answer.not_done))
 
 
-def _unread(logs: Sequence[TextLogCounts], decisive: bool) -> Iterator[str]:
+def _unread_line_warnings(logs: Sequence[TextLogCounts], decisive: bool) -> Iterator[str]:
     for log in logs:
         first: dict[tuple[int, int], UnreadLines] = {}  # several patterns can resemble the same lines
         for each in log.unread:
@@ -40,7 +42,7 @@ def _unread(logs: Sequence[TextLogCounts], decisive: bool) -> Iterator[str]:
             yield f"line {each.line} of {log.file}{more} was not understood; it resembles the pattern `{each.pattern}`"
 
 
-def _unmatched(logs: Sequence[TextLogCounts]) -> Iterator[str]:
+def _unmatched_pattern_warnings(logs: Sequence[TextLogCounts]) -> Iterator[str]:
     for row in zip(*(log.matches for log in logs), strict=True):
         if not any(lines for _, lines in row):
             yield f"no line matches the pattern `{row[0][0]}`"

@@ -8,8 +8,8 @@ from typing import assert_never
 
 from quorate.conform.read.events import Json
 from quorate.conform.resolve.actions import message_parameter
-from quorate.conform.stepping.single_step import Done, Driver
-from quorate.conform.stepping.trace_values import InvalidValue, blank
+from quorate.conform.stepping.single_step import Driver, TakenStep
+from quorate.conform.stepping.trace_values import InvalidValue, default_value
 from quorate.interpret.display import element
 from quorate.interpret.domains import Domains, Value
 from quorate.interpret.interpreter import State
@@ -85,7 +85,7 @@ class _Writer:
                 found[variable.name] = trace_value(domains, variable.type, state[i])
         return found
 
-    def _step(self, before: State, done: Done) -> Json:
+    def _step(self, before: State, done: TakenStep) -> Json:
         domains, action = self.driver.domains(before), self.spec.actions[done.taken.action]
         choices = list(done.taken.choices)
         step: dict[str, Json] = {"action": action.label}
@@ -107,7 +107,7 @@ class _Writer:
         step["after"] = self._after(before, done.taken.state, action.role, node)
         return step
 
-    def _sent(self, before: State, done: Done) -> Iterator[tuple[str, Value]]:
+    def _sent(self, before: State, done: TakenStep) -> Iterator[tuple[str, Value]]:
         """The messages that a step sends, in the order of its statements."""
         for i, message in done.sent:
             kind = self.spec.variables[i].message
@@ -186,7 +186,7 @@ def trace_value(domains: Domains, type_: ty.Type, value: Value) -> Json:
 
 def _is_blank(domains: Domains, type_: ty.Type, value: Value) -> bool:
     try:
-        return bool(value == blank(domains, type_))
+        return bool(value == default_value(domains, type_))
     except InvalidValue:
         return False
 

@@ -12,7 +12,7 @@ from dataclasses import replace
 from itertools import islice
 
 from quorate.conform.stepping.action_bodies import statements
-from quorate.conform.stepping.single_step import Blocked, Done, Driver
+from quorate.conform.stepping.single_step import BlockedStep, Driver, TakenStep
 from quorate.interpret.evaluation_errors import CutOff
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import State
@@ -43,7 +43,7 @@ class Scenario:
     """A run, and the goals that it covers. `steps` has the step from each state to the next one."""
 
     states: tuple[State, ...]
-    steps: tuple[Done, ...]
+    steps: tuple[TakenStep, ...]
     covers: tuple[CoverageGoal, ...]
 
 
@@ -107,8 +107,10 @@ def generate(
 def _with_walks(suite: Suite, walks: Walks, budget: Budget, progress: Counting | None) -> Suite:
     driver, found = suite.driver, list[Scenario]()
 
-    def moves(state: State, action: int) -> list[tuple[Done, State]]:
-        return [(each, each.taken.state) for each in driver.attempt(state, action, {}) if isinstance(each, Done)]
+    def moves(state: State, action: int) -> list[tuple[TakenStep, State]]:
+        return [
+            (each, each.taken.state) for each in driver.try_action(state, action, {}) if isinstance(each, TakenStep)
+        ]
 
     try:
         starts = [*islice(driver.initial(), MOST_STARTS)]
@@ -144,8 +146,10 @@ class _Search:
         self.driver, self.labels = driver, labels
         self.most, self.budget, self.progress = most, budget, progress
         self.covered = covered
-        self.links: dict[State, tuple[State, Done] | None] = {}  # the first step to a state, with the state before it
-        self.found: dict[CoverageGoal, tuple[State, Done | None]] = {}
+        self.links: dict[
+            State, tuple[State, TakenStep] | None
+        ] = {}  # the first step to a state, with the state before it
+        self.found: dict[CoverageGoal, tuple[State, TakenStep | None]] = {}
         self.frontier: list[State] = []  # the states that were found but not expanded
         self.wanted = [goal for goal in _goals(driver.spec, labels) if goal not in covered]
         self.reachables = {p.name: driver.predicate(p.clauses) for p in driver.spec.properties if p.kind == "reachable"}
@@ -189,8 +193,8 @@ class _Search:
     def _expand(self, state: State) -> Iterator[State]:
         deadlock = True
         for number, action in enumerate(self.driver.spec.actions):
-            for result in self.driver.attempt(state, number, {}):
-                if isinstance(result, Blocked):
+            for result in self.driver.try_action(state, number, {}):
+                if isinstance(result, BlockedStep):
                     if isinstance(result.stop, CutOff):
                         self._reach(CoverageGoal("border", str(result.stop.bound)), state, None)
                     continue
@@ -210,7 +214,7 @@ class _Search:
             if CoverageGoal("reachable", name) not in self.found and holds(state):
                 self._reach(CoverageGoal("reachable", name), state, None)
 
-    def _reach(self, goal: CoverageGoal, state: State, done: Done | None) -> None:
+    def _reach(self, goal: CoverageGoal, state: State, done: TakenStep | None) -> None:
         if goal not in self.covered:
             self.found.setdefault(goal, (state, done))
 
@@ -219,7 +223,7 @@ class _Search:
     def scenarios(self) -> Iterator[Scenario]:
         """A run for each goal, without runs that are a prefix of another one."""
         runs = [(*self._run(*end), goal) for goal, end in self.found.items()]
-        kept: list[tuple[tuple[State, ...], tuple[Done, ...], list[CoverageGoal]]] = []
+        kept: list[tuple[tuple[State, ...], tuple[TakenStep, ...], list[CoverageGoal]]] = []
         for states, steps, goal in sorted(runs, key=lambda run: -len(run[1])):
             # Steps with different labels can lead to the same state, so the states alone do not identify a run.
             longer = next(
@@ -232,7 +236,7 @@ class _Search:
         for states, steps, goals in reversed(kept):
             yield Scenario(states, steps, tuple(sorted(goals, key=str)))
 
-    def _run(self, state: State, done: Done | None) -> tuple[tuple[State, ...], tuple[Done, ...]]:
+    def _run(self, state: State, done: TakenStep | None) -> tuple[tuple[State, ...], tuple[TakenStep, ...]]:
         states, steps = ([state], []) if done is None else ([done.taken.state, state], [done])
         while (link := self.links[states[-1]]) is not None:
             states.append(link[0])

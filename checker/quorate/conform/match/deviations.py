@@ -7,10 +7,10 @@ from dataclasses import replace
 
 from quorate.verdict import Deviation
 
-_MOST_LISTED = 5
+_MAX_LISTED = 5
 
 
-def grouped(deviations: Iterable[Deviation]) -> tuple[Deviation, ...]:
+def group_deviations(deviations: Iterable[Deviation]) -> tuple[Deviation, ...]:
     """One deviation of each kind, in the order of their first events."""
     found: dict[tuple[str, str, str], Deviation] = {}
     for new in deviations:
@@ -19,7 +19,7 @@ def grouped(deviations: Iterable[Deviation]) -> tuple[Deviation, ...]:
             found[kind] = replace(
                 old,
                 count=old.count + new.count,
-                lines=(*old.lines, *new.lines)[:_MOST_LISTED],
-                code=tuple(dict.fromkeys((*old.code, *new.code)))[:_MOST_LISTED],
+                lines=(*old.lines, *new.lines)[:_MAX_LISTED],
+                code=tuple(dict.fromkeys((*old.code, *new.code)))[:_MAX_LISTED],
             )
     return tuple(found.values())

@@ -7,68 +7,70 @@ from contextlib import suppress
 
 from quorate.conform.match.event_matching import Difference, EventMatcher, SentMessages, are_copies, differing_parts
 from quorate.conform.resolve.events import ResolvedEvent
-from quorate.conform.resolve.patterns import Pattern
+from quorate.conform.resolve.patterns import MessagePattern
 from quorate.conform.resolve.places import END
-from quorate.conform.stepping.folding import Undecided, same
-from quorate.conform.stepping.single_step import Done
+from quorate.conform.stepping.folding import UndecidedStep, surely_equal
+from quorate.conform.stepping.single_step import TakenStep
 from quorate.interpret.display import to_value
 from quorate.interpret.domains import Value
 from quorate.interpret.interpreter import State
 from quorate.language import types as ty
 from quorate.verdict import MapValue, ShownValue, show
 
-_LONGEST = 120  # characters of a value in a sentence
-_MOST_DIFFERENCES = 8  # that a report shows for one step
+_MAX_VALUE_LENGTH = 120  # characters of a value in a sentence
+_MAX_DIFFERENCES = 8  # that a report shows for one step
 
 
-def distance(matcher: EventMatcher, resolved: ResolvedEvent, before: State, done: Done) -> int:
+def count_differences(matcher: EventMatcher, resolved: ResolvedEvent, before: State, done: TakenStep) -> int:
     """The number of differences between the step and the event."""
-    return len(_differences(matcher, resolved, before, done))
+    return len(_named_differences(matcher, resolved, before, done))
 
 
 def differences(
-    matcher: EventMatcher, resolved: ResolvedEvent, before: State, done: Done | None
+    matcher: EventMatcher, resolved: ResolvedEvent, before: State, done: TakenStep | None
 ) -> tuple[tuple[str, ...], tuple[str, ...]]:
     """The names of the fields and messages in which a step differs from the event, and the differences as
     sentences. Without a step, the event is compared with the state."""
-    found = _differences(matcher, resolved, before, done)
-    sentences = [sentence for _, sentence in found[:_MOST_DIFFERENCES]]
-    if len(found) > _MOST_DIFFERENCES:
-        sentences.append(f"and {len(found) - _MOST_DIFFERENCES:,} more")
+    found = _named_differences(matcher, resolved, before, done)
+    sentences = [sentence for _, sentence in found[:_MAX_DIFFERENCES]]
+    if len(found) > _MAX_DIFFERENCES:
+        sentences.append(f"and {len(found) - _MAX_DIFFERENCES:,} more")
     return tuple(sorted({name for name, _ in found})), tuple(sentences)
 
 
-def describe(matcher: EventMatcher, pattern: Pattern) -> str:
+def describe_message(matcher: EventMatcher, pattern: MessagePattern) -> str:
     """The known fields of a message, as text."""
     layout = matcher.resolver.reader.fields(ty.Message(pattern.kind))
-    given = [(layout[i][0], _shown(matcher, layout[i][1], value)) for i, value in pattern.places]
+    given = [(layout[i][0], _show_value(matcher, layout[i][1], value)) for i, value in pattern.places]
     inside = ", ".join(f"{name}: {value}" for name, value in given if name not in ("from", "to"))
     to = "".join(f" to {value}" for name, value in given if name == "to")
     return pattern.kind + (f"({inside})" if inside else "") + to
 
 
-def _differences(
-    matcher: EventMatcher, resolved: ResolvedEvent, before: State, done: Done | None
+def _named_differences(
+    matcher: EventMatcher, resolved: ResolvedEvent, before: State, done: TakenStep | None
 ) -> list[tuple[str, str]]:
     after, verb = (before, "was") if done is None else (done.taken.state, "would be")
     found: list[tuple[str, str]] = []
-    with suppress(Undecided):
+    with suppress(UndecidedStep):
         for each in matcher.differing_fields(resolved, before, after):
-            found.append((each[0].partition("[")[0].rpartition(".")[2], _sentence(matcher, each, verb)))
+            found.append((each[0].partition("[")[0].rpartition(".")[2], _describe_difference(matcher, each, verb)))
         if done is not None and resolved.sent is not None:
-            found += _unlike(matcher, resolved, matcher.sent(before, done))
+            found += _message_differences(matcher, resolved, matcher.sent_messages(before, done))
         if done is not None:
-            picks = matcher.other_picks(resolved, done)
+            picks = matcher.mismatched_picks(resolved, done)
             found += [(name, f"it would pick another value for `{name}`") for name in picks]
     return found
 
 
-def _sentence(matcher: EventMatcher, difference: Difference, verb: str) -> str:
+def _describe_difference(matcher: EventMatcher, difference: Difference, verb: str) -> str:
     place, new, traced, type_ = difference
-    return f"{place} {verb} {_shown(matcher, type_, new)}; the trace has {_shown(matcher, type_, traced)}"
+    return f"{place} {verb} {_show_value(matcher, type_, new)}; the trace has {_show_value(matcher, type_, traced)}"
 
 
-def _unlike(matcher: EventMatcher, resolved: ResolvedEvent, sent: SentMessages) -> Iterator[tuple[str, str]]:
+def _message_differences(
+    matcher: EventMatcher, resolved: ResolvedEvent, sent: SentMessages
+) -> Iterator[tuple[str, str]]:
     """The differences between the messages that a step sends and those of the event."""
     if next(matcher.assignments(resolved, sent), None) is not None:
         return
@@ -76,36 +78,36 @@ def _unlike(matcher: EventMatcher, resolved: ResolvedEvent, sent: SentMessages) 
     for _, pattern in resolved.sent or ():
         equal = next((m for kind, m in left if pattern.kind == kind and pattern.fits(m)), None)
         if equal is not None:
-            _remove(left, pattern, equal)
+            _remove_message(left, pattern, equal)
         else:
             missing.append(pattern)
     if not left and not missing:
         yield "the messages", "it would send these messages in another order, or to other nodes"
     for pattern in missing:
         if (similar := pattern.closest(left)) is None:
-            yield pattern.kind, f"it would not send {describe(matcher, pattern)}, which the trace has"
+            yield pattern.kind, f"it would not send {describe_message(matcher, pattern)}, which the trace has"
         else:
-            _remove(left, pattern, similar)
-            yield from _unlike_fields(matcher, pattern, similar)
+            _remove_message(left, pattern, similar)
+            yield from _field_differences(matcher, pattern, similar)
     for kind, message in left:
-        text = describe(matcher, Pattern(kind, tuple(enumerate(message))))
+        text = describe_message(matcher, MessagePattern(kind, tuple(enumerate(message))))
         yield kind, f"it would send {text}, which the trace does not have"
 
 
-def _unlike_fields(matcher: EventMatcher, pattern: Pattern, message: Value) -> Iterator[tuple[str, str]]:
+def _field_differences(matcher: EventMatcher, pattern: MessagePattern, message: Value) -> Iterator[tuple[str, str]]:
     layout = matcher.resolver.reader.fields(ty.Message(pattern.kind))
     for i, value in pattern.places:
-        if not same(message[i], value):
+        if not surely_equal(message[i], value):
             name = f"{pattern.kind}.{layout[i][0]}"
             for each in differing_parts(matcher.domains, name, layout[i][1], message[i], value):
-                yield name, _sentence(matcher, each, "would be")
+                yield name, _describe_difference(matcher, each, "would be")
 
 
-def _shown(matcher: EventMatcher, type_: ty.Type, value: Value) -> str:
+def _show_value(matcher: EventMatcher, type_: ty.Type, value: Value) -> str:
     if value is END:
         return "none"
     text = show(_without_none(to_value(matcher.domains, type_, value)))
-    return text if len(text) <= _LONGEST else text[: _LONGEST - 3] + "..."
+    return text if len(text) <= _MAX_VALUE_LENGTH else text[: _MAX_VALUE_LENGTH - 3] + "..."
 
 
 def _without_none(value: ShownValue) -> ShownValue:
@@ -115,7 +117,7 @@ def _without_none(value: ShownValue) -> ShownValue:
     )
 
 
-def _remove(left: list[tuple[str, Value]], pattern: Pattern, message: Value) -> None:
+def _remove_message(left: list[tuple[str, Value]], pattern: MessagePattern, message: Value) -> None:
     """Remove a message, and its other copies if it goes to all nodes."""
     left.remove((pattern.kind, message))
     if pattern.to_all:

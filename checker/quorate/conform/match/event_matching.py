@@ -7,11 +7,11 @@ from functools import cached_property
 
 from quorate.conform.resolve.actions import Candidate
 from quorate.conform.resolve.events import EventResolver, ResolvedEvent
-from quorate.conform.resolve.patterns import Pattern
-from quorate.conform.resolve.places import END, KnownValue, get, put
-from quorate.conform.stepping.action_bodies import merged_sends, sends, writes
-from quorate.conform.stepping.folding import Undecided, same
-from quorate.conform.stepping.single_step import Done, Driver
+from quorate.conform.resolve.patterns import MessagePattern
+from quorate.conform.resolve.places import END, KnownValue, replace_at, value_at
+from quorate.conform.stepping.action_bodies import merged_sends, sent_kinds, written_variables
+from quorate.conform.stepping.folding import UndecidedStep, surely_equal
+from quorate.conform.stepping.single_step import Driver, TakenStep
 from quorate.interpret.display import to_value
 from quorate.interpret.domains import Domains, Value
 from quorate.interpret.interpreter import State
@@ -41,26 +41,26 @@ class EventMatcher:
     @cached_property
     def writes(self) -> list[frozenset[int]]:
         """For each action, the variables that it may change."""
-        return [writes(self.driver.spec, action) for action in self.driver.spec.actions]
+        return [written_variables(self.driver.spec, action) for action in self.driver.spec.actions]
 
     @cached_property
     def sends(self) -> list[set[str]]:
         """For each action, the kinds of messages that it may send."""
-        return [sends(self.driver.spec, action) for action in self.driver.spec.actions]
+        return [sent_kinds(self.driver.spec, action) for action in self.driver.spec.actions]
 
-    def possible(self, resolved: ResolvedEvent, state: State) -> Sequence[Candidate]:
+    def possible_candidates(self, resolved: ResolvedEvent, state: State) -> Sequence[Candidate]:
         """The candidates of an event. Without a name, only those that can make its changes and send its messages."""
         if resolved.event.action is not None:
             return resolved.candidates
-        changed, kinds = self.required(resolved, state)
+        changed, kinds = self.required_effects(resolved, state)
         return [c for c in resolved.candidates if changed <= self.writes[c.action] and kinds <= self.sends[c.action]]
 
-    def required(self, resolved: ResolvedEvent, state: State) -> tuple[set[int], set[str]]:
+    def required_effects(self, resolved: ResolvedEvent, state: State) -> tuple[set[int], set[str]]:
         """The variables that the step of an event must change, and the kinds of messages that it must send."""
         changed = {c.variable for c in (*resolved.set, *resolved.present) if _differs(state, c)}
         return changed, {pattern.kind for _, pattern in resolved.sent or ()}
 
-    def fits(self, resolved: ResolvedEvent, before: State, done: Done, sent: SentMessages) -> bool:
+    def fits(self, resolved: ResolvedEvent, before: State, done: TakenStep, sent: SentMessages) -> bool:
         """Whether the step agrees with the event."""
         after = done.taken.state
         return (
@@ -70,13 +70,13 @@ class EventMatcher:
                 or not (resolved.sent or sent)
                 or next(self.assignments(resolved, sent), None) is not None
             )
-            and not (resolved.event.args and self.other_picks(resolved, done))
+            and not (resolved.event.args and self.mismatched_picks(resolved, done))
         )
 
-    def sent(self, before: State, done: Done) -> SentMessages:
+    def sent_messages(self, before: State, done: TakenStep) -> SentMessages:
         """The messages that the step sent, with their kinds. They are in order if the network has queues."""
-        recorded = tuple((self.kind(i), message) for i, message in done.sent)
-        if not (carried := self.carried):
+        recorded = tuple((self.message_kind(i), message) for i, message in done.sent)
+        if not (carried := self.transit_kinds):
             return recorded
         return (
             *(each for each in self._writer.sent_by(before, done.taken) if each[0] in carried),
@@ -84,26 +84,26 @@ class EventMatcher:
         )
 
     @cached_property
-    def carried(self) -> frozenset[str]:
+    def transit_kinds(self) -> frozenset[str]:
         """The kinds of messages that can be in transit. The others are only in the record of sent messages."""
-        return frozenset(kind for kind in self.handled if self.driver.spec.network_of(kind).kind != "set")
+        return frozenset(kind for kind in self.handled_kinds if self.driver.spec.network_of(kind).kind != "set")
 
-    def route(self, kind: str, message: Value) -> tuple[int, Value]:
+    def queue_key(self, kind: str, message: Value) -> tuple[int, Value]:
         """A value that is equal for the messages of one queue."""
         return self._routes[kind], message[-2:]
 
     @cached_property
     def _routes(self) -> dict[str, int]:
         spec = self.driver.spec
-        routes = [(m.sender, m.receiver, spec.network_of(m.name), m.name in self.handled) for m in spec.messages]
+        routes = [(m.sender, m.receiver, spec.network_of(m.name), m.name in self.handled_kinds) for m in spec.messages]
         return {m.name: routes.index(route) for m, route in zip(spec.messages, routes, strict=True)}
 
     @cached_property
     def _writer(self) -> TraceWriter:
-        return TraceWriter(self.driver, self.initial)  # all worlds of a trace have the same domains
+        return TraceWriter(self.driver, self.initial)  # all valuations of a trace have the same domains
 
     @cached_property
-    def handled(self) -> frozenset[str]:
+    def handled_kinds(self) -> frozenset[str]:
         """The kinds of messages that have a handler."""
         return frozenset(a.message for a in self.driver.spec.actions if a.kind == "on" and a.message is not None)
 
@@ -113,36 +113,41 @@ class EventMatcher:
         """All ways to assign the messages that a step sent to those of the event, with none left over.
 
         Each result has, for each message of the event, the message of the step, or all copies if it went to all nodes.
-        Unless it must be `exact`, the event can repeat a message of an `uncounted` kind.
+        Unless it must be `exact`, the event can repeat a message of an `uncounted_kinds` kind.
         """
         patterns = [pattern for _, pattern in resolved.sent or ()]
         if len(patterns) == len(sent) == 1 and not patterns[0].to_all:
             if patterns[0].kind == sent[0][0] and patterns[0].fits(sent[0][1]):
                 yield (sent,)
             return
-        kinds = frozenset() if exact else self.uncounted(resolved)
+        kinds = frozenset() if exact else self.uncounted_kinds(resolved)
         yield from self._assignments(resolved, patterns, sent, tuple(each for each in sent if each[0] in kinds))
 
-    def uncounted(self, resolved: ResolvedEvent) -> frozenset[str]:
+    def uncounted_kinds(self, resolved: ResolvedEvent) -> frozenset[str]:
         """The kinds whose repetitions the step of an event can lose, because they are only in a set."""
-        return frozenset[str]().union(*(self._merged[each.action] for each in resolved.candidates)) - self.carried
+        return (
+            frozenset[str]().union(*(self._merged_kinds[each.action] for each in resolved.candidates))
+            - self.transit_kinds
+        )
 
     @cached_property
-    def _merged(self) -> list[frozenset[str]]:
+    def _merged_kinds(self) -> list[frozenset[str]]:
         return [frozenset(merged_sends(self.driver.spec, action)) for action in self.driver.spec.actions]
 
     def _assignments(
-        self, resolved: ResolvedEvent, patterns: Sequence[Pattern], left: SentMessages, repeatable: SentMessages
+        self, resolved: ResolvedEvent, patterns: Sequence[MessagePattern], left: SentMessages, repeatable: SentMessages
     ) -> Iterator[tuple[SentMessages, ...]]:
         if not patterns:
             if not left:
                 yield ()
             return
         pattern, rest = patterns[0], patterns[1:]
-        in_order = pattern.kind in self.handled and self.driver.spec.network_of(pattern.kind).kind == "fifo"
+        in_order = pattern.kind in self.handled_kinds and self.driver.spec.network_of(pattern.kind).kind == "fifo"
         for one in dict.fromkeys(each for each in left if each[0] == pattern.kind and pattern.fits(each[1])):
-            copies = self._to_all(resolved, left, one) if pattern.to_all else (one,)
-            if in_order and any(self.route(*m) == self.route(*c) for c in copies for m in left[: left.index(c)]):
+            copies = self._broadcast_copies(resolved, left, one) if pattern.to_all else (one,)
+            if in_order and any(
+                self.queue_key(*m) == self.queue_key(*c) for c in copies for m in left[: left.index(c)]
+            ):
                 continue  # an earlier message in the same queue is not assigned yet
             if copies:
                 others = list(left)
@@ -150,18 +155,18 @@ class EventMatcher:
                     others.remove(copy)
                 yield from ((copies, *more) for more in self._assignments(resolved, rest, tuple(others), repeatable))
         for one in (each for each in repeatable if each not in left and each[0] == pattern.kind):
-            copies = self._to_all(resolved, repeatable, one) if pattern.to_all else (one,)
+            copies = self._broadcast_copies(resolved, repeatable, one) if pattern.to_all else (one,)
             if copies and pattern.fits(one[1]):
                 yield from ((copies, *more) for more in self._assignments(resolved, rest, left, repeatable))
                 return
 
-    def _to_all(self, resolved: ResolvedEvent, sent: SentMessages, one: tuple[str, Value]) -> SentMessages:
+    def _broadcast_copies(self, resolved: ResolvedEvent, sent: SentMessages, one: tuple[str, Value]) -> SentMessages:
         """The copies of a message to all nodes; none if a node of a role has no copy."""
-        if not self.is_to_strangers(one[0]) and not self.reaches_all(resolved, sent, one):
+        if not self.has_roleless_receivers(one[0]) and not self.reaches_all(resolved, sent, one):
             return ()
         return tuple(dict.fromkeys(each for each in sent if are_copies(each, one)))
 
-    def is_to_strangers(self, kind: str) -> bool:
+    def has_roleless_receivers(self, kind: str) -> bool:
         """Whether the receivers have no role, so that they may not be the nodes of the trace."""
         return self.resolver.reader.fields(ty.Message(kind))[-1][1] not in self.resolver.roles.values()
 
@@ -172,14 +177,14 @@ class EventMatcher:
         sender = one[1][-2] if len(layout) > 1 and layout[-2] == ("from", receiver) else own
         return {*range(self.domains.size(receiver))} <= {sender, *(m[1][-1] for m in sent if are_copies(m, one))}
 
-    def kind(self, variable: int) -> str:
+    def message_kind(self, variable: int) -> str:
         message = self.driver.spec.variables[variable].message
         assert message is not None
         return message
 
     # --- fields -------------------------------------------------------------------------------------
 
-    def unchanged(self, resolved: ResolvedEvent, state: State) -> bool:
+    def state_matches(self, resolved: ResolvedEvent, state: State) -> bool:
         """Whether the state already has all values of the event, so that the event does not have to be a step."""
         if resolved.restored and resolved.node is not None and self._has_stopped(resolved.node, state):
             return False
@@ -211,18 +216,18 @@ class EventMatcher:
         for i in {*changes, *resolved.complete}:
             if i not in changes and after[i] is before[i] and not resolved.restored:
                 continue
-            expected = self.before_changes(resolved, i, after if resolved.restored else before)
+            expected = self.value_before_changes(resolved, i, after if resolved.restored else before)
             for change in changes.get(i, ()):
                 try:
-                    expected = put(expected, change.path, change.value)
+                    expected = replace_at(expected, change.path, change.value)
                 except LookupError:
-                    yield change.text, get(after[i], change.path), change.value, change.type
+                    yield change.text, value_at(after[i], change.path), change.value, change.type
                     break
             else:
                 if expected != after[i]:
-                    yield from self._differing(i, expected, after[i], self.compared_nodes(resolved, i))
+                    yield from self._variable_differences(i, expected, after[i], self.compared_nodes(resolved, i))
         for change in resolved.present:
-            found = get(after[change.variable], change.path)
+            found = value_at(after[change.variable], change.path)
             if found != change.value:
                 yield change.text, found, change.value, change.type
 
@@ -238,7 +243,7 @@ class EventMatcher:
         )
         return own | {change.path[0].number for change in resolved.set if change.variable == i}
 
-    def before_changes(self, resolved: ResolvedEvent, i: int, before: State) -> Value:
+    def value_before_changes(self, resolved: ResolvedEvent, i: int, before: State) -> Value:
         """The expected value of a variable before the changes in `set` are applied.
 
         For durable fields in a restart this is the initial value, except up to its base; see `docs/trace-format.md`.
@@ -248,7 +253,7 @@ class EventMatcher:
         type_ = self.driver.spec.variables[i].type
         assert resolved.node is not None and isinstance(type_, ty.Map)
         number = resolved.node[1]
-        first, kept = self._initial_values[before[-1]][i], self.before_base(resolved, type_.value)
+        first, kept = self._initial_values[before[-1]][i], self.keys_up_to_base(resolved, type_.value)
         if first is None:
             if not any(change.variable == i and len(change.path) == 1 for change in resolved.set):
                 name = self.driver.spec.variables[i].short_name
@@ -262,21 +267,23 @@ class EventMatcher:
 
     @cached_property
     def _initial_values(self) -> dict[int, State]:
-        """By world, the initial value of each variable; None if it has several."""
+        """By valuation of the constants, the initial value of each variable; None if it has several."""
         found: dict[int, State] = {}
         for state in self.driver.initial():
             pairs = zip(found.get(state[-1], state), state, strict=True)
-            found[state[-1]] = tuple(old if same(old, new) else None for old, new in pairs)
+            found[state[-1]] = tuple(old if surely_equal(old, new) else None for old, new in pairs)
         return found
 
-    def before_base(self, resolved: ResolvedEvent, type_: ty.Type) -> range:
+    def keys_up_to_base(self, resolved: ResolvedEvent, type_: ty.Type) -> range:
         """The keys of a map up to the base of the event, without `zero`."""
         for name, base in resolved.base:
             if isinstance(type_, ty.Map) and type_.key == ty.Order(name):
                 return range(any(o.name == name and o.from_zero for o in self.driver.spec.orders), base + 1)
         return range(0)
 
-    def _differing(self, i: int, expected: Value, found: Value, nodes: Collection[int] | None) -> Iterator[Difference]:
+    def _variable_differences(
+        self, i: int, expected: Value, found: Value, nodes: Collection[int] | None
+    ) -> Iterator[Difference]:
         """The smallest parts of a variable that differ, for these nodes only."""
         variable, domains = self.driver.spec.variables[i], self.domains
         if variable.role is None or not isinstance(variable.type, ty.Map):
@@ -290,12 +297,12 @@ class EventMatcher:
 
     # --- picks --------------------------------------------------------------------------------------
 
-    def other_picks(self, resolved: ResolvedEvent, done: Done) -> list[str]:
+    def mismatched_picks(self, resolved: ResolvedEvent, done: TakenStep) -> list[str]:
         """The names for which the step picked another value than the event."""
         picks = [each for c in resolved.candidates if c.action == done.taken.action for each in c.picks.items()]
         return [name for name, values in picks if not self._has_picked(done, name, values)]
 
-    def _has_picked(self, done: Done, name: str, values: Mapping[ty.Type, Value]) -> bool:
+    def _has_picked(self, done: TakenStep, name: str, values: Mapping[ty.Type, Value]) -> bool:
         for binder, value in reversed(done.taken.choices):
             if binder.name == name:
                 return binder.type in values and bool(value == values[binder.type])
@@ -304,8 +311,8 @@ class EventMatcher:
 
 def _differs(state: State, change: KnownValue) -> bool:
     try:
-        return bool(get(state[change.variable], change.path) != change.value)
-    except Undecided:
+        return bool(value_at(state[change.variable], change.path) != change.value)
+    except UndecidedStep:
         return False
 
 

@@ -7,21 +7,21 @@ from collections import Counter, deque
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
 
-from quorate.conform.read.events import Event, EventSource, Nth, TraceFiles
+from quorate.conform.read.events import Event, EventIndex, EventSource, TraceFiles
 from quorate.conform.read.line_nodes import PATH_HINT
 from quorate.conform.resolve.events import ResolvedEvent
-from quorate.conform.resolve.map_file import Renaming
+from quorate.conform.resolve.map_file import NameMap
 from quorate.support.frozen import frozen
 
 
-class Lines:
+class LineTranslator:
     """Translates lines into events with the names of the spec, and counts missing lines by `seq`.
 
     Lines that the map file excludes are not missing, nor are those without `seq` or with another name of the node.
     If it is unclear whether `seq` counts such lines, the gap stays, and the verdict names it.
     """
 
-    def __init__(self, renaming: Renaming, trace: TraceFiles) -> None:
+    def __init__(self, renaming: NameMap, trace: TraceFiles) -> None:
         self._trace, self._renaming = trace, renaming
         self._last: dict[EventSource, int] = {}  # by lane: the `seq` of the last line
         self._counted = Counter[EventSource]()  # by renamed lane: the number of the last line, even without `seq`
@@ -32,7 +32,7 @@ class Lines:
 
     def event(self, line: Event) -> Event | None:
         """The event of the next line; None if the map file excludes it. Raises SpecError (Q1001, Q1004)."""
-        event = self._renaming.event(line)
+        event = self._renaming.rename_event(line)
         self._count_missing(line, event)
         if event is not None and self._renaming.text is not None:
             self._check_file(event)
@@ -47,7 +47,7 @@ class Lines:
             raise event.where.error("Q1004", f"the node `{event.node}` also has events in `{first}`", hint)
 
     def _count_missing(self, line: Event, event: Event | None) -> None:
-        lane = self._renaming.lane(line.lane) if event is None else event.lane
+        lane = self._renaming.rename_lane(line.lane) if event is None else event.lane
         counted = self._counted[lane]
         self._counted[lane] = counted + 1 if line.seq is None else line.seq
         if line.seq is None:
@@ -71,30 +71,31 @@ class Lines:
             self._trace.unchecked.add(what, line.where.file, line.where.line)
 
 
-def read(trace: TraceFiles, renaming: Renaming) -> Iterator[Event]:
+def read_events(trace: TraceFiles, renaming: NameMap) -> Iterator[Event]:
     """All events with the names of the spec, file by file and line by line."""
-    lines = Lines(renaming, trace)
+    lines = LineTranslator(renaming, trace)
     for file in trace.files:
         yield from (event for line in trace.events(file) if (event := lines.event(line)) is not None)
 
 
-def in_order(
+def events_in_causal_order(
     trace: TraceFiles,
-    renaming: Renaming,
+    renaming: NameMap,
     sent: Collection[str],
-    after: Mapping[Nth, Collection[Nth]],
+    after: Mapping[EventIndex, Collection[EventIndex]],
     side_by_side: bool,
 ) -> Iterator[tuple[Event, str]]:
     """All events, each after those on which it depends.
 
-    `sent` has the ids of all messages whose sending is in the trace. `after` has the other dependencies (see `Breaks`).
-    Files are read in parallel (`side_by_side`), unless a node has events in several files. Events that wait for others
-    are buffered. Events in a cycle of dependencies come last, each with a text that names what it waits for.
+    `sent` has the ids of all messages whose sending is in the trace. `after` has the other dependencies (see
+    `ChannelBreaks`). Files are read in parallel (`side_by_side`), unless a node has events in several files. Events
+    that wait for others are buffered. Events in a cycle of dependencies come last, each with a text that names what it
+    waits for.
     """
     if trace.header.ordered:
-        yield from ((event, "") for event in read(trace, renaming))
+        yield from ((event, "") for event in read_events(trace, renaming))
         return
-    merge, lines = _Merge(sent, after), Lines(renaming, trace)
+    merge, lines = _CausalMerge(sent, after), LineTranslator(renaming, trace)
     sources = deque(_Source(trace.events(file)) for file in trace.files)
     while sources:
         # Do not read the file of a waiting node, unless all nodes wait: this limits the buffer.
@@ -110,17 +111,17 @@ def in_order(
         event = lines.event(line)
         if event is not None:
             source.lane = event.lane
-            yield from ((each, "") for each in merge.take(event))
-    yield from merge.rest()
+            yield from ((each, "") for each in merge.add_event(event))
+    yield from merge.cyclic_events()
 
 
-def piece_in_order(events: Iterable[Event], sent: Collection[str], ordered: bool) -> Iterator[tuple[Event, str]]:
-    """Like `in_order`, for events that are in memory."""
-    merge = _Merge(sent, {})
+def piece_in_causal_order(events: Iterable[Event], sent: Collection[str], ordered: bool) -> Iterator[tuple[Event, str]]:
+    """Like `events_in_causal_order`, for events that are in memory."""
+    merge = _CausalMerge(sent, {})
     for event in events:
-        for each in (event,) if ordered else merge.take(event):
+        for each in (event,) if ordered else merge.add_event(event):
             yield each, ""
-    yield from merge.rest()
+    yield from merge.cyclic_events()
 
 
 @dataclass(eq=False)
@@ -131,40 +132,42 @@ class _Source:
     lane: EventSource | None = None
 
 
-class _Merge:
+class _CausalMerge:
     """Topological sort of a stream of events."""
 
-    def __init__(self, sent: Collection[str], after: Mapping[Nth, Collection[Nth]]) -> None:
+    def __init__(self, sent: Collection[str], after: Mapping[EventIndex, Collection[EventIndex]]) -> None:
         self._sent, self._after = sent, after
         self._out: set[str] = set()  # the ids of messages whose sending was returned
         self._taken: dict[EventSource, int] = {}  # how many events of each lane were returned
         self._awaited = {before for each in after.values() for before in each}
         self._queues: dict[EventSource, deque[Event]] = {}
-        self._waiting: dict[str | Nth, set[EventSource]] = {}  # lanes, by the message or event that they wait for
+        self._waiting: dict[
+            str | EventIndex, set[EventSource]
+        ] = {}  # lanes, by the message or event that they wait for
 
     def is_waiting(self, lane: EventSource | None) -> bool:
         return lane is not None and bool(self._queues.get(lane))
 
-    def take(self, event: Event) -> Iterator[Event]:
+    def add_event(self, event: Event) -> Iterator[Event]:
         queue = self._queues.setdefault(event.lane, deque())
         queue.append(event)
         if len(queue) == 1:
-            yield from self._advance(event.lane)
+            yield from self._release_ready(event.lane)
 
-    def rest(self) -> Iterator[tuple[Event, str]]:
+    def cyclic_events(self) -> Iterator[tuple[Event, str]]:
         """The events in a cycle of dependencies, each with what it waits for."""
         for queue in self._queues.values():
-            yield from ((event, self._awaits(event)) for event in queue)
+            yield from ((event, self._describe_awaited(event)) for event in queue)
 
-    def _awaits(self, event: Event) -> str:
-        missing = self._missing(event)
+    def _describe_awaited(self, event: Event) -> str:
+        missing = self._missing_dependency(event)
         if missing is None or isinstance(missing, str):
             return f"the sending of {missing}" if missing is not None else "an earlier event of its node"
         return f"event {missing[1] + 1} of {missing[0]}"
 
-    def _missing(self, event: Event) -> str | Nth | None:
+    def _missing_dependency(self, event: Event) -> str | EventIndex | None:
         """A message or event for which the event must wait; None if it is ready."""
-        for message in event.needs:
+        for message in event.needed_ids:
             if message in self._sent and message not in self._out:
                 return message
         for other in self._after.get((event.lane, self._taken.get(event.lane, 0)), ()):
@@ -172,13 +175,13 @@ class _Merge:
                 return other
         return None
 
-    def _advance(self, lane: EventSource) -> Iterator[Event]:
+    def _release_ready(self, lane: EventSource) -> Iterator[Event]:
         ready = [lane]
         while ready:
             lane = ready.pop()
             queue = self._queues[lane]
             while queue:
-                missing = self._missing(queue[0])
+                missing = self._missing_dependency(queue[0])
                 if missing is not None:
                     self._waiting.setdefault(missing, set()).add(lane)
                     break
@@ -188,7 +191,7 @@ class _Merge:
                 self._taken[lane] = nth + 1
                 if (lane, nth) in self._awaited:
                     ready.extend(self._waiting.pop((lane, nth), ()))
-                for name in event.ids:
+                for name in event.sent_ids:
                     if name not in self._out:
                         self._out.add(name)
                         ready.extend(self._waiting.pop(name, ()))
@@ -209,10 +212,10 @@ class OrderedEvent:
     order_error: str = ""
 
 
-class Tape:
+class EventTape:
     """The events of a trace in one possible order, and the constraints on other orders.
 
-    Events are read when they are needed, and kept until `forget` is called.
+    Events are read when they are needed, and kept until `forget_before` is called.
     """
 
     def __init__(
@@ -220,7 +223,7 @@ class Tape:
         events: Iterator[tuple[Event, str]],
         resolve: Callable[[Event], ResolvedEvent],
         lanes: Mapping[EventSource, int],
-        after: Mapping[Nth, Collection[Nth]],
+        after: Mapping[EventIndex, Collection[EventIndex]],
         is_sent: Callable[[str], bool],
         open_order: bool,
     ) -> None:
@@ -228,54 +231,54 @@ class Tape:
         self._events, self._resolve, self._counts = events, resolve, lanes
         self._after, self._is_sent, self._open = after, is_sent, open_order
         self._ordered: dict[int, OrderedEvent] = {}
-        self.kept, self._read = 0, 0  # the first position that is kept, and the first that was not read
+        self.first_kept, self._read = 0, 0  # the first position that is kept, and the first that was not read
         self._senders: dict[str, int] = {}
-        self._places: dict[Nth, int] = {}
+        self._places: dict[EventIndex, int] = {}
         self._awaited = {before for each in after.values() for before in each}
         self._lanes: dict[EventSource, list[int]] = {lane: [] for lane in lanes}
         self._ends: dict[EventSource, int] = dict.fromkeys(lanes, 0)  # how many events of each lane were read
 
-    def at(self, place: int) -> OrderedEvent | None:
+    def event_at(self, place: int) -> OrderedEvent | None:
         """The event at a position; None after the last one."""
         while place >= self._read:
             if not self._read_next():
                 return None
         return self._ordered[place]
 
-    def rest(self) -> dict[int, ResolvedEvent]:
+    def read_remaining(self) -> dict[int, ResolvedEvent]:
         """All events that are not forgotten, by position."""
         while self._read_next():
             pass
         return {place: ordered.resolved for place, ordered in self._ordered.items()}
 
-    def heads(self, first: int, ahead: Collection[int]) -> Iterator[int]:
+    def next_positions(self, first: int, ahead: Collection[int]) -> Iterator[int]:
         """The positions of the events that may come next.
 
         `first` is the position of the first event that was not taken. `ahead` has the later ones that were taken.
         """
-        if self.at(first) is None:
+        if self.event_at(first) is None:
             return
         yield first
         if not self._open:
             return
         for lane, places in self._lanes.items():
-            place = self._head(lane, places, first, ahead)
+            place = self._lane_head(lane, places, first, ahead)
             if place is None or place == first:
                 continue
             ordered = self._ordered[place]
             if not ordered.order_error and all(before < first or before in ahead for before in ordered.after):
                 yield place
 
-    def forget(self, first: int) -> None:
+    def forget_before(self, first: int) -> None:
         """Drop the events before this position."""
-        for place in range(self.kept, first):
+        for place in range(self.first_kept, first):
             ordered = self._ordered.pop(place)
             if self._open:
                 places = self._lanes[ordered.resolved.event.lane]
                 del places[: bisect_left(places, first)]
-        self.kept = max(self.kept, first)
+        self.first_kept = max(self.first_kept, first)
 
-    def _head(self, lane: EventSource, places: list[int], first: int, ahead: Collection[int]) -> int | None:
+    def _lane_head(self, lane: EventSource, places: list[int], first: int, ahead: Collection[int]) -> int | None:
         i = bisect_left(places, first)
         while True:
             while i == len(places):
@@ -296,14 +299,14 @@ class Tape:
             order_error = next((f"the message {name} was not sent before" for name in late), "")
         before = self._note_order(event, place) if self._open else ()
         self._ordered[place] = OrderedEvent(self._resolve(event), before, order_error)
-        for name in event.ids:
+        for name in event.sent_ids:
             self._senders.setdefault(name, place)
         return True
 
     def _note_order(self, event: Event, place: int) -> tuple[int, ...]:
         """The positions of the events that must come before this one, which is the next event of its lane."""
         here = (event.lane, self._ends[event.lane])
-        before = [self._senders[name] for name in event.needs if name in self._senders]
+        before = [self._senders[name] for name in event.needed_ids if name in self._senders]
         before += [self._places[nth] for nth in self._after.get(here, ()) if nth in self._places]
         self._ends[event.lane] += 1
         self._lanes[event.lane].append(place)
@@ -316,18 +319,18 @@ class Tape:
 
 
 @dataclass
-class _Sent:
+class _SentMessage:
     """A sent message, with the sender's state at that time."""
 
     id: str
     kind: str
-    by: Nth
+    by: EventIndex
     start: int  # the number of the sender's restarts before
     to: EventSource | None = None
 
 
 @dataclass
-class Breaks:
+class ChannelBreaks:
     """The constraints of restarts on the order of events, if channels are queues that a crash breaks.
 
     A restart empties the queues to and from its node. So there are three constraints:
@@ -340,19 +343,19 @@ class Breaks:
     All orders that satisfy these constraints are equivalent. A crash without a restart has the same effect.
     """
 
-    _sent: list[_Sent] = field(default_factory=list)  # the messages of each sender are in order
-    _received: dict[str, tuple[Nth, int]] = field(
+    _sent: list[_SentMessage] = field(default_factory=list)  # the messages of each sender are in order
+    _received: dict[str, tuple[EventIndex, int]] = field(
         default_factory=dict
     )  # by id: the event, and the receiver's restarts before it
-    _restarts: dict[EventSource, list[Nth]] = field(default_factory=dict)
+    _restarts: dict[EventSource, list[EventIndex]] = field(default_factory=dict)
     _crashed: set[EventSource] = field(default_factory=set)  # the lanes whose last event is a crash
 
-    def note(self, event: Event, nth: int, breaks: bool, receives: bool) -> None:
+    def record_event(self, event: Event, nth: int, breaks: bool, receives: bool) -> None:
         """Record the next event of a node. `breaks`: it breaks channels; `receives`: it removes a message from one."""
         lane, here = event.lane, (event.lane, nth)
         restarts = self._restarts.setdefault(lane, [])
-        if receives and event.receipt is not None:
-            self._received[event.receipt] = (here, len(restarts))
+        if receives and event.received_id is not None:
+            self._received[event.received_id] = (here, len(restarts))
         if breaks:
             if lane in self._crashed and event.action == "restart":
                 restarts.pop()
@@ -360,9 +363,9 @@ class Breaks:
         (self._crashed.add if event.action == "crash" else self._crashed.discard)(lane)
         for message in event.sent or ():
             if message.get("id") is not None:
-                self._sent.append(_Sent(message["id"], message["type"], here, len(restarts), message.get("to")))
+                self._sent.append(_SentMessage(message["id"], message["type"], here, len(restarts), message.get("to")))
 
-    def postpone(self, event: Event, nth: int) -> None:
+    def postpone_break(self, event: Event, nth: int) -> None:
         """Move the last break of a node to this event: its crash has kept the connections until now."""
         if restarts := self._restarts.get(event.lane):
             crash, restarts[-1] = restarts[-1], (event.lane, nth)
@@ -373,25 +376,29 @@ class Breaks:
         """Whether the receiver of each message of these kinds is known."""
         return all(m.to is not None or m.id in self._received for m in self._sent if m.kind in kinds)
 
-    def after(self, followed: Collection[str]) -> dict[Nth, set[Nth]]:
+    def order_constraints(self, followed: Collection[str]) -> dict[EventIndex, set[EventIndex]]:
         """The events that must come before each event.
 
         `followed`: the kinds of messages that are lost only in restarts, which are in the trace.
         """
-        found: dict[Nth, set[Nth]] = {}
-        channels: dict[tuple[EventSource, EventSource | None], list[_Sent]] = {}
+        found: dict[EventIndex, set[EventIndex]] = {}
+        channels: dict[tuple[EventSource, EventSource | None], list[_SentMessage]] = {}
         for message in self._sent:
             to = self._received[message.id][0][0] if message.id in self._received else message.to
             channels.setdefault((message.by[0], to), []).append(message)
         for (sender, to), messages in channels.items():
             restarts = [] if to is None else self._restarts.get(to, [])
-            for later, earlier in self._in_channel(self._restarts[sender], restarts, messages, followed):
+            for later, earlier in self._channel_constraints(self._restarts[sender], restarts, messages, followed):
                 found.setdefault(later, set()).add(earlier)
         return found
 
-    def _in_channel(
-        self, sender: list[Nth], receiver: list[Nth], messages: Iterable[_Sent], followed: Collection[str]
-    ) -> Iterator[tuple[Nth, Nth]]:
+    def _channel_constraints(
+        self,
+        sender: list[EventIndex],
+        receiver: list[EventIndex],
+        messages: Iterable[_SentMessage],
+        followed: Collection[str],
+    ) -> Iterator[tuple[EventIndex, EventIndex]]:
         """Pairs of events; the second must come before the first. `sender` and `receiver` are their restarts."""
         start, lost = 0, None  # the receiver's restarts at its last receipt; the last message since then that was lost
         for message in messages:

@@ -12,11 +12,11 @@ from typing import TypeAlias
 from quorate.conform.match.messages import Hypothesis, MessageMatcher
 from quorate.conform.resolve.actions import Candidate, message_parameter
 from quorate.conform.resolve.events import ResolvedEvent
-from quorate.conform.stepping.single_step import Done
+from quorate.conform.stepping.single_step import TakenStep
 from quorate.interpret.domains import Value
 from quorate.interpret.interpreter import State
 
-_Attempt: TypeAlias = Callable[[State, Candidate, Mapping[int, Value]], Iterator[Done]]
+_Attempt: TypeAlias = Callable[[State, Candidate, Mapping[int, Value]], Iterator[TakenStep]]
 _Losses: TypeAlias = Callable[[Hypothesis, tuple[str, int], list[int]], Iterable[Hypothesis]]
 
 
@@ -27,41 +27,41 @@ class LostSteps:
         self._messages, self._matcher, self._spec = messages, messages.matcher, messages.driver.spec
         self._attempt, self._losses = attempt, losses
 
-    def distance(self, state: State, restart: ResolvedEvent) -> int:
+    def distance_from_disk(self, state: State, restart: ResolvedEvent) -> int:
         """The number of places on the disk that differ from the state."""
         durable = tuple(c for c in restart.present if self._spec.variables[c.variable].kind == "durable")
         return self._matcher.count_differing(restart._replace(present=durable), state)
 
-    def before(self, run: Hypothesis, restart: ResolvedEvent) -> Iterator[tuple[Hypothesis, int]]:
+    def runs_before_restart(self, run: Hypothesis, restart: ResolvedEvent) -> Iterator[tuple[Hypothesis, int]]:
         """The runs after one or more lost steps, each with its distance from the disk."""
         assert restart.node is not None
-        mail = self._messages.forgotten_for(run, restart.node)
-        todo, seen = [(run, self.distance(run.state, restart))], {run}
+        mail = self._messages.forgotten_messages(run, restart.node)
+        todo, seen = [(run, self.distance_from_disk(run.state, restart))], {run}
         while todo:
             here, distance = todo.pop()
-            for before, done in self._steps(here, restart.node, mail) if distance else ():
-                if (left := self.distance(done.taken.state, restart)) >= distance:
+            for before, done in self._durable_steps(here, restart.node, mail) if distance else ():
+                if (left := self.distance_from_disk(done.taken.state, restart)) >= distance:
                     continue
-                for after in self._messages.lost(before, done):
+                for after in self._messages.runs_after_lost_step(before, done):
                     if after not in seen:
                         seen.add(after)
                         todo.append((after, left))
                         yield after, left
 
-    def _steps(
+    def _durable_steps(
         self, run: Hypothesis, node: tuple[str, int], mail: Mapping[str, Iterable[Value]]
-    ) -> Iterator[tuple[Hypothesis, Done]]:
+    ) -> Iterator[tuple[Hypothesis, TakenStep]]:
         for number, action in enumerate(self._spec.actions):
             durable = [i for i in self._matcher.writes[number] if self._spec.variables[i].kind == "durable"]
             if action.role != node[0] or action.kind not in ("action", "timeout", "on") or not durable:
                 continue
             for before in self._losses(run, node, [number]):
-                for state, given in self._choices(before.state, node, number, mail):
+                for state, given in self._states_and_arguments(before.state, node, number, mail):
                     for step in self._attempt(state, Candidate(number, given), given):
                         if any(step.taken.state[i] is not state[i] for i in durable):
                             yield before, step
 
-    def _choices(
+    def _states_and_arguments(
         self, state: State, node: tuple[str, int], number: int, mail: Mapping[str, Iterable[Value]]
     ) -> Iterator[tuple[State, dict[int, Value]]]:
         """The state, and for a handler also the state with each of the forgotten messages."""
@@ -71,6 +71,6 @@ class LostSteps:
         if (binder := message_parameter(action)) is not None and action.message is not None:
             for message in mail.get(action.message, ()):
                 yield (
-                    self._messages.transit.with_message(state, action.message, message),
+                    self._messages.transit.add_message(state, action.message, message),
                     {**given, binder.uid: message},
                 )

@@ -8,11 +8,11 @@ from __future__ import annotations
 
 from typing import TypeAlias
 
-from quorate.conform.match.trace_instance import EventKind, Survey, kind_of
+from quorate.conform.match.trace_instance import EventKind, Survey, event_kind
 from quorate.conform.read.events import EventSource
 from quorate.conform.resolve.actions import message_parameter
 from quorate.conform.resolve.events import ResolvedEvent
-from quorate.conform.stepping.action_bodies import deciding, later_assertions
+from quorate.conform.stepping.action_bodies import deciding_statements, later_assertions
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis
@@ -59,54 +59,54 @@ class Footprint:
         return bool(self.writes & (touched | other.own_reads | other.own_writes) or self.own_writes & touched)
 
 
-class Commuting:
+class Commutativity:
     """The footprints of all events of one trace."""
 
     def __init__(self, spec: ir.Spec, found: Survey, hidden: bool) -> None:
         self._spec, self._analysis, self._unnamed = spec, Analysis(spec), found.unnamed
         self._breaks_known = found.breaks_known
         self._never = hidden or (spec.network is not None and spec.network.synchronous)
-        self._messages = messages(spec)
-        self._actions = [self._footprint(action) for action in spec.actions]
+        self._messages = message_variables(spec)
+        self._actions = [self._action_footprint(action) for action in spec.actions]
         self._lanes: dict[Footprint, set[EventSource]] = {}
         for kind, lanes in found.kinds.items():
-            self._lanes.setdefault(self._of(kind), set()).update(lanes)
+            self._lanes.setdefault(self._event_footprint(kind), set()).update(lanes)
         for (lane, _), gap in found.gaps.items():
             for number, action in enumerate(spec.actions):
                 if action.role in (gap.node and gap.node[0], None):
                     self._lanes.setdefault(self._actions[number], set()).add(lane)
         self._known: dict[tuple[EventKind, EventSource], bool] = {}
 
-    def is_free(self, resolved: ResolvedEvent) -> bool:
+    def commutes_with_all(self, resolved: ResolvedEvent) -> bool:
         """Whether the event commutes with all events of other nodes."""
         if self._never:
             return False
-        key = (kind_of(self._spec, resolved), resolved.event.lane)
+        key = (event_kind(self._spec, resolved), resolved.event.lane)
         if key not in self._known:
-            own = self._of(key[0])
+            own = self._event_footprint(key[0])
             self._known[key] = all(lanes == {key[1]} or own.commutes(other) for other, lanes in self._lanes.items())
         return self._known[key]
 
-    def is_local(self) -> bool:
+    def all_events_commute(self) -> bool:
         """Whether the events commute with each other, and with the steps that other nodes can take in other pieces."""
         steps = [each for each, a in zip(self._actions, self._spec.actions, strict=True) if a.kind != "lose"]
         return not self._never and all(own.commutes(other) for own in self._lanes for other in (*self._lanes, *steps))
 
-    def is_private(self, role: str) -> bool:
+    def has_private_fields(self, role: str) -> bool:
         """Whether the fields of a node of this role are used only by its own events."""
         fields = {variable.name for variable in self._spec.variables if variable.role == role}
         used = (each.reads | each.writes for each in (*self._actions, *self._lanes))
         return not self._never and all(map(fields.isdisjoint, used))
 
-    def _of(self, kind: EventKind) -> Footprint:
+    def _event_footprint(self, kind: EventKind) -> Footprint:
         numbers, own, others = kind
         found = Footprint(reads=others, own_reads=own)
         for number in numbers:
             found |= self._actions[number]
         return found
 
-    def _footprint(self, action: ir.ActionDecl) -> Footprint:
-        body = tuple(deciding(self._spec, action))
+    def _action_footprint(self, action: ir.ActionDecl) -> Footprint:
+        body = tuple(deciding_statements(self._spec, action))
         writes = {s.variable for s in body if isinstance(s, ir.Assign)}
         domains = [b.domain for b in action.parameters if b.domain is not None]
         reads = {n for e in (*domains, *(e for s in body for e in expressions(s))) for n in self._analysis.reads(e)}
@@ -119,31 +119,31 @@ class Commuting:
             own |= self._messages if self._breaks_known else _NONE
         elif action.kind in ("action", "timeout", "on", "lie") and named:
             # Sending commutes with every step that does not read the messages, and no other node receives this message.
-            own |= self._messages - looked_up(self._spec, self._analysis, action, message is not None)
-        queues = frozenset(s.variable for s in body if isinstance(s, ir.Assign) and _appends(s.value))
+            own |= self._messages - inspected_variables(self._spec, self._analysis, action, message is not None)
+        queues = frozenset(s.variable for s in body if isinstance(s, ir.Assign) and _has_enqueue(s.value))
         sends = Footprint(appends=queues) if action.role is None else Footprint(own_appends=queues)
         return sends | Footprint(
             frozenset(reads - own), frozenset(writes - own), frozenset(reads & own), frozenset(writes & own)
         )
 
 
-def _appends(value: ir.Expr) -> bool:
+def _has_enqueue(value: ir.Expr) -> bool:
     return any(isinstance(part, ir.Enqueue) for part in subterms(value))
 
 
-def looked_up(spec: ir.Spec, analysis: Analysis, action: ir.ActionDecl, receives: bool) -> VariableNames:
+def inspected_variables(spec: ir.Spec, analysis: Analysis, action: ir.ActionDecl, receives: bool) -> VariableNames:
     """The variables that an action reads, except to find the message that it `receives` and to send messages."""
     message = message_parameter(action) if receives else None
     sent = {v.name for v in spec.variables if v.kind == "sent"}
     found = {n for b in action.parameters if b.domain and b is not message for n in analysis.reads(b.domain)}
     if message is not None and message.domain is not None and not action.receives:
         found |= _read_by_filter(analysis, message.domain)
-    for statement in deciding(spec, action):
+    for statement in deciding_statements(spec, action):
         match statement:
             case ir.Send(name, messages=new) if name in sent:
                 found |= analysis.reads(new)
             case ir.Assign(name, value):
-                found |= analysis.reads(value) - ({name} & messages(spec))
+                found |= analysis.reads(value) - ({name} & message_variables(spec))
             case _:
                 found |= {name for expr in expressions(statement) for name in analysis.reads(expr)}
     return peeked(spec, action) | found
@@ -160,6 +160,6 @@ def _read_by_filter(analysis: Analysis, domain: ir.Expr) -> VariableNames:
             return analysis.reads(domain)
 
 
-def messages(spec: ir.Spec) -> VariableNames:
+def message_variables(spec: ir.Spec) -> VariableNames:
     """The variables that hold messages."""
     return frozenset(v.name for v in spec.variables if v.holds_messages)

@@ -1,9 +1,9 @@
 """Refutation by slicing: a few events that fit in no order show that the whole trace does not conform.
 
-A slice *watches* some cells for some events. It has these events, and each event that may write a watched cell or an
-input of an event in the slice. So a behaviour gives the watched cells the same values as its events in the slice alone
-do. The other cells have meaningless values, so a guard or a logged value counts only if watched cells refute it. If no
-order of the slice passes, the trace is not a behaviour. If one passes, the slice watches what else was false in it.
+A slice *tracks* some cells for some events. It has these events, and each event that may write a tracked cell or an
+input of an event in the slice. So a behaviour gives the tracked cells the same values as its events in the slice alone
+do. The other cells have meaningless values, so a guard or a logged value counts only if tracked cells refute it. If no
+order of the slice passes, the trace is not a behaviour. If one passes, the slice tracks what else was false in it.
 
 A slice never accepts a trace.
 """
@@ -15,12 +15,12 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from typing import TypeAlias
 
-from quorate.conform.match.conflicts import cell_of, contradicted
+from quorate.conform.match.conflicts import cell_of, contradicted_cells
 from quorate.conform.match.successors import Successors
 from quorate.conform.read.events import EventSource
 from quorate.conform.resolve.events import ResolvedEvent
 from quorate.conform.stepping.cells import ANY, Cell, Cells, Effect, overlap
-from quorate.conform.stepping.single_step import Done
+from quorate.conform.stepping.single_step import TakenStep
 from quorate.interpret.closures import Env
 from quorate.interpret.domains import Value
 from quorate.interpret.evaluate import OLD
@@ -28,18 +28,18 @@ from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import State
 from quorate.language import ir
 
-_ByEvent: TypeAlias = dict[int, set[Cell]]
+_CellsByEvent: TypeAlias = dict[int, set[Cell]]
 """Cells, by the position of an event."""
 
-_Suspicions: TypeAlias = tuple[tuple[int, set[Cell]], ...]
-"""Events, each with cells that refuted it but were not watched."""
+_Evidence: TypeAlias = tuple[tuple[int, set[Cell]], ...]
+"""Events, each with cells that refuted it but were not tracked."""
 
 
 class _NoSlice(Exception):
     """The slice cannot be evaluated exactly, or has too many states."""
 
 
-class Writers:
+class CellWriters:
     """The events, by position, that may write each cell. `unlogged` are the actions that can occur without an event."""
 
     def __init__(
@@ -48,7 +48,7 @@ class Writers:
         self.events, self.cells, self._spec, self._ordered = events, cells, steps.driver.spec, steps.survey.ordered
         self.unknown = cells.unknown | {cell[0] for number in unlogged for cell in cells.effect(number, {}).writes}
         self.unknown |= {i for i, variable in enumerate(self._spec.variables) if variable.holds_messages}
-        self.inputs: _ByEvent = defaultdict(set)
+        self.inputs: _CellsByEvent = defaultdict(set)
         self._writes: dict[int, dict[Value, list[tuple[Cell, int]]]] = defaultdict(dict)  # by variable and first key
         for place, resolved in events.items():
             steps.budget.check_time()
@@ -59,7 +59,7 @@ class Writers:
 
     def _effects(self, resolved: ResolvedEvent) -> Iterator[Effect]:
         yield from (self.cells.effect(each.action, each.given) for each in resolved.candidates)
-        if not _is_plain(resolved):  # its values can be applied unchecked
+        if not _is_single_step(resolved):  # its values can be applied unchecked
             yield Effect({cell_of(self.cells, each) for each in (*resolved.set, *resolved.present)}, set())
         if resolved.restored and resolved.node is not None:  # it can follow lost steps, or give a first state
             role, node = resolved.node
@@ -68,7 +68,7 @@ class Writers:
                 if action.role == role:
                     yield self.cells.effect(number, {action.parameters[0].uid: node})
 
-    def of(self, cell: Cell) -> set[int]:
+    def events_writing(self, cell: Cell) -> set[int]:
         by_key, key = self._writes[cell[0]], (*cell, ANY)[1]
         keys = by_key if key is ANY else (key, ANY)
         return {place for each in keys for other, place in by_key.get(each, ()) if overlap(cell, other)}
@@ -77,13 +77,13 @@ class Writers:
         return "" if self._ordered else self.events[place].event.lane
 
 
-def _is_plain(resolved: ResolvedEvent) -> bool:
+def _is_single_step(resolved: ResolvedEvent) -> bool:
     """Whether the event is exactly one step of a candidate, or no step if it is `idle`."""
     return resolved.received is None and not resolved.restored and resolved.event.action != "crash"
 
 
 class Slicer:
-    """Slices of the events that are `pending` in the `first` states. They share `most_states` alternatives.
+    """Slices of the events that are `pending` in the `first` states. They share `max_states` alternatives.
 
     If it is `lenient`, undecided guards refute nothing, and neither does an order that cannot continue after one.
     """
@@ -91,41 +91,41 @@ class Slicer:
     def __init__(
         self,
         steps: Successors,
-        writers: Writers,
+        writers: CellWriters,
         first: Sequence[State],
         pending: Callable[[int], bool],
         lenient: bool = False,
     ) -> None:
         self._lenient = lenient
         self._steps, self._writers, self._first, self._pending = steps, writers, first, pending
-        self._left = steps.most_states
+        self._left = steps.max_states
 
     def refutes(self, place: int, cells: set[Cell], wide: bool = False) -> bool:
         """Whether a slice that begins with these cells of an event fits in no order.
 
         With `wide`, the fault can also be in an event of the slice that shares no cell with another lane.
         """
-        watched: _ByEvent = defaultdict(set, {place: set(cells)})
+        tracked: _CellsByEvent = defaultdict(set, {place: set(cells)})
         with suppress(_NoSlice, EvaluationError):
-            while suspicions := self._order(watched, wide):
-                for other, more in suspicions:
-                    watched[other] |= more
-            return suspicions is None
+            while evidence := self._find_passing_order(tracked, wide):
+                for other, more in evidence:
+                    tracked[other] |= more
+            return evidence is None
         return False
 
-    def _slice(self, watched: _ByEvent) -> tuple[list[list[int]], set[int]]:
+    def _build_slice(self, tracked: _CellsByEvent) -> tuple[list[list[int]], set[int]]:
         """The events of the slice by lane, and those that share a cell with another lane."""
-        writers, todo = self._writers, list(watched)
+        writers, todo = self._writers, list(tracked)
         inside, users = set(todo), dict[Cell, set[int]]()
         while todo:
             self._steps.budget.check_time()
             place = todo.pop()
-            cells = watched[place] | writers.inputs[place]
-            if not _is_plain(writers.events[place]) or any(cell[0] in writers.unknown for cell in cells):
+            cells = tracked[place] | writers.inputs[place]
+            if not _is_single_step(writers.events[place]) or any(cell[0] in writers.unknown for cell in cells):
                 raise _NoSlice
             for cell in cells:
                 if cell not in users:
-                    users[cell] = set(filter(self._pending, writers.of(cell)))
+                    users[cell] = set(filter(self._pending, writers.events_writing(cell)))
                     todo += users[cell] - inside
                     inside |= users[cell]
                 users[cell].add(place)
@@ -135,51 +135,51 @@ class Slicer:
         shared = {place for each in users.values() if len(set(map(writers.lane, each))) > 1 for place in each}
         return list(lanes.values()), shared
 
-    def _order(self, watched: _ByEvent, wide: bool) -> _Suspicions | None:
-        """The suspicions about shared events in an order that passes; None if there is no such order."""
-        lanes, shared = self._slice(watched)
-        todo: list[tuple[tuple[int, ...], State, _Suspicions]] = [((0,) * len(lanes), s, ()) for s in self._first]
+    def _find_passing_order(self, tracked: _CellsByEvent, wide: bool) -> _Evidence | None:
+        """The evidence against shared events in an order that passes; None if there is no such order."""
+        lanes, shared = self._build_slice(tracked)
+        todo: list[tuple[tuple[int, ...], State, _Evidence]] = [((0,) * len(lanes), s, ()) for s in self._first]
         known = set()
         while todo:
-            taken, state, suspicions = todo.pop()
+            taken, state, evidence = todo.pop()
             heads = {lane[n]: i for i, (lane, n) in enumerate(zip(lanes, taken, strict=True)) if n < len(lane)}
             if not heads:
-                return suspicions
+                return evidence
             self._left -= bool(todo)
             if self._left < 0:
                 raise _NoSlice
             stuck, excused = True, list[tuple[int, set[Cell]]]()
             for place in sorted(heads.keys() - shared)[:1] or sorted(heads, reverse=True):
                 following = tuple(n + (i == heads[place]) for i, n in enumerate(taken))
-                unwatched: set[Cell] = set()
-                states, is_excused = self._after(state, self._writers.events[place], watched[place], unwatched)
+                untracked: set[Cell] = set()
+                states, is_excused = self._apply_event(state, self._writers.events[place], tracked[place], untracked)
                 if is_excused and states:
                     raise _NoSlice
                 stuck = stuck and not states
-                excused += [(place, unwatched)] * is_excused
+                excused += [(place, untracked)] * is_excused
                 for after in states:
                     if (following, after) not in known:
                         known.add((following, after))
-                        new = ((place, unwatched),) if unwatched and (wide or place in shared) else ()
-                        todo.append((following, after, suspicions + new))
+                        new = ((place, untracked),) if untracked and (wide or place in shared) else ()
+                        todo.append((following, after, evidence + new))
             if stuck and excused:
-                return (*suspicions, *(each for each in excused if each[1]))
+                return (*evidence, *(each for each in excused if each[1]))
         return None
 
-    def _after(
-        self, state: State, resolved: ResolvedEvent, watched: set[Cell], unwatched: set[Cell]
+    def _apply_event(
+        self, state: State, resolved: ResolvedEvent, tracked: set[Cell], untracked: set[Cell]
     ) -> tuple[list[State], bool]:
         """The states after an event, and whether an attempt has failed after an undecided guard that may be false.
 
-        Cells that refute the event or decide such a guard, but are not watched, are added to `unwatched`.
+        Cells that refute the event or decide such a guard, but are not tracked, are added to `untracked`.
         """
         steps, failed = self._steps, False
         waived: list[tuple[ir.Expr, State, Env]] = []
 
         def counts(cells: set[Cell]) -> bool:
             if not any(cell[0] in self._writers.unknown for cell in cells):
-                unwatched.update(cells - watched)
-            return cells <= watched
+                untracked.update(cells - tracked)
+            return cells <= tracked
 
         def passes(guard: ir.Expr, here: State, names: Env) -> bool:
             if self._lenient and steps.guards.reason(guard):
@@ -187,20 +187,20 @@ class Slicer:
                 return True
             with suppress(EvaluationError):
                 if not steps.driver.evaluate(guard, here, names, names[OLD]):
-                    return not counts(self._writers.cells.deciding(guard, False, here, names))
+                    return not counts(self._writers.cells.deciding_cells(guard, False, here, names))
             return True
 
         def surely_holds(guard: ir.Expr, here: State, names: Env) -> bool:
             holds = bool(steps.driver.evaluate(guard, here, names, names[OLD]))
-            return counts(self._writers.cells.deciding(guard, holds, here, names)) and holds
+            return counts(self._writers.cells.deciding_cells(guard, holds, here, names)) and holds
 
         found = [state] if resolved.idle else []
         for candidate in resolved.candidates:
             for result in steps.attempt(state, candidate, candidate.given, passes):
-                if steps.driver.folded_choice(result) if isinstance(result, Done) else result.stop:
+                if steps.driver.folded_choice(result) if isinstance(result, TakenStep) else result.stop:
                     raise _NoSlice
-                failed = failed or not isinstance(result, Done)
-                if isinstance(result, Done) and not steps.matcher.other_picks(resolved, result):
+                failed = failed or not isinstance(result, TakenStep)
+                if isinstance(result, TakenStep) and not steps.matcher.mismatched_picks(resolved, result):
                     found.append(result.taken.state)
-        states = [s for s in found if not any(counts({cell}) for cell in contradicted(steps.cells, resolved, s))]
+        states = [s for s in found if not any(counts({cell}) for cell in contradicted_cells(steps.cells, resolved, s))]
         return states, (failed or not states) and not all(surely_holds(*each) for each in waived)

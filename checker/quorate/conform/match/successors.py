@@ -11,15 +11,15 @@ from quorate.conform.match.coverage import Coverage
 from quorate.conform.match.event_matching import SentMessages
 from quorate.conform.match.kills import LostSteps
 from quorate.conform.match.messages import UNKNOWN_CONTENT, Hypothesis, MessageMatcher
-from quorate.conform.match.reported_state import Reported
+from quorate.conform.match.reported_state import ReportedStates
 from quorate.conform.match.unnamed_choices import UnnamedChoices
-from quorate.conform.read.events import Nth
+from quorate.conform.read.events import EventIndex
 from quorate.conform.resolve.actions import Candidate
 from quorate.conform.resolve.events import ResolvedEvent
-from quorate.conform.stepping.action_bodies import picks
+from quorate.conform.stepping.action_bodies import pick_binders
 from quorate.conform.stepping.cells import Cells
-from quorate.conform.stepping.folding import Undecided, same
-from quorate.conform.stepping.single_step import Blocked, Done, Passes
+from quorate.conform.stepping.folding import UndecidedStep, surely_equal
+from quorate.conform.stepping.single_step import BlockedStep, GuardOverride, TakenStep
 from quorate.conform.stepping.trace_values import sorts_in
 from quorate.conform.stepping.undecided_guards import UndecidedGuards
 from quorate.interpret.closures import Env
@@ -34,10 +34,10 @@ from quorate.language.analyses.unbounded import unbounded_in, unbounded_types
 from quorate.language.passes.peeks import peeked, with_sent_for_flying
 from quorate.support.budget import Budget
 
-MOST_TRIED = 1000
+MAX_TRIED = 1000
 """How many failed attempts are kept for the explanation."""
 
-Attempt: TypeAlias = tuple[State, Done | Blocked]
+Attempt: TypeAlias = tuple[State, TakenStep | BlockedStep]
 """A step that was tried, from a state."""
 
 _Ends: TypeAlias = tuple[tuple[ty.Type, Value], ...]
@@ -46,7 +46,7 @@ _Choice: TypeAlias = tuple[int | str, ty.Type, Set[str], list[str]]
 """The uid of a parameter or the name of a pick, its type, and the growing and the unbounded types in that."""
 
 
-class GivenUp(Exception):
+class SearchAbandoned(Exception):
     """The search stopped early; the message is the reason."""
 
 
@@ -68,7 +68,7 @@ class Successors:
         most_states: int,
         budget: Budget,
     ) -> None:
-        self.messages, self.guards, self.most_states, self.budget = messages, guards, most_states, budget
+        self.messages, self.guards, self.max_states, self.budget = messages, guards, most_states, budget
         self.excuse = ""
         self.matcher, self.survey, self.driver = messages.matcher, messages.survey, messages.driver
         self.short: set[str] = set()
@@ -77,112 +77,120 @@ class Successors:
         self.undecided: dict[str | None, str] = {}
         self.undecided_since = self.survey.events  # the least number of events before such a step
         self.here = 0  # the number of events before the event that is tried
-        self.assumed: set[Nth] = set()
+        self.assumed: set[EventIndex] = set()
         self.unnamed = UnnamedChoices(self.matcher.domains, slack)
         self.cells = Cells(self.driver, self.matcher.domains)
-        self.reported = Reported(messages)
+        self.reported = ReportedStates(messages)
         self.coverage = Coverage(self.reported)
-        self._lost = LostSteps(messages, self._exact_attempt, self._after_losses)
-        self._choices = [list(self._chosen(action, slack.keys())) for action in self.driver.spec.actions]
+        self._lost = LostSteps(messages, self._exact_steps, self._runs_with_losses)
+        self._choices = [list(self._growing_choices(action, slack.keys())) for action in self.driver.spec.actions]
         spec, transit = self.driver.spec, messages.transit
         lost = {str(action.message) for action in spec.actions if action.kind == "lose"}
         self._lost_heads = {kind for kind in lost if transit.kinds[kind] == "fifo"}
         exact = (peeked(spec, action) for action in with_sent_for_flying(spec).actions)
         self._seen_losses = [{k for k in lost if spec.variables[transit.places[k]].name in read} for read in exact]
 
-    def _chosen(self, action: ir.ActionDecl, growing: Set[str]) -> Iterator[_Choice]:
+    def _growing_choices(self, action: ir.ActionDecl, growing: Set[str]) -> Iterator[_Choice]:
         """The choices among all values of a type that can grow."""
         chosen: list[tuple[int | str, ir.Binder]] = [(b.uid, b) for b in action.parameters]
-        chosen += [(b.name, b) for b in picks(self.driver.spec, action.body)]
+        chosen += [(b.name, b) for b in pick_binders(self.driver.spec, action.body)]
         for key, binder in chosen[action.role is not None :]:
             names = sorts_in(binder.type, self.driver.spec) & growing
             unbounded = unbounded_in(binder.type, self.driver.spec)
             if binder.domain is None and (names or unbounded):
                 yield key, binder.type, names, unbounded
 
-    def too_many(self) -> GivenUp:
-        return GivenUp(f"the trace allows more than {self.most_states:,} alternative states")
+    def too_many_states(self) -> SearchAbandoned:
+        return SearchAbandoned(f"the trace allows more than {self.max_states:,} alternative states")
 
-    def after_event(self, run: Hypothesis, resolved: ResolvedEvent, tried: list[Attempt]) -> Iterator[Hypothesis]:
+    def runs_after_event(self, run: Hypothesis, resolved: ResolvedEvent, tried: list[Attempt]) -> Iterator[Hypothesis]:
         """The runs that the event may lead to. Failed attempts are added to `tried`."""
         name = resolved.received
-        if resolved.begins:
-            yield self.coverage.started(run, resolved)
+        if resolved.is_first_state:
+            yield self.coverage.apply_start(run, resolved)
         elif isinstance(name, str) and (name in self.survey.before_start or run.copies(name) == UNKNOWN_CONTENT):
             self.assumed.add(resolved.place)
-            yield self.reported.after(run, resolved)
+            yield self.reported.apply_unchecked(run, resolved)
         else:
-            yield from self._accept(run, resolved, tried)
+            yield from self._match_event(run, resolved, tried)
         if self.has_lost_steps(run, resolved):
-            for number, (before, distance) in enumerate(self._lost.before(run, resolved)):
-                if number > self.most_states:
-                    raise self.too_many()
+            for number, (before, distance) in enumerate(self._lost.runs_before_restart(run, resolved)):
+                if number > self.max_states:
+                    raise self.too_many_states()
                 if not distance:
-                    yield from self._accept(before, resolved, tried)
+                    yield from self._match_event(before, resolved, tried)
 
     def has_lost_steps(self, run: Hypothesis, resolved: ResolvedEvent) -> bool:
         try:
-            return resolved.killed and bool(self.survey.killed) and self._lost.distance(run.state, resolved) > 0
-        except Undecided:
+            return (
+                resolved.killed and bool(self.survey.killed) and self._lost.distance_from_disk(run.state, resolved) > 0
+            )
+        except UndecidedStep:
             return False  # the comparison with the step raises it again
 
-    def _accept(self, run: Hypothesis, resolved: ResolvedEvent, tried: list[Attempt]) -> Iterator[Hypothesis]:
+    def _match_event(self, run: Hypothesis, resolved: ResolvedEvent, tried: list[Attempt]) -> Iterator[Hypothesis]:
         if resolved.idle and self._is_unchanged(run, resolved):
-            yield self._noted(run, resolved, run.state, ())
+            yield self._note_unconfirmed(run, resolved, run.state, ())
         name = resolved.received if isinstance(resolved.received, str) else None
-        for before in self._after_losses(run, resolved.node, [c.action for c in resolved.candidates], name):
+        for before in self._runs_with_losses(run, resolved.node, [c.action for c in resolved.candidates], name):
             for candidate, given in self.messages.candidates(before, resolved):
                 accepted = None
                 for result in self.attempt(before.state, candidate, given):
-                    if accepted is not None and isinstance(result, Done) and self._is_alike(result, accepted):
+                    if (
+                        accepted is not None
+                        and isinstance(result, TakenStep)
+                        and self._have_same_effect(result, accepted)
+                    ):
                         continue
-                    if isinstance(result, Done) and (runs := self._by_step(before, resolved, result)):
+                    if isinstance(result, TakenStep) and (runs := self._match_step(before, resolved, result)):
                         accepted = result
                         self._note_choices(run, result)
-                        yield from [run] if self._waits(resolved) else runs
-                    elif len(tried) < MOST_TRIED:
+                        yield from [run] if self._is_deferred_crash(resolved) else runs
+                    elif len(tried) < MAX_TRIED:
                         tried.append((before.state, result))
 
     def _is_unchanged(self, run: Hypothesis, resolved: ResolvedEvent) -> bool:
         try:
-            return self.matcher.unchanged(resolved, run.state)
-        except Undecided as reason:
-            self.doubt(reason)
+            return self.matcher.state_matches(resolved, run.state)
+        except UndecidedStep as reason:
+            self.note_undecided(reason)
             return False
 
-    def _note_choices(self, run: Hypothesis, done: Done) -> None:
+    def _note_choices(self, run: Hypothesis, done: TakenStep) -> None:
         if self.free:
-            self.unnamed.take(done, self.here + run.unseen)
+            self.unnamed.note_step(done, self.here + run.unseen)
 
-    def _is_alike(self, one: Done, other: Done) -> bool:
+    def _have_same_effect(self, one: TakenStep, other: TakenStep) -> bool:
         """Whether two choices for an action, such as two quorums, have the same effect."""
-        return not self.messages.consumes and same((one.sent, one.taken.state), (other.sent, other.taken.state))
+        return not self.messages.consumes and surely_equal((one.sent, one.taken.state), (other.sent, other.taken.state))
 
-    def _by_step(self, run: Hypothesis, resolved: ResolvedEvent, done: Done) -> list[Hypothesis]:
+    def _match_step(self, run: Hypothesis, resolved: ResolvedEvent, done: TakenStep) -> list[Hypothesis]:
         try:
-            sent = self.matcher.sent(run.state, done)
+            sent = self.matcher.sent_messages(run.state, done)
             if self.matcher.fits(resolved, run.state, done, sent) and self._is_exact(done):
-                run = self._noted(run, resolved, done.taken.state, sent)
-                return list(self.messages.after(run, resolved, done, sent))
-        except Undecided as reason:
-            self.doubt(reason)
+                run = self._note_unconfirmed(run, resolved, done.taken.state, sent)
+                return list(self.messages.runs_after_event(run, resolved, done, sent))
+        except UndecidedStep as reason:
+            self.note_undecided(reason)
         return []
 
-    def _noted(self, run: Hypothesis, resolved: ResolvedEvent, after: State, sent: SentMessages) -> Hypothesis:
-        not_done = {*self.coverage.of_step(resolved, run.state, after, sent)}
+    def _note_unconfirmed(
+        self, run: Hypothesis, resolved: ResolvedEvent, after: State, sent: SentMessages
+    ) -> Hypothesis:
+        not_done = {*self.coverage.unconfirmed_claims(resolved, run.state, after, sent)}
         return run if not_done <= run.not_done else replace(run, not_done=run.not_done | not_done)
 
-    def _is_exact(self, done: Done) -> bool:
+    def _is_exact(self, done: TakenStep) -> bool:
         reason = self.driver.folded_choice(done)
         if reason is not None:
-            self.doubt(reason)
+            self.note_undecided(reason)
         return reason is None
 
-    def doubt(self, reason: Undecided) -> None:
+    def note_undecided(self, reason: UndecidedStep) -> None:
         self.undecided[reason.order] = reason.message
         self.undecided_since = min(self.undecided_since, self.here)
 
-    def _waits(self, resolved: ResolvedEvent) -> bool:
+    def _is_deferred_crash(self, resolved: ResolvedEvent) -> bool:
         """Whether the event is a crash whose step is taken at the restart."""
         return (
             self.matcher.resolver.late_crashes
@@ -191,57 +199,57 @@ class Successors:
         )
 
     def attempt(
-        self, state: State, candidate: Candidate, given: Mapping[int, Value], passes: Passes | None = None
-    ) -> Iterator[Done | Blocked]:
-        """Like `Driver.attempt`, and notes where the instance is too small."""
+        self, state: State, candidate: Candidate, given: Mapping[int, Value], passes: GuardOverride | None = None
+    ) -> Iterator[TakenStep | BlockedStep]:
+        """Like `Driver.try_action`, and notes where the instance is too small."""
         for key, type_, names, unbounded in self._choices[candidate.action]:
             if key not in given and key not in candidate.picks:
                 self.free |= names
                 self.at_bound.update(unbounded)
-                self.unnamed.offer(type_)
-        for result in self.driver.attempt(state, candidate.action, given, passes):
+                self.unnamed.note_enumerated(type_)
+        for result in self.driver.try_action(state, candidate.action, given, passes):
             self.budget.check_time()
-            if isinstance(result, Blocked) and isinstance(result.stop, CutOff):
+            if isinstance(result, BlockedStep) and isinstance(result.stop, CutOff):
                 if isinstance(result.stop.bound, EndOf):
                     self.short.add(result.stop.bound.order)
-            elif isinstance(result, Blocked) and isinstance(result.stop, Undecided):
-                self.doubt(result.stop)
-            elif isinstance(result, Blocked) and result.stop is not None:
+            elif isinstance(result, BlockedStep) and isinstance(result.stop, UndecidedStep):
+                self.note_undecided(result.stop)
+            elif isinstance(result, BlockedStep) and result.stop is not None:
                 self.at_bound.update(unbounded_types(self.driver.spec))
-            elif self.guards.reasons and not self.excuse and (excuse := self.guards.excuse([result])):
-                others = self.driver.attempt(state, candidate.action, given, self._passes_if_undecided)
-                self.excuse = excuse if any(isinstance(each, Done) or each.stop for each in others) else ""
+            elif self.guards.reasons and not self.excuse and (excuse := self.guards.first_reason([result])):
+                others = self.driver.try_action(state, candidate.action, given, self._passes_if_undecided)
+                self.excuse = excuse if any(isinstance(each, TakenStep) or each.stop for each in others) else ""
             yield result
 
     def _passes_if_undecided(self, guard: ir.Expr, state: State, names: Env) -> bool:
         return bool(self.guards.reason(guard) or self.driver.evaluate(guard, state, names, names[OLD]))
 
-    def _exact_attempt(self, state: State, candidate: Candidate, given: Mapping[int, Value]) -> Iterator[Done]:
-        return (s for s in self.attempt(state, candidate, given) if isinstance(s, Done) and self._is_exact(s))
+    def _exact_steps(self, state: State, candidate: Candidate, given: Mapping[int, Value]) -> Iterator[TakenStep]:
+        return (s for s in self.attempt(state, candidate, given) if isinstance(s, TakenStep) and self._is_exact(s))
 
     # --- steps without an event -----------------------------------------------------------------------
 
-    def after_action(self, run: Hypothesis, node: tuple[str, int] | None, number: int) -> Iterator[Hypothesis]:
+    def runs_after_action(self, run: Hypothesis, node: tuple[str, int] | None, number: int) -> Iterator[Hypothesis]:
         action = self.driver.spec.actions[number]
         given = {action.parameters[0].uid: node[1]} if node is not None and action.role is not None else {}
-        for before in self._after_losses(run, node, [number]):
-            for step in self._exact_attempt(before.state, Candidate(number, given), given):
+        for before in self._runs_with_losses(run, node, [number]):
+            for step in self._exact_steps(before.state, Candidate(number, given), given):
                 self._note_choices(run, step)
-                yield from self.messages.unseen(before, step, count=True)
+                yield from self.messages.runs_after_unlogged(before, step, count=True)
 
-    def after_round(self, run: Hypothesis, number: int) -> Iterator[Hypothesis]:
+    def runs_after_round(self, run: Hypothesis, number: int) -> Iterator[Hypothesis]:
         """The runs after the end of the round, in which the messages that can be lost are lost."""
-        run = self._after_all_losses(run)
+        run = self._lose_all(run)
         for step in self.attempt(run.state, Candidate(number, {}), {}):
-            if isinstance(step, Done):
-                yield from self.messages.unseen(run, step, count=False)
+            if isinstance(step, TakenStep):
+                yield from self.messages.runs_after_unlogged(run, step, count=False)
 
-    def _after_all_losses(self, run: Hypothesis) -> Hypothesis:
-        while lost := next(self._losses(run), None):
+    def _lose_all(self, run: Hypothesis) -> Hypothesis:
+        while lost := next(self._single_losses(run), None):
             run, _ = lost
         return run
 
-    def _after_losses(
+    def _runs_with_losses(
         self, run: Hypothesis, node: tuple[str, int] | None, actions: Sequence[int], name: str | None = None
     ) -> Iterator[Hypothesis]:
         """The run, and the runs after losses at the head of one queue to the node (None: to any node).
@@ -251,45 +259,45 @@ class Successors:
         The receipt of the message with the id `name` needs only the losses in front of it.
         """
         ends_round = [self.driver.spec.actions[number].origin for number in actions] == [ir.Origin.NEXT_ROUND]
-        yield self._after_all_losses(run) if ends_round else run
+        yield self._lose_all(run) if ends_round else run
         if seen := {kind for number in actions for kind in self._seen_losses[number]}:
-            yield from self._after_any_losses(run, seen)
+            yield from self._runs_with_any_losses(run, seen)
         if not self._lost_heads or not any(self.driver.spec.actions[number].handles for number in actions):
             return
         receiver = None if node is None else (self.matcher.resolver.roles[node[0]], node[1])
-        edge = [(lost, ends) for lost, ends in self._losses_before(run, name) if receiver in (ends[-1], None)]
+        edge = [(lost, ends) for lost, ends in self._head_losses(run, name) if receiver in (ends[-1], None)]
         while edge:
             lost, queue = edge.pop()
             yield lost
-            edge += [(more, ends) for more, ends in self._losses_before(lost, name) if ends == queue]
+            edge += [(more, ends) for more, ends in self._head_losses(lost, name) if ends == queue]
 
-    def _losses_before(self, run: Hypothesis, name: str | None) -> Iterator[tuple[Hypothesis, _Ends]]:
+    def _head_losses(self, run: Hypothesis, name: str | None) -> Iterator[tuple[Hypothesis, _Ends]]:
         """The losses at the heads of queues; if the message with this id is known, only in its queues."""
-        losses = self._losses(run, self._lost_heads)
+        losses = self._single_losses(run, self._lost_heads)
         if name is None or any(self._seen_losses) or (copies := run.copies(name)) is None:
             yield from losses
         elif any(place > 0 for *_, place in copies):
             yield from ((lost, ends) for lost, ends in losses if lost.copies(name) != copies)
 
-    def _after_any_losses(self, run: Hypothesis, kinds: Set[str]) -> Iterator[Hypothesis]:
+    def _runs_with_any_losses(self, run: Hypothesis, kinds: Set[str]) -> Iterator[Hypothesis]:
         """The runs after one or more losses of these kinds of messages."""
         known, edge = {run}, [run]
         while edge:
-            for lost, _ in self._losses(edge.pop(), kinds):
+            for lost, _ in self._single_losses(edge.pop(), kinds):
                 if lost not in known:
                     known.add(lost)
                     edge.append(lost)
                     yield lost
-            if len(known) > self.most_states:
-                raise self.too_many()
+            if len(known) > self.max_states:
+                raise self.too_many_states()
 
-    def _losses(self, run: Hypothesis, kinds: Set[str] | None = None) -> Iterator[tuple[Hypothesis, _Ends]]:
+    def _single_losses(self, run: Hypothesis, kinds: Set[str] | None = None) -> Iterator[tuple[Hypothesis, _Ends]]:
         """The runs after the loss of one message of these kinds (None: of any), with its sender and receiver."""
         for number, action in enumerate(self.driver.spec.actions):
             if action.kind == "lose" and (kinds is None or action.message in kinds):
                 for step in self.attempt(run.state, Candidate(number, {}), {}):
-                    if isinstance(step, Done) and (lost := consumed(action, step.taken)) is not None:
+                    if isinstance(step, TakenStep) and (lost := consumed(action, step.taken)) is not None:
                         layout = self.matcher.resolver.reader.fields(ty.Message(lost[0]))
                         ends = tuple((type_, end) for (_, type_), end in zip(layout[-2:], lost[1][-2:], strict=True))
-                        for after in self.messages.unseen(run, step, count=False):
+                        for after in self.messages.runs_after_unlogged(run, step, count=False):
                             yield after, ends

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Hashable, Iterator, Mapping
 
-from quorate.conform.stepping.single_step import Done
+from quorate.conform.stepping.single_step import TakenStep
 from quorate.conform.stepping.trace_values import elements_in, sorts_in
 from quorate.interpret.domains import Domains
 from quorate.language import ir
@@ -26,34 +26,34 @@ class UnnamedChoices:
         self._taken: dict[str, set[Hashable]] = defaultdict(set)  # the choices that can take an unnamed element
         self._at_end: set[str] = set()
 
-    def offer(self, type_: ty.Type) -> None:
+    def note_enumerated(self, type_: ty.Type) -> None:
         """Record that a step has tried all values of a type."""
         self._offered.add(type_)
 
-    def start(self, name: str, type_: ty.Type) -> None:
+    def note_initial_choice(self, name: str, type_: ty.Type) -> None:
         """Record that a constant or variable begins with any value."""
-        self.offer(type_)
+        self.note_enumerated(type_)
         for i, part in enumerate(ty.types_in(type_, self._domains.spec)):
             if isinstance(part, ty.Sort | ty.Order):
-                self._note((name, i), part.name, self._domains.sizes[part.name] - 1)
+                self._note_element((name, i), part.name, self._domains.sizes[part.name] - 1)
 
-    def take(self, done: Done, position: int) -> None:
+    def note_step(self, done: TakenStep, position: int) -> None:
         """Record a step at a position in its run."""
         for k, (binder, value) in enumerate(done.taken.choices):
             if binder.domain is None:
                 for i, (name, element) in enumerate(elements_in(self._domains, binder.type, value)):
-                    self._note((position, k, i), name, element)
+                    self._note_element((position, k, i), name, element)
 
-    def _note(self, choice: Hashable, name: str, element: int) -> None:
+    def _note_element(self, choice: Hashable, name: str, element: int) -> None:
         if (above := self._domains.sizes[name] - 1 - element) < self._slack.get(name, 0):
             self._taken[name].add(choice)
             if not above:
                 self._at_end.add(name)
 
-    def scarce(self) -> set[str]:
+    def scarce_sorts(self) -> set[str]:
         """The sorts and orders of which more elements can allow other runs."""
         spec = self._domains.spec
-        uses = {(type_.name, counts) for type_, counts in _distances(spec) if isinstance(type_, ty.Order)}
+        uses = {(type_.name, counts) for type_, counts in _types_with_distances(spec) if isinstance(type_, ty.Order)}
         found = {n for n in self._at_end if (n, False) in uses or 2 * len(self._taken[n]) > self._slack[n]}
         for part in (part for type_ in self._offered for part in ty.types_in(type_, spec)):
             if isinstance(part, ty.Set | ty.Map | ty.Seq) or (ty.show(part), True) in uses:
@@ -61,7 +61,7 @@ class UnnamedChoices:
         return found
 
 
-def _distances(spec: ir.Spec) -> Iterator[tuple[ty.Type, bool]]:
+def _types_with_distances(spec: ir.Spec) -> Iterator[tuple[ty.Type, bool]]:
     """The types in which steps can see distances, each with whether it is by a count, which has no bound."""
     for part in reached(spec, (spec.variables, spec.initially, spec.actions)):
         match part:

@@ -6,14 +6,14 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from quorate.conform.conformance import ConformanceOptions, ProgressCallback
-from quorate.conform.match.rejection import cause
+from quorate.conform.match.rejection import summarize_obstacle
 from quorate.conform.modules.events import ModuleEvents, check_map
 from quorate.conform.modules.rejection import Rejection
-from quorate.conform.modules.search import Pass, Search
+from quorate.conform.modules.search import Pass, SearchSetup
 from quorate.conform.read.events import TraceFiles, open_trace
 from quorate.conform.read.text_logs import open_text
-from quorate.conform.reading import with_reading
-from quorate.conform.resolve.map_file import Renaming
+from quorate.conform.reading import with_reading_warnings
+from quorate.conform.resolve.map_file import NameMap
 from quorate.source import Diagnostic, Span, SpecError
 from quorate.support.budget import STOPS, Budget, cause_of
 from quorate.tla.errors import Undefined
@@ -23,14 +23,14 @@ from quorate.tla.resolve.expressions import Op
 from quorate.tla.resolve.model import Model
 from quorate.verdict import CheckNotDone, Conformance, Conforms, Deviation, cut_text
 
-_NARROW = 8, 128
+_NARROW_WIDTHS = 8, 128
 """The widths of the first passes. If very many states fit the events, any few of them often fit the later ones."""
 
 
 def conform_module(
     module: LoadedModule,
     files: Sequence[str],
-    renaming: Renaming | None = None,
+    renaming: NameMap | None = None,
     options: ConformanceOptions | None = None,
     progress: ProgressCallback | None = None,
 ) -> Conformance:
@@ -38,7 +38,7 @@ def conform_module(
 
     Raises SpecError if the file is invalid, or has something that has no meaning for a module.
     """
-    options, renaming = options or ConformanceOptions(), replace(renaming or Renaming(), used=set())
+    options, renaming = options or ConformanceOptions(), replace(renaming or NameMap(), used=set())
     with deep_calls(module.sources[0].name):
         return _conform(module, files, renaming, options, progress or (lambda done, total: None))
 
@@ -46,35 +46,35 @@ def conform_module(
 def _conform(
     module: LoadedModule,
     files: Sequence[str],
-    renaming: Renaming,
+    renaming: NameMap,
     options: ConformanceOptions,
     progress: ProgressCallback,
 ) -> Conformance:
     model, reference, budget = module.model, module.reference, Budget(options.timeout)
     _require_initial_state(module)
-    trace, steps = _open(files, renaming, options, model.modules.root.name), reference.named_steps()
+    trace, steps = _open_module_trace(files, renaming, options, model.modules.root.name), reference.named_steps()
     events = ModuleEvents(trace, renaming, steps, reference.variables)
     hidden = renaming.hidden, renaming.most_hidden
-    search = Search(steps, reference.variables, reference.initial_states, *hidden, options.most_states, budget)
+    search = SearchSetup(steps, reference.variables, reference.initial_states, *hidden, options.most_states, budget)
     passes = list[Pass]()
     try:
-        total = 0 if options.follow else _count(events, budget)
-        for each in _passes(search, follow=options.follow):
+        total = 0 if options.follow else _count_events(events, budget)
+        for each in _widening_passes(search, follow=options.follow):
             passes.append(each)
             each.follow(events.read(), lambda done: progress(done, total))
             if each.is_finished or not each.is_narrowed:
                 break
-        answer = _answer(module, trace, passes, total)
+        answer = _build_result(module, trace, passes, total)
     except STOPS as stop:
         accepted, cut = max((each.accepted for each in passes), default=0), cause_of(stop)
         answer = replace(
-            _unknown(module, trace, accepted), reason=f"{cut_text(cut)}, after {accepted:,} events", cut=cut
+            _unknown_result(module, trace, accepted), reason=f"{cut_text(cut)}, after {accepted:,} events", cut=cut
         )
     trace.check_unchanged()
-    answer = with_reading(answer, trace, renaming)
+    answer = with_reading_warnings(answer, trace, renaming)
     if answer.answer is Conforms.YES:
         stale = (CheckNotDone(f"the algorithm, because {each.sentence}") for each in module.stale_translations)
-        answer = replace(answer, not_done=(*answer.not_done, *trace.unchecked.not_done(), *stale))
+        answer = replace(answer, not_done=(*answer.not_done, *trace.unchecked.checks_not_done(), *stale))
     return replace(answer, seconds=budget.clock.seconds)
 
 
@@ -84,7 +84,7 @@ def _require_initial_state(module: LoadedModule) -> None:
         raise Undefined("the model has no initial state", span, "check `Init` and the constants")
 
 
-def _open(files: Sequence[str], renaming: Renaming, options: ConformanceOptions, name: str) -> TraceFiles:
+def _open_module_trace(files: Sequence[str], renaming: NameMap, options: ConformanceOptions, name: str) -> TraceFiles:
     check_map(renaming)
     if len(files) > 1:
         hint = "join the lines in the order of their steps"
@@ -96,10 +96,10 @@ def _open(files: Sequence[str], renaming: Renaming, options: ConformanceOptions,
     if trace.header.spec not in (None, name):
         message = f"the trace belongs to the spec `{trace.header.spec}`, not to `{name}`"
         raise trace.header.where.error("Q1005", message, f"pass the file of `{trace.header.spec}`")
-    return renaming.trace(trace)
+    return renaming.rename_trace(trace)
 
 
-def _count(events: ModuleEvents, budget: Budget) -> int:
+def _count_events(events: ModuleEvents, budget: Budget) -> int:
     """Count the events. So an invalid line is an error even after a rejected one."""
     total = 0
     for _ in events.read():
@@ -108,16 +108,16 @@ def _count(events: ModuleEvents, budget: Budget) -> int:
     return total
 
 
-def _passes(search: Search, *, follow: bool) -> Iterator[Pass]:
+def _widening_passes(search: SearchSetup, *, follow: bool) -> Iterator[Pass]:
     """A followed log is read only once."""
-    yield from (Pass(search, width) for width in _NARROW if width < search.most_states and not follow)
+    yield from (Pass(search, width) for width in _NARROW_WIDTHS if width < search.most_states and not follow)
     yield Pass(search, search.most_states, needs_all=True)
 
 
 # --- the answer -------------------------------------------------------------------------------------
 
 
-def _unknown(module: LoadedModule, trace: TraceFiles, accepted: int) -> Conformance:
+def _unknown_result(module: LoadedModule, trace: TraceFiles, accepted: int) -> Conformance:
     """Return the answer for a check that has ended early."""
     model, config = module.model, module.model.config
     sizes = tuple(pair for pair in model.sizes() if pair[0] != "constraint")
@@ -136,23 +136,27 @@ def _unknown(module: LoadedModule, trace: TraceFiles, accepted: int) -> Conforma
     )
 
 
-def _answer(module: LoadedModule, trace: TraceFiles, passes: Sequence[Pass], total: int) -> Conformance:
+def _build_result(module: LoadedModule, trace: TraceFiles, passes: Sequence[Pass], total: int) -> Conformance:
     last, model = passes[-1], module.model
     shown = max(reversed(passes), key=lambda each: (each.accepted, each.rejected is not None))
     is_read = last.is_finished or not trace.follow
     events = max(total, shown.accepted + (shown.rejected is not None))
-    answer = replace(_unknown(module, trace, shown.accepted), events=events, finished=is_read)
+    answer = replace(_unknown_result(module, trace, shown.accepted), events=events, finished=is_read)
     if last.is_finished:
-        return _accepted(answer, last, model)
-    doubt = _doubt(last, module)
+        return _accepted_result(answer, last, model)
+    why_incomplete = _why_incomplete(last, module)
     after = f"after {shown.accepted:,}{f' of {events:,}' * is_read} events"
-    answer = replace(answer, reason=f"{doubt}, {after}") if doubt else replace(answer, answer=Conforms.NO)
+    answer = (
+        replace(answer, reason=f"{why_incomplete}, {after}") if why_incomplete else replace(answer, answer=Conforms.NO)
+    )
     if shown.rejected is None:
         return answer
     rejection = Rejection(shown, shown.rejected, model)
     fault, run = rejection.fault, rejection.run
     places = ((fault.file, fault.line),), (*filter(None, [fault.code]),)
-    deviation = Deviation(fault.action or "an event", cause(fault.obstacles[0]), fault, 1, *places, doubt)
+    deviation = Deviation(
+        fault.action or "an event", summarize_obstacle(fault.obstacles[0]), fault, 1, *places, why_incomplete
+    )
     return replace(
         answer,
         steps=run.steps,
@@ -160,24 +164,24 @@ def _answer(module: LoadedModule, trace: TraceFiles, passes: Sequence[Pass], tot
         trace=rejection.trace,
         earlier=run.steps - len(run.last_steps),
         deviations=(deviation,),
-        notes=(*answer.notes, *_assumptions(last.search)),
+        notes=(*answer.notes, *_hidden_step_notes(last.search)),
     )
 
 
-def _accepted(answer: Conformance, last: Pass, model: Model) -> Conformance:
+def _accepted_result(answer: Conformance, last: Pass, model: Model) -> Conformance:
     run = min(last.runs, key=lambda each: each.hidden) if last.runs else None
     hidden = run.hidden if run else 0
     notes = (f"the search added {hidden:,} step{'s' * (hidden > 1)} that the trace does not have",) * bool(hidden)
     answer = replace(
         answer, steps=run.steps if run else 0, actions=(*last.actions.items(),), notes=answer.notes + notes
     )
-    if run and (span := _restriction(model)):
+    if run and (span := _restricting_conjunct(model)):
         reason = f"each event is a step of the next-state relation, but the formula at {span.place} may forbid the run"
         return replace(answer, reason=reason)
     return replace(answer, answer=Conforms.YES)
 
 
-def _doubt(last: Pass, module: LoadedModule) -> str:
+def _why_incomplete(last: Pass, module: LoadedModule) -> str:
     """Return why a pass can have missed a run, or nothing."""
     if last.is_narrowed:
         bound = "set `most_hidden`, " * bool(last.search.hidden and last.search.most_hidden is None)
@@ -193,13 +197,13 @@ def _doubt(last: Pass, module: LoadedModule) -> str:
     return ""
 
 
-def _assumptions(search: Search) -> Iterator[str]:
+def _hidden_step_notes(search: SearchSetup) -> Iterator[str]:
     if search.hidden and (most := search.most_hidden) is not None:
         names = ", ".join(search.hidden)
         yield f"`most_hidden` assumes at most {most} hidden step{'s' * (most != 1)} ({names}) before each event"
 
 
-def _restriction(model: Model) -> Span | None:
+def _restricting_conjunct(model: Model) -> Span | None:
     """Return the place of a conjunct of the specification that is not `Init`, `[][Next]_vars` or fairness."""
     return next((each.expr.span for each in model.behaviour().others if not _is_fairness(each)), None)
 

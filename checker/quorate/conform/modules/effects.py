@@ -12,7 +12,7 @@ from quorate.conform.read.events import Json
 from quorate.tla.clauses import path_text
 from quorate.tla.values import Function, Order, State, Value, entries
 
-_LONGEST = 200  # characters of a value in a difference
+_MAX_VALUE_LENGTH = 200  # characters of a value in a difference
 
 
 class Entries(dict[str, Json]):
@@ -36,20 +36,20 @@ class Difference(NamedTuple):
         path, value, logged = path_text(f"{self.variable}'", self.keys, order), self.value, self.logged
         if self.absent is not None:
             return f"after the step, {path} has no entry for `{self.absent}`"
-        if inner := self._first_inner():
+        if inner := self._first_inner_difference():
             return inner.text(order)
         if isinstance(value, frozenset) and isinstance(logged, list):
             for item in (item for item in logged if not any(describes(item, each) for each in value)):
                 return f"the trace has {_json_text(item)} in {path}, but the step does not"
             for each in (each for each in order.sorted(value) if not any(describes(item, each) for item in logged)):
-                return f"the step has {_short(order.text(each))} in {path}, but the trace does not"
-        new = f"has no {path}" if value is None else f"has {path} = {_short(order.text(value))}"
+                return f"the step has {_clip_text(order.text(each))} in {path}, but the trace does not"
+        new = f"has no {path}" if value is None else f"has {path} = {_clip_text(order.text(value))}"
         if logged is not None:
             return f"the step {new}, but the trace has {_json_text(logged)}"
-        old = "absent" if self.old is None else _short(order.text(self.old))
+        old = "absent" if self.old is None else _clip_text(order.text(self.old))
         return f"the step {new}, but the trace leaves it {old}"
 
-    def _first_inner(self) -> Difference | None:
+    def _first_inner_difference(self) -> Difference | None:
         """Return the first entry that differs among those that the trace and the step both have."""
         value, logged = self.value, self.logged
         if isinstance(value, tuple) and isinstance(logged, list):
@@ -62,7 +62,7 @@ class Difference(NamedTuple):
         return next((Difference(self.variable, (*self.keys, key), table[key], item) for key, item in wrong), None)
 
 
-class Effects(NamedTuple):
+class LoggedEffects(NamedTuple):
     """The members `set` and `is` by variable. In `set`, a variable with empty `Entries` is unchanged."""
 
     changed: Mapping[str, Json]
@@ -112,8 +112,8 @@ def _differences(part: Difference, spellings: Sequence[Json] = (), *, is_complet
 
 
 def _json_text(logged: Json) -> str:
-    return _short(json.dumps(logged, ensure_ascii=False))
+    return _clip_text(json.dumps(logged, ensure_ascii=False))
 
 
-def _short(text: str) -> str:
-    return text if len(text) <= _LONGEST else text[: _LONGEST - 3] + "..."
+def _clip_text(text: str) -> str:
+    return text if len(text) <= _MAX_VALUE_LENGTH else text[: _MAX_VALUE_LENGTH - 3] + "..."

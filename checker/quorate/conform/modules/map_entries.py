@@ -6,13 +6,13 @@ from collections.abc import Iterator
 from contextlib import suppress
 
 from quorate.conform.read.events import Event, Json
-from quorate.conform.resolve.map_file import Renaming
-from quorate.conform.stepping.trace_values import InvalidValue, parts
+from quorate.conform.resolve.map_file import NameMap
+from quorate.conform.stepping.trace_values import InvalidValue, split_place
 
 _Names = tuple[str, ...]
 
 
-def require_translated(event: Event, renaming: Renaming) -> None:
+def require_translated(event: Event, renaming: NameMap) -> None:
     """Raise SpecError (Q1033) if only a table of `values` that does not apply has a value of the original event."""
     for names, own, logged in _leaves(event) if renaming.values else ():
         text = str(logged).lower() if isinstance(logged, bool) else str(logged)
@@ -22,7 +22,7 @@ def require_translated(event: Event, renaming: Renaming) -> None:
             raise event.where.error("Q1033", message, f"add this entry to `values.{own}`")
 
 
-def doubt_about_unlogged(event: Event, renaming: Renaming) -> str:
+def doubt_about_unlogged(event: Event, renaming: NameMap) -> str:
     """Return a sentence if a renamed event still has a name of `unlogged`, and else nothing."""
     unlogged = {name.rpartition(".")[2] for name in renaming.unlogged}
     for names, _, _ in _leaves(event) if unlogged else ():
@@ -35,7 +35,7 @@ def _leaves(event: Event) -> Iterator[tuple[_Names, str, Json]]:
     """Yield each innermost value after the names that lead to it, and the one whose table of `values` applies."""
     for place, logged in (*event.args.items(), *event.set.items(), *event.present.items()):
         with suppress(InvalidValue):
-            names = tuple(each.strip('.[]" ') for each in parts(place))
+            names = tuple(each.strip('.[]" ') for each in split_place(place))
             yield from _leaves_within(names, names[0], logged)
 
 

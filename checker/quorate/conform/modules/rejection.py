@@ -22,8 +22,8 @@ from quorate.tla.values import State
 from quorate.verdict import EventAtFault, Obstacle, ShownValue, Step, Trace
 from quorate.verdict.trace import Variable
 
-_MOST_RUNS, _MOST_WAYS = 200, 1000  # that are compared, to find the closest
-_MOST_SHOWN = 4
+_MAX_RUNS, _MAX_WAYS = 200, 1000  # that are compared, to find the closest
+_MAX_SHOWN = 4
 
 
 class _Stage(IntEnum):
@@ -55,7 +55,7 @@ class Rejection:
 
     def __init__(self, ended: Pass, rejected: ModuleEvent, model: Model) -> None:
         self._steps, self._rejected, self._model = ended.search.steps, rejected, model
-        runs = [*islice(ended.starts(), _MOST_RUNS)]
+        runs = [*islice(ended.runs_before_event(), _MAX_RUNS)]
         attempts = [attempt for run in runs for attempt in self._attempts(run)]
         attempts.sort(key=lambda each: (each.stage, len(each.differences), -len(each.way.after)))
         self.run = attempts[0].run if attempts else runs[0]
@@ -64,9 +64,9 @@ class Rejection:
 
     def _attempts(self, run: Run) -> Iterator[_Attempt]:
         stops = list[Stop]()
-        for way in islice(self._steps.ways(run.state, self._rejected.wanted, stops.append), _MOST_WAYS):
+        for way in islice(self._steps.ways(run.state, self._rejected.wanted, stops.append), _MAX_WAYS):
             yield _Attempt(run, way, None, [*self._rejected.effects.differences(run.state, way.after)])
-        yield from (_Attempt(run, each.way, each) for each in stops[:_MOST_WAYS])
+        yield from (_Attempt(run, each.way, each) for each in stops[:_MAX_WAYS])
 
     @property
     def fault(self) -> EventAtFault:
@@ -74,8 +74,8 @@ class Rejection:
         for each in self._closest:
             groups[each.stop.term if each.stop else self._steps.name(each.way)].append(each)
         event = self._rejected.event
-        obstacles = [self._obstacle(each) for each in islice(groups.values(), _MOST_SHOWN)]
-        obstacles = obstacles or [self._without_call("the next-state relation does not lead to it in this state")]
+        obstacles = [self._obstacle(each) for each in islice(groups.values(), _MAX_SHOWN)]
+        obstacles = obstacles or [self._message_obstacle("the next-state relation does not lead to it in this state")]
         where = event.where
         return EventAtFault(where.file, where.line, where.text, None, event.action, (*obstacles,), event.code)
 
@@ -93,11 +93,11 @@ class Rejection:
     def _obstacle(self, similar: Sequence[_Attempt]) -> Obstacle:
         (run, way, stop, differences), order = similar[0], self._model.order
         if stop is not None and stop.others:
-            return self._other_arguments(stop, similar)
+            return self._argument_mismatch(stop, similar)
         name, arguments, at = self._steps.name(way), self._arguments(run.state, way), place(self._steps.span(way))
         found = Obstacle(name, "effect", arguments, others=len(similar) - 1, place=at)
         if stop is None:
-            texts = tuple(each.text(order) for each in differences[:_MOST_SHOWN])
+            texts = tuple(each.text(order) for each in differences[:_MAX_SHOWN])
             return replace(found, differences=texts, fields=(*dict.fromkeys(each.variable for each in differences),))
         if stop.error is not None:
             at = place(stop.error.span or stop.term.span)
@@ -105,18 +105,18 @@ class Rejection:
         clause = shown_reason(self._steps.reason(run.state, stop), self._model, is_of_step=False)
         return replace(found, kind="guard", clause=clause)
 
-    def _other_arguments(self, stop: Stop, similar: Sequence[_Attempt]) -> Obstacle:
+    def _argument_mismatch(self, stop: Stop, similar: Sequence[_Attempt]) -> Obstacle:
         def text(choice: Stop) -> str:
             return ", ".join(f"{name} = {self._model.order.text(value)}" for name, value in choice.others)
 
         args = self._rejected.event.args
         logged = ", ".join(f"{name} = {json.dumps(args[name], ensure_ascii=False)}" for name, _ in stop.others)
         choices = [*dict.fromkeys(text(each.stop) for each in similar if each.stop and each.stop.others)]
-        listed = "; ".join(choices[:_MOST_SHOWN]) + "; ..." * (len(choices) > _MOST_SHOWN)
-        found = self._without_call(f"the trace has {logged}", f"the module has here only {listed}")
+        listed = "; ".join(choices[:_MAX_SHOWN]) + "; ..." * (len(choices) > _MAX_SHOWN)
+        found = self._message_obstacle(f"the trace has {logged}", f"the module has here only {listed}")
         return replace(found, place=place(stop.term.span))
 
-    def _without_call(self, *reasons: str) -> Obstacle:
+    def _message_obstacle(self, *reasons: str) -> Obstacle:
         return Obstacle(self._rejected.event.action or "Next", "message", differences=reasons)
 
     def _arguments(self, state: State, way: Way) -> tuple[tuple[str, ShownValue], ...]:

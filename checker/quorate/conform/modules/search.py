@@ -10,7 +10,7 @@ from typing import NamedTuple
 
 from quorate.conform.modules.events import ModuleEvent
 from quorate.conform.modules.values import is_equal
-from quorate.conform.read.events import PAUSE
+from quorate.conform.read.events import PAUSE_SECONDS
 from quorate.support.budget import Budget
 from quorate.tla.reference.named_steps import NamedSteps, Stop, Wanted, Way
 from quorate.tla.values import State, Value
@@ -26,12 +26,12 @@ class Run(NamedTuple):
     steps: int = 0
     hidden: int = 0
 
-    def extended(self, way: Way, *, is_hidden: bool = False) -> Run:
+    def with_step(self, way: Way, *, is_hidden: bool = False) -> Run:
         last_steps = (*self.last_steps[1 - _SHOWN_STEPS :], (self.state, way))
         return Run(way.after, last_steps, self.steps + 1, self.hidden + is_hidden)
 
 
-class Search(NamedTuple):
+class SearchSetup(NamedTuple):
     """What all passes share. Any number of `hidden` steps, or else `most_hidden`, can come before each event."""
 
     steps: NamedSteps
@@ -51,7 +51,7 @@ class Pass:
     `needs_all` runs.
     """
 
-    def __init__(self, search: Search, width: int, *, needs_all: bool = False) -> None:
+    def __init__(self, search: SearchSetup, width: int, *, needs_all: bool = False) -> None:
         self.search, self.width, self._needs_all = search, width, needs_all
         self.runs: list[Run] = []
         self.accepted, self.actions = 0, Counter[str]()
@@ -66,63 +66,68 @@ class Pass:
             self.search.budget.check_time()
             progress(self.accepted)
             if event is None:
-                time.sleep(PAUSE)
+                time.sleep(PAUSE_SECONDS)
                 continue
             if self.is_narrowed and self._needs_all:
                 return
             self.doubt = self.doubt or event.doubt
-            following = (after for run in self.starts() for after in self._after(run, event))
-            if not (runs := [*self._at_most(self.width, _distinct(following, self._known()))]):
+            following = (after for run in self.runs_before_event() for after in self._continuations(run, event))
+            if not (runs := [*self._limit_runs(self.width, _runs_with_new_states(following, self._new_state_set()))]):
                 self.rejected = event
                 return
             self.runs, self.accepted = runs, self.accepted + 1
             self.actions.update(filter(None, [event.wanted.action]))
         self.is_finished = True
 
-    def starts(self) -> Iterator[Run]:
+    def runs_before_event(self) -> Iterator[Run]:
         """Yield the runs from which the next event can be a step. Those with fewer hidden steps come first."""
-        search, known, level = self.search, self._known(), list[Run]()
-        runs = self.runs or self._at_most(search.most_states, map(Run, search.initial_states()))
-        for run in _distinct(runs, known):
+        search, known, level = self.search, self._new_state_set(), list[Run]()
+        runs = self.runs or self._limit_runs(search.most_states, map(Run, search.initial_states()))
+        for run in _runs_with_new_states(runs, known):
             level.append(run)
             yield run
-        yield from self._at_most(self.width, self._after_hidden(level, known))
+        yield from self._limit_runs(self.width, self._hidden_continuations(level, known))
 
-    def _after_hidden(self, level: list[Run], known: _Known) -> Iterator[Run]:
+    def _hidden_continuations(self, level: list[Run], known: _StateSet) -> Iterator[Run]:
         depth = 0
         while level and self.search.hidden and depth != self.search.most_hidden:
-            ways = ((run, way) for run in level for name in self.search.hidden for way in self._ways(run, Wanted(name)))
+            ways = (
+                (run, way)
+                for run in level
+                for name in self.search.hidden
+                for way in self._matching_steps(run, Wanted(name))
+            )
             level, depth = [], depth + 1
-            for each in _distinct((run.extended(way, is_hidden=True) for run, way in ways), known):
+            for each in _runs_with_new_states((run.with_step(way, is_hidden=True) for run, way in ways), known):
                 level.append(each)
                 yield each
 
-    def _after(self, run: Run, event: ModuleEvent) -> Iterator[Run]:
+    def _continuations(self, run: Run, event: ModuleEvent) -> Iterator[Run]:
         """Yield the continuations of a run that fit an event. One without an action needs no step."""
         if event.wanted.action is None and not any(event.effects.differences(run.state, run.state)):
             yield run
-        for way in self._ways(run, event.wanted):
+        for way in self._matching_steps(run, event.wanted):
             if not any(event.effects.differences(run.state, way.after)):
-                yield run.extended(way)
+                yield run.with_step(way)
 
-    def _ways(self, run: Run, wanted: Wanted) -> Iterator[Way]:
+    def _matching_steps(self, run: Run, wanted: Wanted) -> Iterator[Way]:
         self.search.budget.check_time()
-        return self.search.steps.ways(run.state, wanted, self._note)
+        return self.search.steps.ways(run.state, wanted, self._record_error)
 
-    def _note(self, stop: Stop) -> None:
+    def _record_error(self, stop: Stop) -> None:
         if not stop.is_certain:
             self.error = self.error or stop
 
-    def _at_most(self, count: int, runs: Iterator[Run]) -> Iterator[Run]:
+    def _limit_runs(self, count: int, runs: Iterator[Run]) -> Iterator[Run]:
         yield from islice(runs, count)
         if next(runs, None) is not None:
             self.is_narrowed = True
 
-    def _known(self) -> _Known:
-        return _Known(self.search.variables)
+    def _new_state_set(self) -> _StateSet:
+        return _StateSet(self.search.variables)
 
 
-class _Known:
+class _StateSet:
     """A set of states, which tells 1 from TRUE."""
 
     def __init__(self, variables: Sequence[str]) -> None:
@@ -137,5 +142,5 @@ class _Known:
         return is_new
 
 
-def _distinct(runs: Iterable[Run], known: _Known) -> Iterator[Run]:
+def _runs_with_new_states(runs: Iterable[Run], known: _StateSet) -> Iterator[Run]:
     return (each for each in runs if known.add(each.state))

@@ -41,7 +41,7 @@ def _describes_entries(logged: Mapping[str, Json], table: Mapping[Value, Value])
         return False
     if logged.keys() == table.keys():
         return all(describes(item, table[name]) for name, item in logged.items())
-    similar, missing = _by_atoms(table), {*table}
+    similar, missing = _index_by_atoms(table), {*table}
     for text, item in logged.items():
         keys = keys_for(text, similar[_atoms_of_json(key_as_json(text))]) or keys_for(text, table)
         if not (found := [key for key in keys if describes(item, table[key])]):
@@ -54,7 +54,7 @@ def _describes_elements(logged: Sequence[Json], elements: Collection[Value]) -> 
     """Whether each item describes an element, and each element has an item."""
     if len(logged) < len(elements):
         return False
-    similar, missing = _by_atoms(elements), {*elements}
+    similar, missing = _index_by_atoms(elements), {*elements}
     for item in logged:
         found = [each for each in similar[_atoms_of_json(item)] if describes(item, each)]
         if not (found := found or [each for each in elements if describes(item, each)]):
@@ -63,7 +63,7 @@ def _describes_elements(logged: Sequence[Json], elements: Collection[Value]) -> 
     return all(any(describes(item, each) for item in logged) for each in missing)
 
 
-def _by_atoms(values: Iterable[Value]) -> dict[frozenset[object], list[Value]]:
+def _index_by_atoms(values: Iterable[Value]) -> dict[frozenset[object], list[Value]]:
     """Return an index that finds the likely ones among many values for some JSON."""
     similar = defaultdict(list)
     for each in values:
@@ -104,7 +104,7 @@ def is_equal(first: Value, second: Value) -> bool:
     return is_same(first, second)
 
 
-def foreign_part(logged: Json) -> str | None:
+def find_non_tla_part(logged: Json) -> str | None:
     """Return a part that no value of TLA+ has, as JSON."""
     pending = [logged]
     for each in pending:

@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import field, replace
 
-from quorate.conform.match.messages import Hypothesis, MessageMatcher, Posted
-from quorate.conform.match.trace_instance import Content, Earlier, Survey
+from quorate.conform.match.messages import Hypothesis, MessageMatcher, SentRecord
+from quorate.conform.match.trace_instance import EarlierPieces, MessageDigest, Survey
 from quorate.conform.match.transit import GONE, AwaitedMessages, Copy
-from quorate.conform.pieces.portable_values import Exporter, Importer
+from quorate.conform.pieces.portable_values import ValueExporter, ValueImporter
 from quorate.conform.read.events import EventSource
 from quorate.interpret.domains import Value
 from quorate.interpret.operations.bags_and_queues import without
@@ -18,7 +18,7 @@ from quorate.support.frozen import frozen
 
 
 @frozen
-class Mail:
+class PieceMessages:
     """The messages that the events from `first` up to `end` sent, as values of the instance of their piece.
 
     `contents` is as in `Survey.sent`. `open` has the ids whose content the search had to choose. It is
@@ -27,9 +27,9 @@ class Mail:
 
     first: int
     end: int
-    exporter: Exporter
+    exporter: ValueExporter
     copies: Mapping[str, tuple[Copy, ...]]
-    contents: Mapping[str, Content]
+    contents: Mapping[str, MessageDigest]
     open: Collection[str]
     received: Collection[tuple[str, EventSource]]
 
@@ -44,31 +44,31 @@ class Checkpoint:
     * `doubt`: why the events so far may also allow another state; empty if they do not.
     """
 
-    earlier: Earlier
+    earlier: EarlierPieces
     state: tuple[Value, ...]
     in_transit: Mapping[str, tuple[Copy, ...]]
-    mail: tuple[Mail, ...]
+    mail: tuple[PieceMessages, ...]
     dropped: frozenset[str]
     last_event: Mapping[EventSource, range]
     doubt: str = ""
 
 
 @frozen
-class Arrival:
+class PieceStart:
     """The part of a checkpoint that one piece needs. `unread` has the messages that a lost step may have handled."""
 
     state: tuple[Value, ...]
     named: Mapping[str, tuple[Copy, ...]]
     unread: list[tuple[str, Value]] = field(default_factory=list)
 
-    def converted(self, spec: ir.Spec, importer: Importer) -> Arrival:
-        return Arrival(
-            _state(spec, importer, self.state),
-            {name: _copies(importer, copies) for name, copies in self.named.items()},
-            [(kind, importer.message(kind, message)) for kind, message in self.unread],
+    def import_values(self, spec: ir.Spec, importer: ValueImporter) -> PieceStart:
+        return PieceStart(
+            _convert_state(spec, importer, self.state),
+            {name: _convert_copies(importer, copies) for name, copies in self.named.items()},
+            [(kind, importer.convert_message(kind, message)) for kind, message in self.unread],
         )
 
-    def run(self, messages: MessageMatcher) -> Hypothesis:
+    def first_run(self, messages: MessageMatcher) -> Hypothesis:
         """The run at the start of the piece, from converted values."""
         work = list(self.state)
         for i, variable in enumerate(messages.driver.spec.variables):
@@ -78,23 +78,23 @@ class Arrival:
         state = tuple(work)
         if not messages.consumes:
             for kind, message, _ in (copy for copies in self.named.values() for copy in copies if copy[0]):
-                state = messages.transit.with_message(state, kind, message)
-        known = AwaitedMessages((name, (messages.receipts(name), copies)) for name, copies in self.named.items())
-        return Hypothesis(state, known, posted=Posted(None, AwaitedMessages(), tuple(self.unread)))
+                state = messages.transit.add_message(state, kind, message)
+        known = AwaitedMessages((name, (messages.count_receipts(name), copies)) for name, copies in self.named.items())
+        return Hypothesis(state, known, posted=SentRecord(None, AwaitedMessages(), tuple(self.unread)))
 
 
-def arrival(spec: ir.Spec, start: Checkpoint, survey: Survey, near: int) -> Arrival:
+def piece_start(spec: ir.Spec, start: Checkpoint, survey: Survey, near: int) -> PieceStart:
     """The values for a piece. Lost steps get the messages within `near` events of the node's last one."""
     consumes = spec.network is not None and spec.network.kind != "set"
     named = dict(start.in_transit)
     for mail in start.mail:
         for name in sorted((mail.copies.keys() & survey.receipts.keys()) - start.in_transit.keys()):
-            copies = _copies(mail.exporter, mail.copies[name])
+            copies = _convert_copies(mail.exporter, mail.copies[name])
             named[name] = tuple((kind, message, GONE) for kind, message, _ in copies) if consumes else copies
-    return Arrival(start.state, named, [] if consumes else list(_unread(spec, start, survey, near)))
+    return PieceStart(start.state, named, [] if consumes else list(_unread_messages(spec, start, survey, near)))
 
 
-def _unread(spec: ir.Spec, start: Checkpoint, survey: Survey, near: int) -> Iterator[tuple[str, Value]]:
+def _unread_messages(spec: ir.Spec, start: Checkpoint, survey: Survey, near: int) -> Iterator[tuple[str, Value]]:
     to_all = {m.name for m in spec.messages if m.receiver is None}
     for lane, (_, node) in survey.killed.items():
         around = [mail for mail in start.mail if _is_near(mail, start.last_event.get(lane, range(0)), near)]
@@ -102,48 +102,50 @@ def _unread(spec: ir.Spec, start: Checkpoint, survey: Survey, near: int) -> Iter
         received = {name for mail in around for name, by in mail.received if by == lane}
         for mail in around:
             copies = (copy for name, each in mail.copies.items() if name not in received for copy in each if copy[0])
-            yield from ((k, mail.exporter.message(k, m)) for k, m, _ in copies if k in to_all or m[-1] == node)
+            yield from ((k, mail.exporter.convert_message(k, m)) for k, m, _ in copies if k in to_all or m[-1] == node)
 
 
-def _is_near(mail: Mail, events: range, near: int) -> bool:
+def _is_near(mail: PieceMessages, events: range, near: int) -> bool:
     return mail.first < events.stop + near and events.start - near < mail.end
 
 
-def checkpoint(
-    start: Checkpoint | None, run: Hypothesis, messages: MessageMatcher, exporter: Exporter, window: int, near: int
+def make_checkpoint(
+    start: Checkpoint | None, run: Hypothesis, messages: MessageMatcher, exporter: ValueExporter, window: int, near: int
 ) -> Checkpoint:
     """The checkpoint after a run. It keeps the messages of `window` events, and those `near` a node's last event."""
     survey, spec = messages.survey, messages.driver.spec
     events = range(survey.earlier.events, survey.earlier.events + survey.events)
     last_event = {**(start.last_event if start else {}), **dict.fromkeys(survey.nodes, events)}
-    copies = {name: each for posted in run.mail() for name, (_, each) in posted.named.items()}
-    new = Mail(events.start, events.stop, exporter, copies, survey.sent, messages.open_ids, survey.received)
+    copies = {name: each for posted in run.sent_records() for name, (_, each) in posted.named.items()}
+    new = PieceMessages(events.start, events.stop, exporter, copies, survey.sent, messages.open_ids, survey.received)
     mail = tuple(
         each
         for each in (*(start.mail if start else ()), new)
         if each.end > events.stop - window or any(_is_near(each, last, near) for last in last_event.values())
     )
-    earlier = survey.following(tuple(each.contents for each in mail), len(mail) <= len(start.mail if start else ()))
-    run, lost = _without_expired(run, messages, earlier)
+    earlier = survey.as_earlier_pieces(
+        tuple(each.contents for each in mail), len(mail) <= len(start.mail if start else ())
+    )
+    run, lost = _drop_expired(run, messages, earlier)
     in_transit = {
-        name: _copies(exporter, each)
+        name: _convert_copies(exporter, each)
         for name, (_, each) in run.known.items()
         if messages.consumes and any(place != GONE for _, _, place in each)
     }
     state = tuple(
-        frozenset[Value]() if i in messages.forgetful.values() else value for i, value in enumerate(run.state)
+        frozenset[Value]() if i in messages.forgettable.values() else value for i, value in enumerate(run.state)
     )
-    dropped = frozenset({*messages.forgetful, *lost, *(start.dropped if start else ())})
-    return Checkpoint(earlier, _state(spec, exporter, state), in_transit, mail, dropped, last_event)
+    dropped = frozenset({*messages.forgettable, *lost, *(start.dropped if start else ())})
+    return Checkpoint(earlier, _convert_state(spec, exporter, state), in_transit, mail, dropped, last_event)
 
 
-def _without_expired(run: Hypothesis, messages: MessageMatcher, earlier: Earlier) -> tuple[Hypothesis, set[str]]:
+def _drop_expired(run: Hypothesis, messages: MessageMatcher, earlier: EarlierPieces) -> tuple[Hypothesis, set[str]]:
     """The run after a lossy bag has lost the messages that have left the window, and their kinds."""
     network = messages.driver.spec.network
     if network is None or network.kind != "bag" or not network.lossy or network.synchronous:
         return run, set()
     work, known, kinds = list(run.state), AwaitedMessages(run.known), set()
-    for name in run.known.keys() - earlier.sent(run.known).keys():
+    for name in run.known.keys() - earlier.sent_among(run.known).keys():
         for kind, message, place in known.pop(name)[1]:
             if place != GONE and (i := messages.transit.places[kind]) >= 0:
                 work[i] = without(work[i], message)
@@ -151,11 +153,13 @@ def _without_expired(run: Hypothesis, messages: MessageMatcher, earlier: Earlier
     return replace(run, state=tuple(work), known=known), kinds
 
 
-def _state(spec: ir.Spec, conversion: Exporter | Importer, state: tuple[Value, ...]) -> tuple[Value, ...]:
-    return (*(conversion.value(v.type, state[i]) for i, v in enumerate(spec.variables)), state[-1])
+def _convert_state(
+    spec: ir.Spec, conversion: ValueExporter | ValueImporter, state: tuple[Value, ...]
+) -> tuple[Value, ...]:
+    return (*(conversion.convert(v.type, state[i]) for i, v in enumerate(spec.variables)), state[-1])
 
 
-def _copies(conversion: Exporter | Importer, copies: Iterable[Copy]) -> tuple[Copy, ...]:
+def _convert_copies(conversion: ValueExporter | ValueImporter, copies: Iterable[Copy]) -> tuple[Copy, ...]:
     return tuple(
-        (kind, conversion.message(kind, message) if kind else message, place) for kind, message, place in copies
+        (kind, conversion.convert_message(kind, message) if kind else message, place) for kind, message, place in copies
     )

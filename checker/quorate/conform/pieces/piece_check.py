@@ -10,35 +10,44 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence, Set
 from contextlib import suppress
 from dataclasses import field, replace
 
-from quorate.conform.match.deviations import grouped
+from quorate.conform.match.deviations import group_deviations
 from quorate.conform.match.event_matching import EventMatcher
-from quorate.conform.match.event_order import Tape, in_order, piece_in_order, read
+from quorate.conform.match.event_order import EventTape, events_in_causal_order, piece_in_causal_order, read_events
 from quorate.conform.match.last_steps import last_steps
 from quorate.conform.match.messages import Hypothesis, MessageMatcher, distinct
-from quorate.conform.match.partial_order_reduction import Commuting
-from quorate.conform.match.rejection import cause, rejected_event
-from quorate.conform.match.search import BehaviourSearch, Rejection, Unseen
-from quorate.conform.match.successors import GivenUp, Successors
+from quorate.conform.match.partial_order_reduction import Commutativity
+from quorate.conform.match.rejection import rejected_event, summarize_obstacle
+from quorate.conform.match.search import BehaviourSearch, HiddenSteps, Rejection
+from quorate.conform.match.successors import SearchAbandoned, Successors
 from quorate.conform.match.trace_instance import (
     NO_BOUND,
-    Earlier,
+    EarlierPieces,
     Survey,
     Surveyor,
-    chosen_at_first,
-    instance,
-    received_by,
+    initial_choice_types,
+    instance_for_trace,
+    received_kinds,
 )
-from quorate.conform.pieces.checkpoint import Arrival, Checkpoint, arrival, checkpoint
-from quorate.conform.pieces.doubts import CUT_OFF, HIDDEN, UNCHECKED, UNDECIDED, Doubts, of_bound, of_division, of_size
-from quorate.conform.pieces.portable_values import Exporter, Importer
+from quorate.conform.pieces.checkpoint import Checkpoint, PieceStart, make_checkpoint, piece_start
+from quorate.conform.pieces.doubts import (
+    CUT_OFF,
+    HIDDEN,
+    UNCHECKED,
+    UNDECIDED,
+    RejectionCaveats,
+    bound_caveat,
+    division_caveat,
+    size_caveat,
+)
+from quorate.conform.pieces.portable_values import ValueExporter, ValueImporter
 from quorate.conform.read.events import Event, TraceFiles
 from quorate.conform.resolve.events import EventResolver
-from quorate.conform.resolve.map_file import Renaming
-from quorate.conform.resolve.node_names import ambiguity, declared_nodes, spellings
-from quorate.conform.stepping.foldable import Foldable
-from quorate.conform.stepping.folding import Axis, Undecided, same
+from quorate.conform.resolve.map_file import NameMap
+from quorate.conform.resolve.node_names import declared_node_sorts, node_ambiguity, spelling_warnings
+from quorate.conform.stepping.foldable import FoldingAnalysis
+from quorate.conform.stepping.folding import FoldedOrder, UndecidedStep, surely_equal
 from quorate.conform.stepping.single_step import Driver
-from quorate.conform.stepping.sizeless_cells import SizelessCells, in_bounds
+from quorate.conform.stepping.sizeless_cells import SizelessCells, sorts_in_bounds
 from quorate.conform.stepping.trace_values import ElementNames, ValueReader, sorts_in
 from quorate.conform.stepping.undecided_guards import UndecidedGuards
 from quorate.interpret.instance import MOST_ELEMENTS
@@ -51,13 +60,13 @@ from quorate.support.budget import STOPS, Budget, cause_of
 from quorate.support.frozen import frozen
 from quorate.verdict import CheckNotDone, Cut, Deviation, EventAtFault, Trace, cut_text
 
-_MOST_SLACK = 1 << 12
+_MAX_SLACK = 1 << 12
 """The maximal number of elements added to an order because a step needed an element past its end."""
 
-MOST_UNNAMED = 8
+MAX_UNNAMED = 8
 """A sort or order gets at most this many extra elements for choices that the trace does not name."""
 
-_MOST_KEPT_MARGIN = 512  # a piece passes at most this margin of a folded order to the next one
+_MAX_KEPT_MARGIN = 512  # a piece passes at most this margin of a folded order to the next one
 
 
 @frozen
@@ -66,17 +75,17 @@ class PieceJob:
 
     spec: ir.Spec
     trace: TraceFiles
-    renaming: Renaming
+    renaming: NameMap
     guards: UndecidedGuards
-    foldable: Foldable
+    foldable: FoldingAnalysis
     overrides: Mapping[str, str]
-    most_states: int
+    max_states: int
     budget: Budget
     window: int
     all_deviations: bool
     progress: Callable[[int, int], None] | None
     side_by_side: bool = True
-    least_margin: int = MOST_UNNAMED  # of a folded order; a trace that needs a smaller one is divided
+    min_margin: int = MAX_UNNAMED  # of a folded order; a trace that needs a smaller one is divided
 
     @property
     def piece_size(self) -> int:
@@ -84,7 +93,7 @@ class PieceJob:
 
 
 @frozen
-class Shown:
+class ShownRejection:
     """The rejected event that a report shows in full, with the number of events and steps before it."""
 
     event: EventAtFault
@@ -99,7 +108,7 @@ class Findings:
 
     Of the `events` that were read, `checked` were accepted or rejected. `stopped` is the reason why the check cannot
     continue, and `cut` the limit behind it.
-    `remarks` has the scope of rejections. The other counts are as in `Hypothesis` and `Conformance`.
+    `notes` has the scope of rejections. The other counts are as in `Hypothesis` and `Conformance`.
     """
 
     events: int = 0
@@ -110,13 +119,13 @@ class Findings:
     assumed: int = 0
     started: bool = False
     deviations: tuple[Deviation, ...] = ()
-    shown: Shown | None = None
+    shown: ShownRejection | None = None
     stopped: str = ""
     cut: Cut = ""
-    remarks: frozenset[str] = frozenset()
+    notes: frozenset[str] = frozenset()
     sizes: tuple[tuple[str, str], ...] = ()
     margins: Mapping[str, int] = field(default_factory=dict)
-    overrun: Set[str] = frozenset()  # as in `WatchingEvaluator`
+    overrun: Set[str] = frozenset()  # as in `MonitoringEvaluator`
     end: Checkpoint | None = None
     ambiguity: str = ""  # these two are as in `node_names`
     spellings: Mapping[str, str] = field(default_factory=dict)
@@ -126,38 +135,38 @@ class Findings:
     def deviates(self) -> bool:
         return any(not each.doubt for each in self.deviations)
 
-    def stopped_by(self, reason: BaseException) -> Findings:
+    def with_stop_reason(self, reason: BaseException) -> Findings:
         if isinstance(reason, STOPS):
             return replace(self, stopped=cut_text(cause_of(reason)), cut=cause_of(reason))
         return replace(self, stopped=str(reason), cut="")
 
 
-class TooLarge(Exception):
+class TooManyElements(Exception):
     """The events need more elements of a sort or order than an instance can have. The message is its name."""
 
 
 def check_piece(job: PieceJob, before: Findings, events: Sequence[Event] | None = None, last: bool = True) -> Findings:
     """The findings after these events; None means the whole trace. Raises SpecError and TooLarge."""
-    earlier = None if events is None else before.end.earlier if before.end else Earlier()
+    earlier = None if events is None else before.end.earlier if before.end else EarlierPieces()
     surveyor = Surveyor(job.spec, job.trace, job.renaming, job.foldable, earlier)
-    survey = surveyor.survey(read(job.trace, job.renaming) if events is None else events)
+    survey = surveyor.survey(read_events(job.trace, job.renaming) if events is None else events)
     if late := survey.earlier.before_start & survey.sent.keys():
         return replace(
             before, stopped=f"the message {min(late)} is sent long after an event that depends on it", end=None
         )
-    arriving = None if before.end is None else arrival(job.spec, before.end, survey, job.piece_size)
-    folded = _folded(job, survey)
-    growing = job.foldable.growing - declared_nodes(job.spec, job.renaming) - job.overrides.keys()
+    arriving = None if before.end is None else piece_start(job.spec, before.end, survey, job.piece_size)
+    folded = _orders_to_fold(job, survey)
+    growing = job.foldable.growing - declared_node_sorts(job.spec, job.renaming) - job.overrides.keys()
     # With two more elements of each sort, the search notices if a piece leaves such a choice open.
     slack = dict.fromkeys(sorted(growing), 2 * survey.is_piece)
-    slack |= {order: before.margins.get(order, MOST_UNNAMED) for order in folded}
+    slack |= {order: before.margins.get(order, MAX_UNNAMED) for order in folded}
     smaller: dict[str, int] | None = None
     refused: Set[str] = frozenset()
     while True:
-        first = _fold(job, survey.names, {order: slack[order] for order in folded}, arriving)
+        first = _fold_orders(job, survey.names, {order: slack[order] for order in folded}, arriving)
         try:
-            task = _Task(job, before, survey, events, slack, refused)
-            found = task.findings(first, last)
+            task = _PieceSearch(job, before, survey, events, slack, refused)
+            found = task.run(first, last)
         except SpecError:  # an assumption excludes the larger instance, or it is too large
             if smaller is None:
                 raise
@@ -165,12 +174,14 @@ def check_piece(job: PieceJob, before: Findings, events: Sequence[Event] | None 
             continue
         if found is not None:
             coverage = task.steps.coverage
-            not_done = dict.fromkeys((*found.not_done, *coverage.not_done(task.search.commuting, task.hidden, last)))
+            not_done = dict.fromkeys(
+                (*found.not_done, *coverage.checks_not_done(task.search.commuting, task.hidden, last))
+            )
             return replace(found, not_done=tuple(not_done), ambiguity=found.ambiguity or coverage.ambiguity)
-        smaller, slack = slack, slack | task.grown()  # the missing step may exist in a larger instance
+        smaller, slack = slack, slack | task.larger_slack()  # the missing step may exist in a larger instance
 
 
-def _folded(job: PieceJob, survey: Survey) -> Set[str]:
+def _orders_to_fold(job: PieceJob, survey: Survey) -> Set[str]:
     """The orders to fold. In a short trace, these are only the ones with large numbers."""
     if survey.is_piece:
         return job.foldable.orders
@@ -178,15 +189,17 @@ def _folded(job: PieceJob, survey: Survey) -> Set[str]:
     return {order for order, last in survey.names.greatest.items() if last >= large and order in job.foldable.orders}
 
 
-def _fold(job: PieceJob, names: ElementNames, margins: Mapping[str, int], arriving: Arrival | None) -> Arrival | None:
+def _fold_orders(
+    job: PieceJob, names: ElementNames, margins: Mapping[str, int], arriving: PieceStart | None
+) -> PieceStart | None:
     """Set the axes in `names`, and convert the values from earlier pieces for them. Raises TooLarge.
 
     An entry that is no longer folded can contain further numbers, so this is repeated until none is missing.
     """
 
-    def convert() -> tuple[Arrival | None, Importer]:
-        importer = Importer(job.spec, job.foldable.growing, names)
-        return arriving and arriving.converted(job.spec, importer), importer
+    def convert() -> tuple[PieceStart | None, ValueImporter]:
+        importer = ValueImporter(job.spec, job.foldable.growing, names)
+        return arriving and arriving.import_values(job.spec, importer), importer
 
     names.axes = {}
     first, found = convert()
@@ -195,24 +208,24 @@ def _fold(job: PieceJob, names: ElementNames, margins: Mapping[str, int], arrivi
     single: dict[str, set[int]] = {}
     while margins and (found.missing or not names.axes):
         single = {order: {*single.get(order, ()), *found.missing.get(order, ())} for order in margins}
-        axes = (_axis(order, numbers[order], margins[order], single[order], job.least_margin) for order in margins)
+        axes = (_fit_axis(order, numbers[order], margins[order], single[order], job.min_margin) for order in margins)
         names.axes = {axis.order: replace(axis, greatest=greatest[axis.order]) for axis in axes}
         first, found = convert()
     for sort, elements in names.elements.items():
-        if len(elements) + MOST_UNNAMED > MOST_ELEMENTS and sort not in names.closed:
-            raise TooLarge(sort)
+        if len(elements) + MAX_UNNAMED > MOST_ELEMENTS and sort not in names.closed:
+            raise TooManyElements(sort)
     return first
 
 
-def _axis(order: str, numbers: Set[int], margin: int, single: Set[int], least: int) -> Axis:
-    while (axis := Axis.around(order, numbers, margin, single)) is None:
+def _fit_axis(order: str, numbers: Set[int], margin: int, single: Set[int], least: int) -> FoldedOrder:
+    while (axis := FoldedOrder.from_numbers(order, numbers, margin, single)) is None:
         if margin <= least:
-            raise TooLarge(order)
+            raise TooManyElements(order)
         margin //= 2
     return axis
 
 
-class _Task:
+class _PieceSearch:
     """The search for the events in one instance. `refused`: it could not be repeated with more of these elements."""
 
     def __init__(
@@ -226,26 +239,28 @@ class _Task:
     ) -> None:
         self.refused = refused
         self.job, self.before, self.survey, self.slack, spec = job, before, survey, slack, job.spec
-        made, axes = instance(spec, job.trace.header, survey, slack, job.overrides), survey.names.axes
+        made, axes = instance_for_trace(spec, job.trace.header, survey, slack, job.overrides), survey.names.axes
         named = {name: max(1, made.worlds[0].domains.sizes[name] - more) for name, more in slack.items()}
         self.driver = Driver(made, axes if axes or survey.started else None, branches=False, named=named)
-        self.driver.watch.overrun.update(before.overrun)
-        self.hidden = tuple(self._hidden(name) for name in job.renaming.hidden)
+        self.driver.monitor.overrun.update(before.overrun)
+        self.hidden = tuple(self._hidden_action_index(name) for name in job.renaming.hidden)
         reader = ValueReader(spec, survey.names, made.worlds[0].domains)
         resolver = EventResolver(spec, job.trace, reader, survey.earlier.down, survey.earlier.running)
         self.states = list(self.driver.initial())
         self.matcher = EventMatcher(self.driver, resolver, first_state(self.driver))
-        commuting = Commuting(spec, survey, bool(self.hidden))
-        unseen = received_by(spec.actions if survey.gaps else [spec.actions[i] for i in self.hidden])
-        self.messages = MessageMatcher(self.matcher, survey, self._all_sent(), unseen)
+        commuting = Commutativity(spec, survey, bool(self.hidden))
+        unseen = received_kinds(spec.actions if survey.gaps else [spec.actions[i] for i in self.hidden])
+        self.messages = MessageMatcher(self.matcher, survey, self._fully_logged_kinds(), unseen)
         most = job.renaming.most_hidden
-        hidden = Unseen(self.hidden, 1 if most is None else most, most is not None)
-        self.steps = Successors(self.messages, job.guards, slack, job.most_states, job.budget)
-        self.search = BehaviourSearch(self.steps, self._tape(events), commuting, hidden, self._progress)
-        self.unfoldable = {order for order in axes if 4 * slack[order] <= _MOST_SLACK}
-        doubt = of_division(survey, before.end, commuting, unseen) if survey.is_piece else ""
-        unclear = before.ambiguity or ambiguity(survey.names, job.renaming)
-        self.doubts = Doubts(self.steps, job.side_by_side, doubt or ("" if survey.names.of_nodes else unclear))
+        hidden = HiddenSteps(self.hidden, 1 if most is None else most, most is not None)
+        self.steps = Successors(self.messages, job.guards, slack, job.max_states, job.budget)
+        self.search = BehaviourSearch(self.steps, self._make_tape(events), commuting, hidden, self._report_progress)
+        self.unfoldable = {order for order in axes if 4 * slack[order] <= _MAX_SLACK}
+        doubt = division_caveat(survey, before.end, commuting, unseen) if survey.is_piece else ""
+        unclear = before.ambiguity or node_ambiguity(survey.names, job.renaming)
+        self.caveats = RejectionCaveats(
+            self.steps, job.side_by_side, doubt or ("" if survey.names.of_nodes else unclear)
+        )
         self.given = {*job.trace.header.constants, *job.overrides}
         self.bounded = self.given.intersection(unbounded_types(spec))
         self.events, self.has_rejected = events, False
@@ -255,10 +270,10 @@ class _Task:
             started=survey.started,
             end=None,
             ambiguity=unclear,
-            spellings={**dict(spellings(survey.names, survey.lanes)), **before.spellings},
+            spellings={**dict(spelling_warnings(survey.names, survey.lanes)), **before.spellings},
         )
 
-    def _hidden(self, name: str) -> int:
+    def _hidden_action_index(self, name: str) -> int:
         names = [action.qualified for action in self.driver.spec.actions]
         if name not in names:
             hint = did_you_mean(name, names) or f"the actions are {', '.join(names)}"
@@ -267,7 +282,7 @@ class _Task:
             )
         return names.index(name)
 
-    def _all_sent(self) -> frozenset[str]:
+    def _fully_logged_kinds(self) -> frozenset[str]:
         """The kinds of messages that can be received only with an id that the trace has sent."""
         kinds = frozenset(m.name for m in self.job.spec.messages)
         if self.survey.is_piece:
@@ -276,158 +291,175 @@ class _Task:
             return frozenset()
         return kinds - self.survey.anonymous - {kind for number in self.hidden for kind in self.matcher.sends[number]}
 
-    def _tape(self, events: Sequence[Event] | None) -> Tape:
+    def _make_tape(self, events: Sequence[Event] | None) -> EventTape:
         survey, before = self.survey, self.survey.sent_before | self.survey.before_start
         sent = survey.sent.keys() - before
         if events is None:
-            ordered = in_order(self.job.trace, self.job.renaming, sent, survey.after, survey.side_by_side)
+            ordered = events_in_causal_order(self.job.trace, self.job.renaming, sent, survey.after, survey.side_by_side)
         else:
-            ordered = piece_in_order(events, sent, survey.ordered)
+            ordered = piece_in_causal_order(events, sent, survey.ordered)
         every = len(self.messages.all_sent) == len(self.job.spec.messages)
 
         def is_sent(name: str) -> bool:
             return name in sent or (every and name not in before)
 
-        return Tape(ordered, self.steps.coverage.resolve, survey.lanes, survey.after, is_sent, survey.open_order)
+        return EventTape(ordered, self.steps.coverage.resolve, survey.lanes, survey.after, is_sent, survey.open_order)
 
-    def _progress(self, accepted: int) -> None:
+    def _report_progress(self, accepted: int) -> None:
         if self.job.progress is not None and accepted % 100 == 0:
             self.job.progress(self.before.events + accepted, 0 if self.survey.is_piece else self.survey.events)
 
     @property
-    def _chosen(self) -> Set[str]:
+    def _chosen_sorts(self) -> Set[str]:
         """The sorts and orders whose unnamed elements a step, constant or quantifier may use."""
         spec = self.job.spec
         types = [part.type for part in reached(spec, spec.initially) if isinstance(part, ir.Binder)]
-        types += chosen_at_first(spec, self.given).values()
+        types += initial_choice_types(spec, self.given).values()
         at_first = {name for type_ in types for name in sorts_in(type_, spec)}
-        return (self.steps.free | self.driver.watch.endless | at_first) & self.slack.keys()
+        return (self.steps.free | self.driver.monitor.quantified_over | at_first) & self.slack.keys()
 
     @property
-    def _assumed(self) -> Set[str]:
+    def _sorts_in_assumptions(self) -> Set[str]:
         """The sorts and orders whose size can decide which values of the constants satisfy the assumptions."""
         spec, found = self.job.spec, set[str]()
         open_ = {c.name for c in spec.constants} - self.given
         for clause in (clause for p in spec.properties if p.kind == "assume" for clause in p.clauses):
             parts = list(reached(spec, clause))
             if any(isinstance(part, ir.Read) and part.name in open_ for part in parts):
-                found.update(*(self.driver.watch.ranges_over(part) for part in parts if isinstance(part, ir.Node)))
+                found.update(*(self.driver.monitor.ranges_over(part) for part in parts if isinstance(part, ir.Node)))
         return found
 
     @property
-    def _short(self) -> Set[str]:
-        """The orders whose end has disabled a step, or has left no room for a choice."""
-        watch = self.driver.watch
-        return (self.steps.short | (watch.filled & (self.steps.free | watch.ranged))) & self.slack.keys()
+    def _exhausted_orders(self) -> Set[str]:
+        """The orders whose end has disabled a step, or has left no element for a choice."""
+        monitor = self.driver.monitor
+        return (self.steps.short | (monitor.filled & (self.steps.free | monitor.ranged))) & self.slack.keys()
 
-    def grown(self) -> dict[str, int]:
+    def larger_slack(self) -> dict[str, int]:
         """The new number of additional elements for each sort and order that may have been too small."""
         if self.refused:
             return {}
         grown = {}
-        for name in self._short | self._chosen:
+        for name in self._exhausted_orders | self._chosen_sorts:
             more = max(1, 2 * self.slack[name])
-            if more <= (_MOST_SLACK if name in self._short else MOST_UNNAMED):
+            if more <= (_MAX_SLACK if name in self._exhausted_orders else MAX_UNNAMED):
                 grown[name] = more
         return grown | {order: 4 * self.slack[order] for order in self.unfoldable if order in self.steps.undecided}
 
     # --- the search -----------------------------------------------------------------------------------
 
-    def findings(self, first: Arrival | None, last: bool) -> Findings | None:
+    def run(self, first: PieceStart | None, last: bool) -> Findings | None:
         """The findings after the events; None if the search must be repeated in a larger instance."""
         try:
-            ends = self.search.behaviours(self.search.first_points(self._first_runs(first)), self.unfoldable)
+            ends = self.search.find_behaviours(self.search.first_points(self._first_runs(first)), self.unfoldable)
             while (run := next(ends, None)) is None:
-                rejection = self.search.blamed()
-                if self.grown():
+                rejection = self.search.blame_event()
+                if self.larger_slack():
                     return None
-                if not self.found.deviates and not self.doubts.earlier:
-                    self.doubts.earlier = self._doubt_about_limits(first, rejection)
-                excuse = self.job.guards.excuse(result for _, result in rejection.tried)
-                if not (excuse or self.found.deviates or self.doubts.earlier):
-                    self.doubts.earlier = self._doubt_about_guards(first, rejection)
+                if not self.found.deviates and not self.caveats.earlier:
+                    self.caveats.earlier = self._limit_caveat(first, rejection)
+                excuse = self.job.guards.first_reason(result for _, result in rejection.tried)
+                if not (excuse or self.found.deviates or self.caveats.earlier):
+                    self.caveats.earlier = self._guard_caveat(first, rejection)
                 self.has_rejected = True
-                self._reject(rejection, excuse)
+                self._record_rejection(rejection, excuse)
                 if not self.job.all_deviations:
-                    return self._with(rejection.point.run, rejection.accepted + 1)
-                if len(rejection.runs) > 1 or rejection.is_refuted or self.steps.undecided_since < rejection.accepted:
-                    self.doubts.earlier = self.doubts.earlier or UNCHECKED
-                ends = self.search.behaviours(self.search.past_rejection(), self.unfoldable)
-            end = None if last else self._checkpoint(run, ends)
-            return replace(self._with(run, self.survey.events), end=end)
-        except (GivenUp, Undecided, *STOPS) as reason:
-            return self._stopped().stopped_by(reason)
+                    return self._findings_with_run(rejection.point.run, rejection.accepted_count + 1)
+                if (
+                    len(rejection.runs) > 1
+                    or rejection.is_refuted
+                    or self.steps.undecided_since < rejection.accepted_count
+                ):
+                    self.caveats.earlier = self.caveats.earlier or UNCHECKED
+                ends = self.search.find_behaviours(self.search.skip_rejected_event(), self.unfoldable)
+            end = None if last else self._make_checkpoint(run, ends)
+            return replace(self._findings_with_run(run, self.survey.events), end=end)
+        except (SearchAbandoned, UndecidedStep, *STOPS) as reason:
+            return self._findings_so_far().with_stop_reason(reason)
 
-    def _doubt_about_limits(self, first: Arrival | None, rejection: Rejection) -> str:
+    def _limit_caveat(self, first: PieceStart | None, rejection: Rejection) -> str:
         """A rejection counts if no limit has affected the search, or if a slice confirms it without any limit."""
         sizes = self._sizes_that_matter(first)
-        doubt = HIDDEN if self.search.hides_more else of_size(min(sizes)) if sizes else self._doubt_about_bounds()
+        doubt = HIDDEN if self.search.hides_more else size_caveat(min(sizes)) if sizes else self._bound_caveat()
         if doubt and not self.has_rejected:
-            other = _Task(self.job, self.before, self.survey, self.events, self.slack)
+            other = _PieceSearch(self.job, self.before, self.survey, self.events, self.slack)
             cells = SizelessCells(other.driver, other.matcher.domains, self.slack.keys() | self.bounded, self.given)
-            if other.search.confirms(rejection, other._first_runs(first), cells) and not other.doubts.unwritable():
+            if (
+                other.search.confirms_rejection(rejection, other._first_runs(first), cells)
+                and not other.caveats.unwritable_key_sorts()
+            ):
                 return ""
         return doubt
 
-    def _doubt_about_guards(self, first: Arrival | None, rejection: Rejection) -> str:
+    def _guard_caveat(self, first: PieceStart | None, rejection: Rejection) -> str:
         """A rejection counts if no undecided guard has ended a run, or if a slice confirms it without such guards."""
         doubt = self.steps.excuse or (UNDECIDED if rejection.is_refuted and self.job.guards.reasons else "")
         if doubt:
-            other = _Task(self.job, self.before, self.survey, self.events, self.slack)
-            if other.search.confirms(rejection, other._first_runs(first), other.steps.cells):
+            other = _PieceSearch(self.job, self.before, self.survey, self.events, self.slack)
+            if other.search.confirms_rejection(rejection, other._first_runs(first), other.steps.cells):
                 return ""
         return doubt
 
-    def _doubt_about_bounds(self) -> str:
+    def _bound_caveat(self) -> str:
         """The user's bound of an unbounded type limits the search, but not the spec."""
         spec = self.job.spec
-        at_first = {name for type_ in chosen_at_first(spec, self.given).values() for name in unbounded_in(type_, spec)}
+        at_first = {
+            name for type_ in initial_choice_types(spec, self.given).values() for name in unbounded_in(type_, spec)
+        }
         names = (self.steps.at_bound | at_first) & self.bounded
-        return of_bound(min(names)) if names else ""
+        return bound_caveat(min(names)) if names else ""
 
-    def _sizes_that_matter(self, first: Arrival | None) -> Set[str]:
-        """The sorts and orders whose size may have affected the search. `Doubts` handles the folded ones."""
-        spec, watch, unfolded = self.job.spec, self.driver.watch, self.slack.keys() - self.survey.names.axes.keys()
-        for name, type_ in chosen_at_first(spec, self.given).items():
-            self.steps.unnamed.start(name, type_)
-        bounds = in_bounds(spec, (spec.variables, spec.constants, spec.records, spec.messages, spec.actions))
-        found = (self.doubts.past_end() | self.steps.unnamed.scarce() | self._short | bounds | self._assumed) & unfolded
+    def _sizes_that_matter(self, first: PieceStart | None) -> Set[str]:
+        """The sorts and orders whose size may have affected the search. `RejectionCaveats` handles the folded ones."""
+        spec, monitor, unfolded = self.job.spec, self.driver.monitor, self.slack.keys() - self.survey.names.axes.keys()
+        for name, type_ in initial_choice_types(spec, self.given).items():
+            self.steps.unnamed.note_initial_choice(name, type_)
+        bounds = sorts_in_bounds(spec, (spec.variables, spec.constants, spec.records, spec.messages, spec.actions))
+        found = (
+            self.caveats.size_dependent_sorts()
+            | self.steps.unnamed.scarce_sorts()
+            | self._exhausted_orders
+            | bounds
+            | self._sorts_in_assumptions
+        ) & unfolded
         found |= self.refused
         # Only an instance with unnamed elements shows that they make no difference.
-        few = {name: MOST_UNNAMED for name in watch.ranged & unfolded if self.slack[name] < MOST_UNNAMED}
+        few = {name: MAX_UNNAMED for name in monitor.ranged & unfolded if self.slack[name] < MAX_UNNAMED}
         if few and not found and not self.has_rejected:
-            with suppress(SpecError, GivenUp, Undecided):  # an assumption excludes the size, or it is too large
-                other = _Task(self.job, self.before, self.survey, self.events, {**self.slack, **few})
+            with suppress(
+                SpecError, SearchAbandoned, UndecidedStep
+            ):  # an assumption excludes the size, or it is too large
+                other = _PieceSearch(self.job, self.before, self.survey, self.events, {**self.slack, **few})
                 if (
-                    next(other.search.behaviours(other.search.first_points(other._first_runs(first)), set()), None)
+                    next(other.search.find_behaviours(other.search.first_points(other._first_runs(first)), set()), None)
                     is None
                 ):
                     return other._sizes_that_matter(first)
         return found or few.keys()
 
-    def _first_runs(self, first: Arrival | None) -> list[Hypothesis]:
+    def _first_runs(self, first: PieceStart | None) -> list[Hypothesis]:
         if first is not None:
-            return [first.run(self.messages)]
+            return [first.first_run(self.messages)]
         trace, states = self.job.trace, self.states
         starts = trace.header.start
         if all(any(start.sent is not None for start in header.start) for header in trace.headers.values()):
-            states = list(map(self.messages.transit.emptied, states))
+            states = list(map(self.messages.transit.clear_messages, states))
         if any(start.sent is not None for start in starts) and any(map(self.messages.transit.has_messages, states)):
             left = CheckNotDone("whether the messages of `initially` are still in transit")
             self.matcher.resolver.not_done[left] = None
         runs = [Hypothesis(state) for state in states]
-        for start in map(self.matcher.resolver.start, starts):
-            runs = [self.steps.coverage.started(run, start) for run in runs]
+        for start in map(self.matcher.resolver.resolve_start, starts):
+            runs = [self.steps.coverage.apply_start(run, start) for run in runs]
         return distinct(runs)
 
-    def _stopped(self) -> Findings:
+    def _findings_so_far(self) -> Findings:
         rejection = self.search.rejection
-        if rejection is None or rejection.accepted < self.search.accepted:
-            return self._with(self.search.longest or Hypothesis(()), self.search.accepted)
-        shown = self.found.shown or self._shown(rejection, rejected_event(self.steps, rejection))
-        return replace(self._with(rejection.point.run, rejection.accepted), shown=shown)
+        if rejection is None or rejection.accepted_count < self.search.accepted_count:
+            return self._findings_with_run(self.search.longest or Hypothesis(()), self.search.accepted_count)
+        shown = self.found.shown or self._shown_rejection(rejection, rejected_event(self.steps, rejection))
+        return replace(self._findings_with_run(rejection.point.run, rejection.accepted_count), shown=shown)
 
-    def _with(self, run: Hypothesis, checked: int) -> Findings:
+    def _findings_with_run(self, run: Hypothesis, checked: int) -> Findings:
         """The findings, with the counts of this run."""
         found, axes = self.found, self.survey.names.axes
         varying = self.job.foldable.growing if self.survey.is_piece else axes
@@ -442,48 +474,55 @@ class _Task:
             sizes=tuple(
                 each for each in self.driver.instance.sizes if each[0] not in varying and each[1] != str(NO_BOUND)
             ),
-            overrun=frozenset(self.driver.watch.overrun),
-            margins={order: min(self.slack[order], _MOST_KEPT_MARGIN) for order in axes},
+            overrun=frozenset(self.driver.monitor.overrun),
+            margins={order: min(self.slack[order], _MAX_KEPT_MARGIN) for order in axes},
         )
 
-    def _checkpoint(self, run: Hypothesis, others: Iterator[Hypothesis]) -> Checkpoint:
+    def _make_checkpoint(self, run: Hypothesis, others: Iterator[Hypothesis]) -> Checkpoint:
         job, elements, names = self.job, self.survey.names.elements, self.matcher.domains.names
         sorts = {s: elements.get(s, {}) for s in job.foldable.growing - job.foldable.orders}
         portable = {sort: [*named, *names[sort][len(named) :]] for sort, named in sorts.items()}
-        exporter = Exporter(job.spec, portable, self.survey.names.axes, job.window)
-        end = checkpoint(self.before.end, run, self.messages, exporter, job.window, job.piece_size)
+        exporter = ValueExporter(job.spec, portable, self.survey.names.axes, job.window)
+        end = make_checkpoint(self.before.end, run, self.messages, exporter, job.window, job.piece_size)
         unnamed = any(last >= len(sorts[sort]) for sort, last in exporter.greatest.items())
-        doubt = self.doubts.standing() or ("" if not unnamed and self._is_only(run, others) else CUT_OFF)
-        limit = HIDDEN if self.search.hides_more else self._doubt_about_bounds()
-        return replace(end, doubt=doubt or self.doubts.standing() or limit or self.steps.excuse)
+        doubt = self.caveats.lasting_caveat() or (
+            "" if not unnamed and self._is_only_end_state(run, others) else CUT_OFF
+        )
+        limit = HIDDEN if self.search.hides_more else self._bound_caveat()
+        return replace(end, doubt=doubt or self.caveats.lasting_caveat() or limit or self.steps.excuse)
 
-    def _is_only(self, run: Hypothesis, others: Iterable[Hypothesis]) -> bool:
+    def _is_only_end_state(self, run: Hypothesis, others: Iterable[Hypothesis]) -> bool:
         """Whether the rest of the search finds no other state after the last event."""
         try:
-            return all(same(run, other) for other in others) and not self.steps.undecided and not self.messages.cut
-        except (GivenUp, Undecided):
+            return (
+                all(surely_equal(run, other) for other in others) and not self.steps.undecided and not self.messages.cut
+            )
+        except (SearchAbandoned, UndecidedStep):
             return False
 
     # --- rejected events ------------------------------------------------------------------------------
 
-    def _reject(self, rejection: Rejection, excuse: str) -> None:
+    def _record_rejection(self, rejection: Rejection, excuse: str) -> None:
         event, found = rejected_event(self.steps, rejection), self.found
         closest, code = event.obstacles[0], () if event.code is None else (event.code,)
         action = event.action or "event without a name"
-        doubt = excuse or self.doubts.about(rejection, found.deviates)
-        new = Deviation(action, cause(closest), event, 1, ((event.file, event.line),), code, doubt)
+        doubt = excuse or self.caveats.why_uncertain(rejection, found.deviates)
+        new = Deviation(action, summarize_obstacle(closest), event, 1, ((event.file, event.line),), code, doubt)
         if found.shown is None or not (new.doubt or found.deviates):
-            found = replace(found, shown=self._shown(rejection, event))
+            found = replace(found, shown=self._shown_rejection(rejection, event))
         if rejection.ordered.resolved.killed and self.survey.killed:
-            remark = "before a restart without a crash, the search tried only steps that write what the restart reads"
+            note = "before a restart without a crash, the search tried only steps that write what the restart reads"
             near = ", with unread messages from around the node's last event" if self.survey.is_piece else ""
-            found = replace(found, remarks=found.remarks | {remark + near})
-        self.found = replace(found, deviations=grouped((*found.deviations, new)))
+            found = replace(found, notes=found.notes | {note + near})
+        self.found = replace(found, deviations=group_deviations((*found.deviations, new)))
 
-    def _shown(self, rejection: Rejection, event: EventAtFault) -> Shown:
+    def _shown_rejection(self, rejection: Rejection, event: EventAtFault) -> ShownRejection:
         run, trace = rejection.point.run, None
-        with suppress(Undecided):
+        with suppress(UndecidedStep):
             trace = last_steps(self.driver, run.past)
-        return Shown(
-            event, self.before.events + rejection.accepted, self.before.steps.total() + sum(run.steps.values()), trace
+        return ShownRejection(
+            event,
+            self.before.events + rejection.accepted_count,
+            self.before.steps.total() + sum(run.steps.values()),
+            trace,
         )

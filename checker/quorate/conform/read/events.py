@@ -24,11 +24,11 @@ Json = Any
 
 VERSION = 1
 
-PAUSE = 0.2
+PAUSE_SECONDS = 0.2
 """The seconds between two attempts to read from a followed log."""
 
 MEMBERS = ("node", "action", "args", "received", "heard", "set", "is", "sent", "time", "seq", "note", "base", "code")
-_LOGGER = frozenset(
+_LOGGER_MEMBERS = frozenset(
     """@timestamp @version caller file filename func function host hostname level levelname line lineno logger
     logger_name message module msg name pid service severity source span_id target thread thread_name timestamp trace_id
     ts v""".split()  # noqa: SIM905
@@ -81,7 +81,7 @@ EventSource = str | tuple[str]
 """The source of a sequence of events that are in order: a node by name, or a file (in a tuple) for events without a
 node."""
 
-Nth = tuple[EventSource, int]
+EventIndex = tuple[EventSource, int]
 """The position of an event: its source (lane), and the number of earlier events of this source."""
 
 
@@ -107,19 +107,19 @@ class Event:
     code: str | None = None
 
     @property
-    def ids(self) -> list[str]:
+    def sent_ids(self) -> list[str]:
         """The ids of the messages that the event sends."""
         return [message["id"] for message in self.sent or () if message.get("id") is not None]
 
     @property
-    def receipt(self) -> str | None:
+    def received_id(self) -> str | None:
         """The id of the message that the event receives."""
         return self.received.get("id") if isinstance(self.received, Mapping) else self.received
 
     @property
-    def needs(self) -> tuple[str, ...]:
+    def needed_ids(self) -> tuple[str, ...]:
         """The ids of messages that were sent before the event."""
-        return self.heard if self.receipt is None else (*self.heard, self.receipt)
+        return self.heard if self.received_id is None else (*self.heard, self.received_id)
 
     @property
     def lane(self) -> EventSource:
@@ -150,7 +150,7 @@ class Header:
     where: TraceLine = TraceLine("the trace", 1, "")
     start: tuple[Event, ...] = ()
 
-    def with_(self, other: Header) -> Header:
+    def merge(self, other: Header) -> Header:
         """The combined header of several files. Their events are not in a total order.
 
         Raises SpecError (Q1001) if the headers contradict each other.
@@ -194,7 +194,7 @@ class TraceFiles:
     follow: bool = False
     translation: Translation | None = None
     adapter: Adapter | None = None
-    ignored: frozenset[str] = _LOGGER
+    ignored: frozenset[str] = _LOGGER_MEMBERS
     unchecked: UncheckedLines = field(default_factory=UncheckedLines)
     lanes: dict[str, dict[EventSource, int]] = field(default_factory=dict)
     starts: dict[TraceLine, tuple[Event, ...]] = field(default_factory=dict)
@@ -208,8 +208,8 @@ class TraceFiles:
         first: dict[str, Json] | None = None
         lanes, header = self.lanes.setdefault(file, {}), self.headers[file]
         loses_order = header.ordered and not self.header.ordered
-        lines = _lines(self.logs[file], hold, self.adapter, self.ignored, self.unchecked)
-        for line in _translated(lines, self.translation):
+        lines = _json_lines(self.logs[file], hold, self.adapter, self.ignored, self.unchecked)
+        for line in _translate_lines(lines, self.translation):
             if line is None:
                 yield None
                 continue
@@ -217,7 +217,7 @@ class TraceFiles:
             if first is None:
                 first = _without_start(data)
             if "trace" not in data:
-                event = event_of(where, data)
+                event = parse_event(where, data)
                 lanes.setdefault(event.lane, where.line)
                 if loses_order and len(lanes) > 1:
                     self.unchecked.add("`ordered`, which needs a single file", file, header.where.line)
@@ -225,13 +225,13 @@ class TraceFiles:
             elif _without_start(data) != first:
                 hint = "remove this line: the header must be the first line of the file"
                 raise where.error("Q1001", "this header differs from the first line of the file", hint)
-            elif self.translation is None and (start := header_of(where, data).start):
+            elif self.translation is None and (start := parse_header(where, data).start):
                 self.starts[where] = start
 
     def is_longer(self, lines: int) -> bool:
         """Whether the files together have more than this number of lines."""
         for log in self.logs.values():
-            lines -= log.count(lines + 1)
+            lines -= log.count_lines(lines + 1)
             if lines < 0:
                 return True
         return False
@@ -247,15 +247,15 @@ def open_trace(
 ) -> TraceFiles:
     """Open the files of a trace and read their headers. Raises SpecError (Q0701, Q0705, Q1001, Q1020)."""
     logs = {file: LogFile(file, follow) for file in files}
-    skipped, unchecked = (_LOGGER | set(ignored)) - {*MEMBERS, *_HEADER}, UncheckedLines()
+    skipped, unchecked = (_LOGGER_MEMBERS | set(ignored)) - {*MEMBERS, *_HEADER}, UncheckedLines()
 
     def lines(file: str, checks_text: bool = False) -> Iterator[JsonLine | None]:
-        return _lines(logs[file], True, adapter, skipped, unchecked, checks_text)
+        return _json_lines(logs[file], True, adapter, skipped, unchecked, checks_text)
 
     every = (line for file in logs for line in lines(file, checks_text=True) if line is not None)
     translation = adapter.read(every, unchecked) if adapter else None
-    firsts = {file: _first_header(_translated(lines(file), translation)) for file in logs}
-    header = reduce(Header.with_, [*filter(None, firsts.values())] or [Header()])
+    firsts = {file: _first_header(_translate_lines(lines(file), translation)) for file in logs}
+    header = reduce(Header.merge, [*filter(None, firsts.values())] or [Header()])
     headers = {file: first or Header() for file, first in firsts.items()}
     return TraceFiles(tuple(logs), header, headers, logs, follow, translation, adapter, skipped, unchecked)
 
@@ -264,8 +264,8 @@ def _first_header(lines: Iterable[JsonLine | None]) -> Header | None:
     """None for an empty file, which must not weaken the claims of the others."""
     for line in lines:
         if line is not None:
-            return header_of(*line) if "trace" in line[1] else Header()
-        time.sleep(PAUSE)
+            return parse_header(*line) if "trace" in line[1] else Header()
+        time.sleep(PAUSE_SECONDS)
     return None
 
 
@@ -273,11 +273,11 @@ def _without_start(header: dict[str, Json]) -> dict[str, Json]:
     return {name: value for name, value in header.items() if name not in _START}
 
 
-def _translated(lines: Iterator[JsonLine | None], translation: Translation | None) -> Iterator[JsonLine | None]:
+def _translate_lines(lines: Iterator[JsonLine | None], translation: Translation | None) -> Iterator[JsonLine | None]:
     return lines if translation is None else translation.translate(filter(None, lines))
 
 
-def _lines(
+def _json_lines(
     log: LogFile,
     hold: bool,
     adapter: Adapter | None,
@@ -298,7 +298,7 @@ def _lines(
         events += 1
         text = line.decode(errors="replace").rstrip("\r\n")
         where = TraceLine(log.name, number, text if adapter is None else text[max(0, text.find("{")) :])
-        data, repeated = _object(where, line.endswith(b"\n"))
+        data, repeated = _parse_object(where, line.endswith(b"\n"))
         if adapter is None and any(_wraps_event(data[name]) for name in ignored.intersection(data)):
             unchecked.add("an event inside of a logger's member", log.name, number)
         if adapter is not None:
@@ -309,7 +309,7 @@ def _lines(
             if "\ufffd" in text and text.encode() not in line:
                 _check_stray_bytes(where, own)
             for owner, name in repeated:
-                if _is_read(own, own if owner is data else owner, name):
+                if _is_meaningful_member(own, own if owner is data else owner, name):
                     raise where.error("Q1001", f"`{name}` occurs twice, with different values", "remove one of them")
             if "msg" in data and set(filter(_has_meaning, own)) == {"node", "seq"}:
                 unchecked.add("a numbered line of a logger, which can stand for any step", log.name, number)
@@ -342,7 +342,7 @@ def _has_meaning(member: str) -> bool:
     return member not in ("note", "time", "code") and not member.startswith("x-")
 
 
-def _is_read(line: dict[str, Json], owner: dict[str, Json], member: str) -> bool:
+def _is_meaningful_member(line: dict[str, Json], owner: dict[str, Json], member: str) -> bool:
     """Whether this member of an object in the line has a meaning. In a value, even a key such as `x-1` has one."""
     pending: list[tuple[Json, bool]] = [(line, False)]
     while pending:
@@ -364,7 +364,7 @@ def _check_stray_bytes(where: TraceLine, data: dict[str, Json]) -> None:
             raise where.error("Q1001", f"`{name}` is not UTF-8", "save the trace with the encoding UTF-8")
 
 
-def _refuse(name: str) -> Json:
+def _reject_constant(name: str) -> Json:
     raise ValueError(f"{name} is not valid JSON")
 
 
@@ -372,14 +372,14 @@ _Repeated = list[tuple[dict[str, Json], str]]
 """Objects, each with a name for which it had different values. JSON keeps only the last one."""
 
 
-def _members(repeated: _Repeated, pairs: list[tuple[str, Json]]) -> dict[str, Json]:
+def _collect_members(repeated: _Repeated, pairs: list[tuple[str, Json]]) -> dict[str, Json]:
     found = dict(pairs)
     if len(found) < len(pairs):
         repeated += [(found, name) for name, value in pairs if found[name] != value]
     return found
 
 
-def _object(where: TraceLine, complete: bool) -> tuple[dict[str, Json], _Repeated]:
+def _parse_object(where: TraceLine, complete: bool) -> tuple[dict[str, Json], _Repeated]:
     """The JSON object in a line; not `complete`: the line has no line break. Raises SpecError (Q1001)."""
     repeated: _Repeated = []
     hint = "a trace has one JSON object per line"
@@ -388,9 +388,9 @@ def _object(where: TraceLine, complete: bool) -> tuple[dict[str, Json], _Repeate
     elif not complete:
         hint = "this is the last line and has no line break; if it was not written completely, remove it"
     try:
-        data = json.JSONDecoder(parse_constant=_refuse, object_pairs_hook=partial(_members, repeated)).decode(
-            where.text
-        )
+        data = json.JSONDecoder(
+            parse_constant=_reject_constant, object_pairs_hook=partial(_collect_members, repeated)
+        ).decode(where.text)
         if "\\u" in where.text and "\\ud" in where.text.lower():
             json.dumps(data, ensure_ascii=False).encode()
     except json.JSONDecodeError as error:
@@ -406,63 +406,63 @@ def _object(where: TraceLine, complete: bool) -> tuple[dict[str, Json], _Repeate
     return data, repeated
 
 
-def header_of(where: TraceLine, data: dict[str, Json]) -> Header:
+def parse_header(where: TraceLine, data: dict[str, Json]) -> Header:
     _check_members(where, data, _HEADER, "the header")
     if data["trace"] != VERSION or isinstance(data["trace"], bool):
         raise where.error(
             "Q1001", f"version {data['trace']!r} of the trace format is not supported", f'use `"trace": {VERSION}`'
         )
-    nodes = _expect(where, data, "nodes", dict, {})
+    nodes = _typed_member(where, data, "nodes", dict, {})
     for sort, names in nodes.items():
-        if not isinstance(names, list) or not all(is_name(name) for name in names):
+        if not isinstance(names, list) or not all(is_node_name(name) for name in names):
             raise where.error("Q1001", f"the nodes of `{sort}` must be an array of names")
-    complete = _expect(where, data, "complete", list, [])
+    complete = _typed_member(where, data, "complete", list, [])
     if not all(isinstance(name, str) for name in complete):
         raise where.error("Q1001", "`complete` must be an array of field names")
     return Header(
-        spec=_expect(where, data, "spec", str, None),
+        spec=_typed_member(where, data, "spec", str, None),
         nodes={sort: tuple(names) for sort, names in nodes.items()},
         complete=frozenset(complete),
-        messages=_expect(where, data, "messages", bool, False),
-        ordered=_expect(where, data, "ordered", bool, False),
-        constants=_expect(where, data, "constants", dict, {}),
+        messages=_typed_member(where, data, "messages", bool, False),
+        ordered=_typed_member(where, data, "ordered", bool, False),
+        constants=_typed_member(where, data, "constants", dict, {}),
         where=where,
-        start=_start(where, data, [name for names in nodes.values() for name in names]),
+        start=_start_events(where, data, [name for names in nodes.values() for name in names]),
     )
 
 
-def _start(where: TraceLine, data: dict[str, Json], nodes: Iterable[str | int]) -> tuple[Event, ...]:
+def _start_events(where: TraceLine, data: dict[str, Json], nodes: Iterable[str | int]) -> tuple[Event, ...]:
     """The first state that a header gives. A key of `start` that is not a node is a variable."""
     if all(data.get(name) is None for name in _START):
         return ()
     if data.get("start") is None:
         raise where.error("Q1001", "`base` and `in_transit` require `start`", "give the first state in `start`")
-    start, base = _expect(where, data, "start", dict, {}), _expect(where, data, "base", dict, {})
-    sent = _expect(where, data, "in_transit", list, None)
+    start, base = _typed_member(where, data, "start", dict, {}), _typed_member(where, data, "base", dict, {})
+    sent = _typed_member(where, data, "in_transit", list, None)
     for message in sent or ():
         _check_message(where, message)
     named = {str(node): node for node in nodes}
     others = {name: value for name, value in start.items() if name not in named}
     return (
-        *(Event(where, named[n], set=_expect(where, start, n, dict, {}), base=base) for n in start if n in named),
+        *(Event(where, named[n], set=_typed_member(where, start, n, dict, {}), base=base) for n in start if n in named),
         Event(where, set=others, sent=None if sent is None else tuple(sent), base=base),
     )
 
 
-def event_of(where: TraceLine, data: dict[str, Json]) -> Event:
+def parse_event(where: TraceLine, data: dict[str, Json]) -> Event:
     _check_members(where, data, MEMBERS, "an event")
     node = data.get("node")
-    if node is not None and not is_name(node):
+    if node is not None and not is_node_name(node):
         raise where.error("Q1001", "`node` must be a string or an integer")
     received = data.get("received")
     if isinstance(received, dict):
         _check_message(where, received)
     elif received is not None and not isinstance(received, str):
         raise where.error("Q1001", "`received` must be a message or the id of a message")
-    heard = _expect(where, data, "heard", list, [])
+    heard = _typed_member(where, data, "heard", list, [])
     if not all(isinstance(name, str) for name in heard):
         raise where.error("Q1001", "`heard` must be an array of message ids")
-    sent = _expect(where, data, "sent", list, None)
+    sent = _typed_member(where, data, "sent", list, None)
     for message in sent or ():
         _check_message(where, message)
     if not isinstance(data.get("time"), int | float | str | None):
@@ -470,16 +470,16 @@ def event_of(where: TraceLine, data: dict[str, Json]) -> Event:
     return Event(
         where,
         node=node,
-        action=_expect(where, data, "action", str, None),
-        args=_expect(where, data, "args", dict, {}),
+        action=_typed_member(where, data, "action", str, None),
+        args=_typed_member(where, data, "args", dict, {}),
         received=received,
         heard=tuple(heard),
-        set=_expect(where, data, "set", dict, {}),
-        present=_expect(where, data, "is", dict, {}),
+        set=_typed_member(where, data, "set", dict, {}),
+        present=_typed_member(where, data, "is", dict, {}),
         sent=None if sent is None else tuple(sent),
-        seq=_expect(where, data, "seq", int, None),
-        base=_expect(where, data, "base", dict, None),
-        code=_expect(where, data, "code", str, None),
+        seq=_typed_member(where, data, "seq", int, None),
+        base=_typed_member(where, data, "base", dict, None),
+        code=_typed_member(where, data, "code", str, None),
     )
 
 
@@ -487,10 +487,10 @@ def _check_message(where: TraceLine, message: Json) -> None:
     if not isinstance(message, dict) or not isinstance(message.get("type"), str):
         raise where.error("Q1001", "a message must be an object with a `type`")
     _check_members(where, message, _MESSAGE, "a message")
-    _expect(where, message, "fields", dict, {})
-    _expect(where, message, "id", str, None)
+    _typed_member(where, message, "fields", dict, {})
+    _typed_member(where, message, "id", str, None)
     for end in ("from", "to"):
-        if message.get(end) is not None and not is_name(message[end]):
+        if message.get(end) is not None and not is_node_name(message[end]):
             raise where.error("Q1001", f"`{end}` must be a string or an integer")
 
 
@@ -502,7 +502,7 @@ def _check_members(where: TraceLine, data: Mapping[str, Json], members: tuple[st
             raise where.error("Q1001", f"{what} has no member `{name}`", hint)
 
 
-def _expect(where: TraceLine, data: Mapping[str, Json], name: str, kind: type, default: Json) -> Json:
+def _typed_member(where: TraceLine, data: Mapping[str, Json], name: str, kind: type, default: Json) -> Json:
     value = data.get(name)
     if value is None:
         return default
@@ -520,6 +520,6 @@ _KINDS: Mapping[type, str] = {
 }
 
 
-def is_name(name: Json) -> bool:
+def is_node_name(name: Json) -> bool:
     """Whether this value can be the name of a node."""
     return isinstance(name, str | int) and not isinstance(name, bool)

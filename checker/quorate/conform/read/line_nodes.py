@@ -12,7 +12,7 @@ from quorate.support.frozen import frozen
 
 PATH_HINT = r"begin the map file with a pattern for the path, such as `file = '(?P<node>[^/]+)/[^/]+$'`"
 
-_PLAIN_NAME = re.compile(r"[^\d.]*\d{0,5}|\d{1,3}(\.\d{1,3}){3}")  # without room for a date or a second number
+_PLAIN_NAME = re.compile(r"[^\d.]*\d{0,5}|\d{1,3}(\.\d{1,3}){3}")  # it cannot contain a date or a second number
 _SUFFIXES = re.compile(r"(\.(log|txt|out)([.-][\d_.-]*\d)?)?(\.(gz|bz2|xz))?$", re.IGNORECASE)
 
 _LEVEL = re.compile(
@@ -39,7 +39,7 @@ class NodePatterns:
     identity: re.Pattern[str] | None = None
     one_node: bool = False
 
-    def of_path(self, file: str) -> str:
+    def node_in_path(self, file: str) -> str:
         """The node in the path of a log. Raises SpecError (Q1004)."""
         if self.file is None:
             return _SUFFIXES.sub("", Path(file).name)
@@ -47,7 +47,7 @@ class NodePatterns:
             raise refused("Q1004", file, "`file` in the map file finds no node in this path", PATH_HINT)
         return found["node"]
 
-    def split(self, text: str) -> tuple[str | None, str]:
+    def split_prefix(self, text: str) -> tuple[str | None, str]:
         """The node in the prefix of a line, and the rest of the line."""
         found = self.prefix.match(text) if self.prefix else None
         return (found["node"], text[found.end() :]) if found and found["node"] else (None, text)
@@ -61,15 +61,15 @@ class LineNodes:
 
     def __init__(self, patterns: NodePatterns, file: str, in_paths: Collection[str], owners: dict[str, str]) -> None:
         self._owners = owners
-        self._patterns, self._node = patterns, patterns.of_path(file)
+        self._patterns, self._node = patterns, patterns.node_in_path(file)
         self._unclear = patterns.file is None and _may_be_rotated(self._node, in_paths)
         self._has_prefix: dict[bool, int] = {}  # each of these has the first line with such a value
         self._prefixes: dict[re.Pattern[str], tuple[str, int]] = {}
         self._identities: dict[str, tuple[str, int]] = {}
 
-    def of(self, where: TraceLine) -> str:
+    def node_of_line(self, where: TraceLine) -> str:
         """The node of a line with an event. Raises SpecError (Q1004) if the events of two nodes can be confused."""
-        prefix, _ = self._patterns.split(where.text)
+        prefix, _ = self._patterns.split_prefix(where.text)
         self._has_prefix.setdefault(prefix is not None, where.line)
         if len(self._has_prefix) > 1:
             message = (

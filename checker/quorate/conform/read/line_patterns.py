@@ -50,13 +50,15 @@ class LinePattern:
 
     @cached_property
     def uses_node(self) -> bool:
-        return any(each[1] == "node" for text in _texts(dict(self.event)) for each in _REFERENCE.finditer(text))
+        return any(
+            each[1] == "node" for text in _template_strings(dict(self.event)) for each in _REFERENCE.finditer(text)
+        )
 
-    def stands_for(self, other: LinePattern) -> bool:
+    def explains_like(self, other: LinePattern) -> bool:
         """Whether a match of this pattern explains the `like` of the other one."""
         return not other.is_strict or self.kind == other.kind or self.like == other.like
 
-    def misses(self, line: str, matches: Sequence[re.Match[str]]) -> bool:
+    def is_near_miss(self, line: str, matches: Sequence[re.Match[str]]) -> bool:
         """Whether a line has `like` outside these matches, or this pattern reads a part of a number."""
         start = line.find(self.like) if self.like else -1
         while start >= 0:
@@ -70,9 +72,9 @@ class LinePattern:
     def matches(self, line: str) -> Iterator[re.Match[str]]:
         """The matches in the line that do not overlap. An empty one counts only if it is the first."""
         found = self.regex.search(line) if len(line) <= _SHORT else self._search(line, 0)
-        return iter(()) if found is None else self._following(line, found)
+        return iter(()) if found is None else self._matches_from(line, found)
 
-    def _following(self, line: str, found: re.Match[str] | None) -> Iterator[re.Match[str]]:
+    def _matches_from(self, line: str, found: re.Match[str] | None) -> Iterator[re.Match[str]]:
         while found is not None:
             yield found
             found = self._search(line, found.end())
@@ -85,12 +87,12 @@ class LinePattern:
         # `search` can take quadratic time, and does not handle signals between two positions.
         return next(filter(None, (self.regex.match(line, i) for i in range(start, len(line) + 1))), None)
 
-    def filled(self, groups: Groups) -> dict[str, Json]:
+    def fill_event(self, groups: Groups) -> dict[str, Json]:
         """The event for these groups. Raises ValueError."""
-        return dict(_members(self.event, groups))
+        return dict(_fill_members(self.event, groups))
 
 
-def compiled(pattern: Json) -> re.Pattern[str]:
+def compile_pattern(pattern: Json) -> re.Pattern[str]:
     """A regular expression of a map file. Raises ValueError."""
     if not isinstance(pattern, str) or not pattern:
         raise ValueError("it needs a `pattern` in single quotes")
@@ -105,14 +107,14 @@ def compiled(pattern: Json) -> re.Pattern[str]:
         raise ValueError(f"the pattern is not a regular expression of Python: {error}{named}") from None
 
 
-def line_pattern(entry: Json) -> LinePattern:
+def parse_line_pattern(entry: Json) -> LinePattern:
     """One entry of `lines`. A group that the event does not mention is an argument. Raises ValueError."""
     if not isinstance(entry, dict):
         raise ValueError("it must be a table")
     for name in sorted(entry.keys() - (keys := {"pattern", "like", *MEMBERS})):
         raise ValueError(f"it has an unknown key `{name}`; {did_you_mean(name, sorted(keys)) or 'remove it'}")
     event = {"node": "{node}", "args": {}, **entry}
-    regex = compiled(event.pop("pattern", None))
+    regex = compile_pattern(event.pop("pattern", None))
     like = event.pop("like", next(filter(None, _WORDS.findall(regex.pattern)), "").strip())
     if not isinstance(like, str):
         raise ValueError("`like` must be a string")
@@ -120,7 +122,7 @@ def line_pattern(entry: Json) -> LinePattern:
         raise ValueError("it needs an `action`, or values in `set` or `is`")
     if not isinstance(event["args"], dict):
         raise ValueError("`args` must be a table")
-    used = [each for text in _texts(event) for each in _REFERENCE.finditer(text)]
+    used = [each for text in _template_strings(event) for each in _REFERENCE.finditer(text)]
     for each in used:
         if each[1] not in (*regex.groupindex, "node"):
             raise ValueError(f"it uses `{each[0]}`, but the pattern has no group `(?P<{each[1]}>…)`")
@@ -134,45 +136,47 @@ def line_pattern(entry: Json) -> LinePattern:
     return LinePattern(regex, {**event, "args": others | event["args"]}, like, "like" in entry)
 
 
-def _texts(template: Json) -> Iterator[str]:
+def _template_strings(template: Json) -> Iterator[str]:
     match template:
         case str():
             yield template
         case dict():
-            yield from _texts([*template, *template.values()])
+            yield from _template_strings([*template, *template.values()])
         case list():
-            yield from (text for each in template for text in _texts(each))
+            yield from (text for each in template for text in _template_strings(each))
 
 
-def _members(template: Json, groups: Groups) -> Json:
+def _fill_members(template: Json, groups: Groups) -> Json:
     """An event, a message, or one of their `_TEXTS`."""
     match template:
         case dict():
-            return {k: (_members if k in (*_TEXTS, "sent") else _value)(v, groups) for k, v in template.items()}
+            return {
+                k: (_fill_members if k in (*_TEXTS, "sent") else _fill_value)(v, groups) for k, v in template.items()
+            }
         case list():
-            return [_members(each, groups) for each in template]
+            return [_fill_members(each, groups) for each in template]
         case _:
-            return _text(template, groups) if isinstance(template, str) else template
+            return _fill_text(template, groups) if isinstance(template, str) else template
 
 
-def _value(template: Json, groups: Groups) -> Json:
+def _fill_value(template: Json, groups: Groups) -> Json:
     match template:
         case dict():
             found: dict[str, Json] = {}
-            for key, value in ((_text(k, groups), _value(v, groups)) for k, v in template.items()):
+            for key, value in ((_fill_text(k, groups), _fill_value(v, groups)) for k, v in template.items()):
                 if found.setdefault(key, value) != value:
                     raise ValueError(f"`{key}` gets two different values")
             return found
         case list():
-            return [_value(each, groups) for each in template]
+            return [_fill_value(each, groups) for each in template]
         case str():
             whole = _REFERENCE.fullmatch(template)
             if whole and (groups[whole[1]] is None or whole[2] == "s"):
                 return groups[whole[1]]
             if whole and whole[2] and whole[2].startswith("*"):
                 item = f"{{{whole[1]}:{whole[2][1:]}}}"
-                return [_value(item, {whole[1]: each}) for each in re.findall(r"[^\s,]+", groups[whole[1]] or "")]
-            text = _text(template, groups)
+                return [_fill_value(item, {whole[1]: each}) for each in re.findall(r"[^\s,]+", groups[whole[1]] or "")]
+            text = _fill_text(template, groups)
             if whole and whole[2] == "x":
                 return Hexadecimal(text)
             return int(text) if _INTEGER.fullmatch(text) else {"true": True, "false": False}.get(text, text)
@@ -180,7 +184,7 @@ def _value(template: Json, groups: Groups) -> Json:
             return template
 
 
-def _text(template: str, groups: Groups) -> str:
+def _fill_text(template: str, groups: Groups) -> str:
     def group(reference: re.Match[str]) -> str:
         text = groups[reference[1]]
         if not text:

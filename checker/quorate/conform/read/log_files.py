@@ -20,7 +20,7 @@ class LogFile:
 
     def __init__(self, name: str, follow: bool = False) -> None:
         self.name, self.follow = name, follow
-        self._status = self._look()
+        self._status = self._stat()
         self._regular = name != STANDARD_INPUT and stat.S_ISREG(self._status.st_mode)
         self._held: list[bytes] = []
         self._rest = None if self._regular and not follow else self._read()
@@ -36,39 +36,39 @@ class LogFile:
                 self._held.append(line)
             yield line
 
-    def count(self, most: int) -> int:
+    def count_lines(self, most: int) -> int:
         """The number of lines, or `most` if there are more."""
         return sum(1 for _ in islice(self.lines(), most))
 
     def check_unchanged(self) -> None:
         """Raise SpecError (Q0705) if the passes can have read different lines."""
         if self._rest is None:
-            now = self._look()
+            now = self._stat()
             if (now.st_size, now.st_mtime_ns) != (self._status.st_size, self._status.st_mtime_ns):
                 hint = "use `--follow`, or check a copy of the file"
                 raise refused("Q0705", self.name, "it changed during the check", hint)
 
-    def _look(self) -> os.stat_result:
+    def _stat(self) -> os.stat_result:
         try:
             return os.stat(0 if self.name == STANDARD_INPUT else self.name)
         except OSError as error:
             raise unreadable(self.name, error) from None
 
     def _read(self) -> Iterator[bytes | None]:
-        return files.split_lines(self.name, self._followed()) if self.follow else files.lines(self.name)
+        return files.split_lines(self.name, self._follow_blocks()) if self.follow else files.lines(self.name)
 
-    def _followed(self) -> Iterator[bytes | None]:
+    def _follow_blocks(self) -> Iterator[bytes | None]:
         """The content as it arrives. After a rotation, the log continues in the new file of the same name."""
         again = True
         while again:
             with files.opened(self.name) as stream:
                 try:
-                    yield from files.as_utf8(files.unmixed(self.name, self._arriving(stream.fileno())))
+                    yield from files.as_utf8(files.unmixed(self.name, self._poll_blocks(stream.fileno())))
                 except OSError as error:
                     raise unreadable(self.name, error) from None
             again = self._regular
 
-    def _arriving(self, file: int) -> Iterator[bytes | None]:
+    def _poll_blocks(self, file: int) -> Iterator[bytes | None]:
         """The content of one file, until a pipe is closed or the file is rotated."""
         size = 0
         while True:

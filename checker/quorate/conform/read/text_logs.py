@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import field, replace
 from itertools import islice
 
-from quorate.conform.read.events import Event, Header, TraceFiles, TraceLine, event_of
+from quorate.conform.read.events import Event, Header, TraceFiles, TraceLine, parse_event
 from quorate.conform.read.line_nodes import LineNodes, NodePatterns
 from quorate.conform.read.line_patterns import LinePattern
 from quorate.conform.read.log_files import LogFile
@@ -23,7 +23,7 @@ _BREAK = re.compile(r"[\r\x00\ufeff]+|(?<=[0-9a-f])(?=\d{4}-\d\d-\d\d[ T]\d\d:\d
 """Also the hole after a crash, the start of a joined file, and a timestamp whose year would extend a number."""
 _BROKEN = "\ufffd"
 
-_LONGEST = 1 << 20
+_MAX_LINE_LENGTH = 1 << 20
 """The characters of a line. A match handles signals only after some thousand operations, which can each scan a line."""
 
 
@@ -36,7 +36,7 @@ class TextFormat:
     nodes: NodePatterns
     checks: Mapping[str, Sequence[str]] | None
 
-    def not_done(self, logs: Sequence[TextLogCounts]) -> Iterator[CheckNotDone]:
+    def checks_not_done(self, logs: Sequence[TextLogCounts]) -> Iterator[CheckNotDone]:
         """The checks that need an action without a line. If the map file lists none, each action is a check."""
         kinds = [each.kind for each in self.patterns]
         seen = {kind for log in logs for kind, (_, lines) in zip(kinds, log.matches, strict=True) if lines}
@@ -50,7 +50,12 @@ class _TextLog:
     """The events of one file."""
 
     def __init__(self, log: LogFile, format_: TextFormat, writers: LineNodes, unchecked: UncheckedLines) -> None:
-        self._log, self._writers, self._patterns, self._split = log, writers, format_.patterns, format_.nodes.split
+        self._log, self._writers, self._patterns, self._split = (
+            log,
+            writers,
+            format_.patterns,
+            format_.nodes.split_prefix,
+        )
         self._lines, self._matches, self._nodes = 0, Counter[int](), set[str]()
         self._unread: dict[int, UnreadLines] = {}
         self._unchecked = unchecked
@@ -79,39 +84,39 @@ class _TextLog:
             if not is_text(shown := shown_text(line)):
                 self._unchecked.add(NOT_TEXT, self._log.name, self._lines)
             for text in _BREAK.split(shown):
-                if len(text) > _LONGEST:
+                if len(text) > _MAX_LINE_LENGTH:
                     reason = f"line {self._lines} is longer than 1 MiB"
                     raise refused("Q1020", self._log.name, reason, "shorten it, as with `cut -c -10000`")
                 if text := text.rstrip():
-                    yield from self._of_line(text)
+                    yield from self._line_events(text)
 
-    def _of_line(self, text: str) -> Iterator[Event]:
+    def _line_events(self, text: str) -> Iterator[Event]:
         _, rest = self._split(text)
-        found = self._despite_damage(rest) if _BROKEN in rest else self._found(rest)
+        found = self._match_damaged_line(rest) if _BROKEN in rest else self._find_matches(rest)
         self._count_unread(found[0][1].string if found else rest.replace(_BROKEN, ""), found)
         for i, match in found:
             where, groups = TraceLine(self._log.name, self._lines, text), match.groupdict()
             if not groups.get("node") and self._patterns[i].uses_node:
-                groups["node"] = self._writers.of(where)
+                groups["node"] = self._writers.node_of_line(where)
             try:
-                data = self._patterns[i].filled(groups)
+                data = self._patterns[i].fill_event(groups)
             except ValueError as error:
-                raise self._invalid(text, i, str(error)) from None
+                raise self._pattern_error(text, i, str(error)) from None
             self._matches[i] += 1
             self._nodes.add(str(data["node"]))
-            yield event_of(where, data)
+            yield parse_event(where, data)
 
     def _count_unread(self, text: str, found: Sequence[tuple[int, re.Match[str]]]) -> None:
         text = text.replace("\xa0", " ")  # as in lines that were copied from a web page
         for i, pattern in enumerate(self._patterns):
             if not found and not (pattern.like and pattern.like in text):
                 continue
-            if pattern.misses(text, [match for j, match in found if self._patterns[j].stands_for(pattern)]):
+            if pattern.is_near_miss(text, [match for j, match in found if self._patterns[j].explains_like(pattern)]):
                 first = UnreadLines(pattern.regex.pattern, self._lines, 0, pattern.is_strict)
                 known = self._unread.get(i, first)
                 self._unread[i] = replace(known, count=known.count + 1)
 
-    def _found(self, text: str) -> list[tuple[int, re.Match[str]]]:
+    def _find_matches(self, text: str) -> list[tuple[int, re.Match[str]]]:
         """The matches from left to right, each with the number of its pattern."""
         found: list[tuple[int, re.Match[str]]] = []
         for i, pattern in enumerate(self._patterns):
@@ -123,18 +128,18 @@ class _TextLog:
                 raise
         return sorted(found, key=lambda each: each[1].start())
 
-    def _despite_damage(self, text: str) -> list[tuple[int, re.Match[str]]]:
+    def _match_damaged_line(self, text: str) -> list[tuple[int, re.Match[str]]]:
         """The matches in a line with broken bytes. Raises SpecError (Q1001) if their values depend on these bytes."""
-        readings = [self._found(text.replace(_BROKEN, each).rstrip()) for each in (_BROKEN, "", " ")]
+        readings = [self._find_matches(text.replace(_BROKEN, each).rstrip()) for each in (_BROKEN, "", " ")]
         fullest = max(readings, key=len)
         for reading in readings:
             rest = ((i, match.groupdict()) for i, match in fullest)
             for i, match in reading:
                 if (i, match.groupdict()) not in rest or _BROKEN in str(match.groupdict()):
-                    raise self._invalid(text, i, "a value in it is not UTF-8")
+                    raise self._pattern_error(text, i, "a value in it is not UTF-8")
         return fullest
 
-    def _invalid(self, text: str, pattern: int, reason: str) -> SpecError:
+    def _pattern_error(self, text: str, pattern: int, reason: str) -> SpecError:
         message = f"pattern {pattern + 1} of the map file matches this line, but {reason}"
         return TraceLine(self._log.name, self._lines, text).error("Q1001", message)
 
@@ -161,7 +166,7 @@ def open_text(files: Iterable[str], format_: TextFormat, follow: bool) -> TextTr
     logs = {file: LogFile(file, follow) for file in files}
     if format_.header.ordered and len(logs) > 1:
         raise format_.header.where.error("Q1004", "`ordered` needs a single log", "merge the logs, or remove `ordered`")
-    nodes = [format_.nodes.of_path(file) for file in logs]
+    nodes = [format_.nodes.node_in_path(file) for file in logs]
     owners: dict[str, str] = {}
     unchecked, headers = UncheckedLines(), dict.fromkeys(logs, format_.header)
     texts = {

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from quorate.verdict import CheckNotDone
 
 NOT_TEXT = "data that is not text"
-_MOST_RANGES = 10
+_MAX_RANGES = 10
 
 
 class UncheckedLines:
@@ -20,15 +20,15 @@ class UncheckedLines:
     def add(self, what: str, file: str, line: int) -> None:
         self._lines[what, file].add(line)
 
-    def not_done(self) -> Iterator[CheckNotDone]:
+    def checks_not_done(self) -> Iterator[CheckNotDone]:
         for (what, file), lines in self._lines.items():
-            yield CheckNotDone(f"{what} ({_listed(lines)} of {file})")
+            yield CheckNotDone(f"{what} ({_format_line_ranges(lines)} of {file})")
 
 
-def _listed(lines: set[int]) -> str:
+def _format_line_ranges(lines: set[int]) -> str:
     """Line numbers as text, with ranges."""
     starts, ends = (sorted(n for n in lines if n + step not in lines) for step in (-1, 1))
-    ranges = list(zip(starts, ends, strict=True))[:_MOST_RANGES]
+    ranges = list(zip(starts, ends, strict=True))[:_MAX_RANGES]
     text = ", ".join(str(start) if start == end else f"{start}-{end}" for start, end in ranges)
     more = sum(n > ranges[-1][1] for n in lines)
     return f"line{'s' * (len(lines) > 1)} {text}" + f" and {more:,} more" * bool(more)

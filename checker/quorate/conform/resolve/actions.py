@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from dataclasses import field
 
 from quorate.conform.read.events import Event
-from quorate.conform.stepping.action_bodies import picks
+from quorate.conform.stepping.action_bodies import pick_binders
 from quorate.conform.stepping.trace_values import InvalidValue, ValueReader, sorts_in
 from quorate.interpret.domains import Value
 from quorate.language import ir
@@ -36,7 +36,7 @@ class ActionResolver:
         self._numbers: dict[tuple[str | None, str | None, bool], list[int]] = {}
         self._choices: dict[int, tuple[dict[str, ir.Binder], dict[str, list[ty.Type]]]] = {}
 
-    def declares(self, name: str, node: tuple[str, int] | None) -> bool:
+    def declares_action(self, name: str, node: tuple[str, int] | None) -> bool:
         """Whether the spec itself declares an action with this name for this node."""
         return any(
             name == a.label
@@ -45,15 +45,15 @@ class ActionResolver:
             for a in self.spec.actions
         )
 
-    def numbers(self, event: Event, node: tuple[str, int] | None) -> list[int]:
+    def action_numbers(self, event: Event, node: tuple[str, int] | None) -> list[int]:
         """The numbers of the actions that the event can be. Raises SpecError (Q1002) if the spec has no such action."""
         role = node[0] if node else None
         key = (event.action, role, event.received is not None)
         if key not in self._numbers:
-            self._numbers[key] = self._of_name(event, role)
+            self._numbers[key] = self._find_actions(event, role)
         return self._numbers[key]
 
-    def _of_name(self, event: Event, role: str | None) -> list[int]:
+    def _find_actions(self, event: Event, role: str | None) -> list[int]:
         every = list(enumerate(self.spec.actions))
         if event.action is None:
             steps = [(i, a) for i, a in every if a.kind in ("action", "timeout", "on") and a.role in (role, None)]
@@ -109,9 +109,9 @@ class ActionResolver:
                 return None
             try:
                 if name in binders:
-                    given[binders[name].uid] = self.reader.value(binders[name].type, raw)
+                    given[binders[name].uid] = self.reader.read_value(binders[name].type, raw)
                 else:
-                    picks[name] = self.reader.readings(choices[name], raw)
+                    picks[name] = self.reader.read_in_each_type(choices[name], raw)
             except InvalidValue:
                 if event.action is None:
                     return None
@@ -126,7 +126,7 @@ class ActionResolver:
             message = message_parameter(action)
             parameters = [b for b in action.parameters[action.role is not None :] if b is not message]
             # An open sort fits any name, so the types without sorts come first.
-            picked = sorted(picks(self.spec, action.body), key=lambda b: not sorts_in(b.type, self.spec))[::-1]
+            picked = sorted(pick_binders(self.spec, action.body), key=lambda b: not sorts_in(b.type, self.spec))[::-1]
             types = {b.name: [*dict.fromkeys(c.type for c in picked if c.name == b.name)] for b in picked}
             known = self._choices[number] = {b.name: b for b in parameters}, types
         return known

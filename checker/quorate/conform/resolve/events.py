@@ -6,14 +6,14 @@ from collections.abc import Collection, Iterable, Mapping
 from functools import cached_property
 from typing import NamedTuple
 
-from quorate.conform.read.events import Event, EventSource, Header, Nth, TraceFiles
+from quorate.conform.read.events import Event, EventIndex, EventSource, Header, TraceFiles
 from quorate.conform.read.text_logs import TextTrace
 from quorate.conform.resolve.actions import ActionResolver, Candidate, message_parameter
-from quorate.conform.resolve.members import Reading, check_members, needs_step
-from quorate.conform.resolve.patterns import Pattern, PatternResolver
+from quorate.conform.resolve.members import EventForm, check_members, needs_step
+from quorate.conform.resolve.patterns import MessagePattern, PatternResolver
 from quorate.conform.resolve.places import KnownValue, PlaceResolver
-from quorate.conform.stepping.action_bodies import sends
-from quorate.conform.stepping.trace_values import InvalidValue, ValueReader, as_integer, parts
+from quorate.conform.stepping.action_bodies import sent_kinds
+from quorate.conform.stepping.trace_values import InvalidValue, ValueReader, as_integer, split_place
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.source import did_you_mean
@@ -38,25 +38,25 @@ class ResolvedEvent(NamedTuple):
     candidates: tuple[Candidate, ...]
     idle: bool = False
     restored: bool = False
-    received: str | Pattern | None = None
-    content: Pattern | None = None
+    received: str | MessagePattern | None = None
+    content: MessagePattern | None = None
     set: tuple[KnownValue, ...] = ()
     present: tuple[KnownValue, ...] = ()
-    sent: tuple[tuple[str | None, Pattern], ...] | None = None
+    sent: tuple[tuple[str | None, MessagePattern], ...] | None = None
     complete: frozenset[int] = frozenset()
     nth: int = 0
     killed: bool = False
-    reading: Reading = Reading.STEP
+    reading: EventForm = EventForm.STEP
     base: tuple[tuple[str, int], ...] = ()
 
     @property
-    def place(self) -> Nth:
+    def place(self) -> EventIndex:
         return self.event.lane, self.nth
 
     @property
-    def begins(self) -> bool:
+    def is_first_state(self) -> bool:
         """Whether the event gives the first state of its node."""
-        return self.reading is Reading.FIRST_STATE
+        return self.reading is EventForm.FIRST_STATE
 
 
 class EventResolver:
@@ -93,11 +93,11 @@ class EventResolver:
         self._counts: dict[EventSource, int] = {}
 
     @cached_property
-    def complete(self) -> Mapping[str, frozenset[int]]:
+    def complete_variables(self) -> Mapping[str, frozenset[int]]:
         """By file, the variables whose changes are all logged."""
-        return {file: self._complete(header) for file, header in self.trace.headers.items()}
+        return {file: self._resolve_complete(header) for file, header in self.trace.headers.items()}
 
-    def _complete(self, header: Header) -> frozenset[int]:
+    def _resolve_complete(self, header: Header) -> frozenset[int]:
         known = {name: [i] for name, i in self.variables.items()}
         for i, variable in enumerate(self.spec.variables):
             if variable.role is not None:
@@ -116,13 +116,13 @@ class EventResolver:
         except InvalidValue as error:
             raise event.where.error("Q1003", str(error), error.hint) from None
 
-    def start(self, event: Event) -> ResolvedEvent:
+    def resolve_start(self, event: Event) -> ResolvedEvent:
         """Translate a part of the first state in a header."""
         try:
-            node = self._node(event)
-            sent = None if event.sent is None else self.patterns.sent(event, None)
+            node = self._resolve_node(event)
+            sent = None if event.sent is None else self.patterns.sent_patterns(event, None)
             found = ResolvedEvent(
-                event, node, (), set=self.places.changes(event, node), sent=sent, base=self._base(event)
+                event, node, (), set=self.places.resolve_changes(event, node), sent=sent, base=self._resolve_base(event)
             )
         except InvalidValue as error:
             raise event.where.error("Q1003", str(error), error.hint) from None
@@ -134,65 +134,65 @@ class EventResolver:
             self.running.add(node)
         return found
 
-    def _base(self, event: Event) -> tuple[tuple[str, int], ...]:
+    def _resolve_base(self, event: Event) -> tuple[tuple[str, int], ...]:
         orders = [order.name for order in self.spec.orders]
         for name in event.base or ():
             if name not in orders:
                 message = f"`base` names `{name}`, which is not an order of the spec"
                 raise event.where.error("Q1002", message, did_you_mean(name, orders))
-        return tuple((name, self.reader.value(ty.Order(name), raw)) for name, raw in (event.base or {}).items())
+        return tuple((name, self.reader.read_value(ty.Order(name), raw)) for name, raw in (event.base or {}).items())
 
     def _resolve(self, event: Event, nth: int) -> ResolvedEvent:
-        node = self._node(event)
+        node = self._resolve_node(event)
         first = node is not None and node not in self.running
         if node is not None:
             self.running.add(node)
-        if event.action in ("crash", "restart") and not self.actions.declares(event.action, node):
-            found = self._crash(event, node, nth)._replace(base=self._base(event))
+        if event.action in ("crash", "restart") and not self.actions.declares_action(event.action, node):
+            found = self._resolve_crash(event, node, nth)._replace(base=self._resolve_base(event))
             begins = first and event.base is not None
-            return found._replace(reading=Reading.FIRST_STATE, killed=False) if begins else found
-        check_members(event, Reading.STEP)
-        numbers = self.actions.numbers(event, node)
+            return found._replace(reading=EventForm.FIRST_STATE, killed=False) if begins else found
+        check_members(event, EventForm.STEP)
+        numbers = self.actions.action_numbers(event, node)
         if node is not None:
             for nodes in (self.down, self._interrupted):
                 (nodes.add if any(self.spec.actions[i].interrupts for i in numbers) else nodes.discard)(node)
-        content = self.patterns.received(event)
-        changes = self.places.changes(event, node) if event.set else ()
-        present = self.places.values(event, node, event.present) if event.present else ()
-        sent = self.patterns.sent(event, node)
+        content = self.patterns.received_pattern(event)
+        changes = self.places.resolve_changes(event, node) if event.set else ()
+        present = self.places.resolve_values(event, node, event.present) if event.present else ()
+        sent = self.patterns.sent_patterns(event, node)
         return ResolvedEvent(
             event,
             node,
             self.actions.candidates(event, node, numbers),
             idle=event.action is None and not needs_step(event),
-            received=content if event.receipt is None else event.receipt,
+            received=content if event.received_id is None else event.received_id,
             content=content,
             set=changes,
             present=present,
             sent=sent,
-            complete=self.complete[event.where.file],
+            complete=self.complete_variables[event.where.file],
             nth=nth,
         )
 
     # --- nodes --------------------------------------------------------------------------------------
 
-    def _node(self, event: Event) -> tuple[str, int] | None:
+    def _resolve_node(self, event: Event) -> tuple[str, int] | None:
         if event.node is None:
             return None
         if event.node in self._nodes:
             return self._nodes[event.node]
-        known = [role for role in self.roles if self._is_known(role, event.node)]
+        known = [role for role in self.roles if self._role_has_node(role, event.node)]
         if len(known) == 1 and self.roles.keys() <= self.reader.names.closed:
             self._nodes[event.node] = known[0], self.patterns.node_number(self.roles[known[0]], event.node)
         if len(known) != 1:
-            owners = self._owners(event)
+            owners = self._owner_roles(event)
             if known:
-                known = self._meant(event, known, owners)
+                known = self._disambiguate_roles(event, known, owners)
             elif not any(a.role is None and a.qualified == event.action for a in self.spec.actions):
                 known = list(owners) if len(owners) == 1 else []
         return (known[0], self.patterns.node_number(self.roles[known[0]], event.node)) if known else None
 
-    def _owners(self, event: Event) -> set[str]:
+    def _owner_roles(self, event: Event) -> set[str]:
         """The roles that have the action of the event, the fields of a restart, or the receipt of a nameless event."""
         actions, owners = self.spec.actions, list[str | None]()
         if event.action is None and event.received is not None:
@@ -200,31 +200,31 @@ class EventResolver:
         elif event.action is not None:
             owners = [a.role for a in actions if a.role and event.action in (a.label, a.qualified)]
         if event.action in ("crash", "restart") and not owners:
-            return set(self._having(event, self.roles))
+            return set(self._roles_with_fields(event, self.roles))
         return set() if None in owners else set(filter(None, owners))
 
-    def _having(self, event: Event, roles: Iterable[str]) -> list[str]:
+    def _roles_with_fields(self, event: Event, roles: Iterable[str]) -> list[str]:
         """The roles that have all fields of the event, if it gives any."""
-        places = [next(parts(place)) for place in (*event.set, *event.present)]
+        places = [next(split_place(place)) for place in (*event.set, *event.present)]
         return [role for role in roles if places and all(f"{role}.{name}" in self.variables for name in places)]
 
-    def _is_known(self, role: str, node: str | int) -> bool:
+    def _role_has_node(self, role: str, node: str | int) -> bool:
         names = self.reader.names
         if isinstance(self.roles[role], ty.Order):
             number = as_integer(node)
-            return number is not None and (role not in names.closed or names.lists(role, number))
-        return names.key(role, str(node)) in names.elements.get(role, {})
+            return number is not None and (role not in names.closed or names.is_listed(role, number))
+        return names.name_of_key(role, str(node)) in names.elements.get(role, {})
 
-    def _meant(self, event: Event, known: list[str], owners: Collection[str]) -> list[str]:
+    def _disambiguate_roles(self, event: Event, known: list[str], owners: Collection[str]) -> list[str]:
         """Of several roles with a node of this name, those that have the action, or else the fields."""
-        found = [role for role in known if role in owners] or self._having(event, known)
+        found = [role for role in known if role in owners] or self._roles_with_fields(event, known)
         if len(found) != 1 and event.action not in {a.qualified for a in self.spec.actions if a.role is None}:
             action = f"{known[0]}.{event.action or 'action'}"
             hint = f"write the `action` with its role, such as `{action}`, or rename one of the nodes"
             raise InvalidValue(f"`{event.node}` is the name of nodes of several roles: {', '.join(known)}", hint)
         return found or known
 
-    def _crash(self, event: Event, node: tuple[str, int] | None, nth: int) -> ResolvedEvent:
+    def _resolve_crash(self, event: Event, node: tuple[str, int] | None, nth: int) -> ResolvedEvent:
         """A crash or a restart. Only one of them is a step: the crash, or the restart if the trace has no crash.
 
         With `late_crashes`, both events have the step as a candidate, and the search takes it at the restart.
@@ -234,9 +234,12 @@ class EventResolver:
             raise event.where.error("Q1002", message, "use the groups in `set`, or declare this action in the spec")
         restart = event.action == "restart"
         if node is None:
-            check_members(event, Reading.NO_STEP)
-            present = (*self.places.changes(event, None), *self.places.values(event, None, event.present))
-            return ResolvedEvent(event, None, (), idle=True, present=present, nth=nth, reading=Reading.NO_STEP)
+            check_members(event, EventForm.NO_STEP)
+            present = (
+                *self.places.resolve_changes(event, None),
+                *self.places.resolve_values(event, None, event.present),
+            )
+            return ResolvedEvent(event, None, (), idle=True, present=present, nth=nth, reading=EventForm.NO_STEP)
         crashes = [i for i, a in enumerate(self.spec.actions) if a.kind == "crash" and a.role == node[0]]
         stops = [i for i, a in enumerate(self.spec.actions) if a.kind == "stop" and a.role == node[0]]
         already = node in self.down
@@ -248,12 +251,14 @@ class EventResolver:
         else:
             idle = not crashes or (restart and already and not late)
             step, possible = bool(crashes) and (not idle or event.missing > 0), crashes
-        as_step, otherwise = (Reading.RESTART, Reading.RECOVERY) if restart else (Reading.CRASH, Reading.NO_STEP)
+        as_step, otherwise = (
+            (EventForm.RESTART, EventForm.RECOVERY) if restart else (EventForm.CRASH, EventForm.NO_STEP)
+        )
         check_members(event, reading := as_step if step else otherwise)
         candidates = tuple(c for i in possible if step and (c := self.actions.candidate(event, node, i)))
-        changes = self.places.changes(event, node)
+        changes = self.places.resolve_changes(event, node)
         restored = tuple(c for c in changes if restart and self._is_durable(c.variable, node))
-        present = self.places.values(event, node, event.present)
+        present = self.places.resolve_values(event, node, event.present)
         return ResolvedEvent(
             event,
             node,
@@ -262,8 +267,10 @@ class EventResolver:
             restored=restart,
             set=restored,
             present=(*(c for c in changes if not restart or not self._is_durable(c.variable, node)), *present),
-            sent=self.patterns.sent(event, node) if restart and event.sent is not None else None,
-            complete=frozenset(i for i in self.complete[event.where.file] if restart and self._is_durable(i, node)),
+            sent=self.patterns.sent_patterns(event, node) if restart and event.sent is not None else None,
+            complete=frozenset(
+                i for i in self.complete_variables[event.where.file] if restart and self._is_durable(i, node)
+            ),
             nth=nth,
             killed=restart and not already,
             reading=reading,
@@ -281,4 +288,4 @@ def crashes_at_restart(spec: ir.Spec) -> bool:
     nodes send messages `on restart`.
     """
     breaking = any(network.breaking for network in spec.networks)
-    return breaking or any(sends(spec, a) for a in spec.actions if a.kind == "crash" and not a.interrupts)
+    return breaking or any(sent_kinds(spec, a) for a in spec.actions if a.kind == "crash" and not a.interrupts)

@@ -20,13 +20,13 @@ from quorate.conform.read.events import (
     Json,
     TraceFiles,
     TraceLine,
-    header_of,
-    is_name,
+    is_node_name,
+    parse_header,
 )
 from quorate.conform.read.line_nodes import NodePatterns
-from quorate.conform.read.line_patterns import compiled, line_pattern
+from quorate.conform.read.line_patterns import compile_pattern, parse_line_pattern
 from quorate.conform.read.text_logs import TextFormat
-from quorate.conform.stepping.trace_values import InvalidValue, parts
+from quorate.conform.stepping.trace_values import InvalidValue, split_place
 from quorate.files import read_toml
 from quorate.source import Diagnostic, SpecError, did_you_mean
 from quorate.support.frozen import frozen
@@ -60,7 +60,7 @@ _TRANSLATING = ("actions", "fields", "messages", "nodes", "none", "node_of", "ig
 
 
 @frozen
-class Renaming:
+class NameMap:
     """The content of a map file. The keys are names in the trace.
 
     `fields`, `values` and `none` are searched for the name with its scope first, such as `Vote.granted`, and then for
@@ -87,7 +87,7 @@ class Renaming:
     text: TextFormat | None = field(default=None, compare=False)
     used: set[tuple[str, str]] = field(default_factory=set, compare=False)
 
-    def unused(self) -> Iterator[str]:
+    def unused_warnings(self) -> Iterator[str]:
         """A warning for each table with entries that have not applied."""
         tables = {name: getattr(self, name) for name in _TRANSLATING}
         tables |= {f"values.{name}": table for name, table in self.values.items()}
@@ -97,110 +97,115 @@ class Renaming:
         if self.most_hidden is not None and not self.hidden:
             yield "`most_hidden` in the map file has no effect without `hidden`"
 
-    def _applies(self, table: str, key: str) -> bool:
+    def _use_entry(self, table: str, key: str) -> bool:
         if found := key in getattr(self, table):
             self.used.add((table, key))
         return found
 
-    def trace(self, trace: TraceFiles) -> TraceFiles:
+    def rename_trace(self, trace: TraceFiles) -> TraceFiles:
         """The trace, with headers that use the names of the spec."""
-        headers = {file: self.header(header) for file, header in trace.headers.items()}
+        headers = {file: self.rename_header(header) for file, header in trace.headers.items()}
         for file, header in trace.headers.items():
             for name, value in header.constants.items():
-                if headers[file].constants[name] != self._value("", name, value):
+                if headers[file].constants[name] != self._translate_value("", name, value):
                     trace.unchecked.add(f"the constant `{name}`, which the map file replaces", file, header.where.line)
-        return replace(trace, header=self.header(trace.header), headers=headers)
+        return replace(trace, header=self.rename_header(trace.header), headers=headers)
 
-    def header(self, header: Header) -> Header:
+    def rename_header(self, header: Header) -> Header:
         """The header with the names of the spec, except for the names of nodes."""
-        names = (self._name("", name) for name in header.complete)
+        names = (self._rename_field("", name) for name in header.complete)
         complete = frozenset(
-            name for name in names if not any(self._applies("unlogged", n) for n in (name, name.rpartition(".")[2]))
+            name for name in names if not any(self._use_entry("unlogged", n) for n in (name, name.rpartition(".")[2]))
         )
-        constants = {name: self._value("", name, value) for name, value in header.constants.items()}
-        start = tuple(self.event(each) or each for each in header.start)
+        constants = {name: self._translate_value("", name, value) for name, value in header.constants.items()}
+        start = tuple(self.rename_event(each) or each for each in header.start)
         return replace(header, complete=complete, constants={**constants, **self.constants}, start=start)
 
-    def event(self, event: Event) -> Event | None:
+    def rename_event(self, event: Event) -> Event | None:
         """The event with the names of the spec, except for nodes in values; None if the map file ignores the event.
 
         Raises SpecError (Q1001) if two names become the same name, but have different values.
         """
         if self._changes_nothing:
             return event
-        if event.action is not None and self._applies("ignore", event.action):
+        if event.action is not None and self._use_entry("ignore", event.action):
             return None
         try:
-            return self._event(event)
+            return self._rename_event(event)
         except InvalidValue as error:
             raise event.where.error("Q1001", str(error), error.hint) from None
 
-    def _event(self, event: Event) -> Event:
+    def _rename_event(self, event: Event) -> Event:
         action = event.action or ""
-        args = self._fields(action, event.args)
-        node = None if event.node is None else self.node(event.node)
-        if self.node_of.get(action) in args and self._applies("node_of", action):
+        args = self._rename_fields(action, event.args)
+        node = None if event.node is None else self.rename_node(event.node)
+        if self.node_of.get(action) in args and self._use_entry("node_of", action):
             node = args.pop(self.node_of[action])
-            if not is_name(node):
+            if not is_node_name(node):
                 raise InvalidValue(f"`{self.node_of[action]}` must be the name of a node")
-            node = self.node(node)
+            node = self.rename_node(node)
         received = event.received
         return replace(
             event,
             node=node,
-            action=(self.actions[action] if self._applies("actions", action) else action) or None,
+            action=(self.actions[action] if self._use_entry("actions", action) else action) or None,
             args=args,
-            received=self._message(received) if isinstance(received, Mapping) else received,
-            set=self._places(event.set),
-            present=self._places(event.present),
-            sent=None if event.sent is None else tuple(self._message(m) for m in event.sent),
+            received=self._rename_message(received) if isinstance(received, Mapping) else received,
+            set=self._rename_places(event.set),
+            present=self._rename_places(event.present),
+            sent=None if event.sent is None else tuple(self._rename_message(m) for m in event.sent),
         )
 
     @cached_property
     def _changes_nothing(self) -> bool:
-        return self == Renaming()
+        return self == NameMap()
 
-    def node(self, name: str | int) -> str | int:
+    def rename_node(self, name: str | int) -> str | int:
         """The name of a node in the spec."""
-        return self.nodes[str(name)] if self._applies("nodes", str(name)) else name
+        return self.nodes[str(name)] if self._use_entry("nodes", str(name)) else name
 
-    def lane(self, lane: EventSource) -> EventSource:
-        return str(self.node(lane)) if isinstance(lane, str) else lane
+    def rename_lane(self, lane: EventSource) -> EventSource:
+        return str(self.rename_node(lane)) if isinstance(lane, str) else lane
 
-    def _message(self, message: Mapping[str, Json]) -> dict[str, Json]:
+    def _rename_message(self, message: Mapping[str, Json]) -> dict[str, Json]:
         kind = message["type"]
         return dict(
-            self._ends(message),
-            type=self.messages[kind] if self._applies("messages", kind) else kind,
-            fields=self._ends(self._fields(kind, message.get("fields") or {})),
+            self._rename_ends(message),
+            type=self.messages[kind] if self._use_entry("messages", kind) else kind,
+            fields=self._rename_ends(self._rename_fields(kind, message.get("fields") or {})),
         )
 
-    def _ends(self, given: Mapping[str, Json]) -> dict[str, Json]:
-        return {name: self.node(raw) if name in ("from", "to") and is_name(raw) else raw for name, raw in given.items()}
+    def _rename_ends(self, given: Mapping[str, Json]) -> dict[str, Json]:
+        return {
+            name: self.rename_node(raw) if name in ("from", "to") and is_node_name(raw) else raw
+            for name, raw in given.items()
+        }
 
-    def _fields(self, scope: str, given: Mapping[str, Json]) -> dict[str, Json]:
-        return _distinct((n, self._name(scope, n), self._value(scope, n, value)) for n, value in given.items())
+    def _rename_fields(self, scope: str, given: Mapping[str, Json]) -> dict[str, Json]:
+        return _merge_renamed(
+            (n, self._rename_field(scope, n), self._translate_value(scope, n, value)) for n, value in given.items()
+        )
 
-    def _places(self, given: Mapping[str, Json]) -> dict[str, Json]:
+    def _rename_places(self, given: Mapping[str, Json]) -> dict[str, Json]:
         found = []
         for place, value in given.items():
             owner = max((name for name in self.nodes if place.startswith(f"{name}.")), key=len, default="")
-            name, rest = _split(place[len(owner) + 1 :] if owner else place)
-            new = self._name("", name)
-            if not self._applies("unlogged", new):
-                front = f"{self.node(owner)}." if owner else ""
-                changed = front + new + "".join(self._part(name, part) for part in rest)
-                found.append((place, changed, self._value("", name, value)))
-        return _distinct(found)
+            name, rest = _split_place(place[len(owner) + 1 :] if owner else place)
+            new = self._rename_field("", name)
+            if not self._use_entry("unlogged", new):
+                front = f"{self.rename_node(owner)}." if owner else ""
+                changed = front + new + "".join(self._rename_part(name, part) for part in rest)
+                found.append((place, changed, self._translate_value("", name, value)))
+        return _merge_renamed(found)
 
-    def _part(self, field: str, part: str) -> str:
-        return part if part.startswith("[") else f".{self._name(field, part[1:])}"
+    def _rename_part(self, field: str, part: str) -> str:
+        return part if part.startswith("[") else f".{self._rename_field(field, part[1:])}"
 
-    def _name(self, scope: str, name: str) -> str:
+    def _rename_field(self, scope: str, name: str) -> str:
         key = scoped if self.fields.get(scoped := f"{scope}.{name}") else name
-        return self.fields[key] if self._applies("fields", key) else name
+        return self.fields[key] if self._use_entry("fields", key) else name
 
-    def _value(self, scope: str, name: str, value: Json) -> Json:
+    def _translate_value(self, scope: str, name: str, value: Json) -> Json:
         kind = int if isinstance(value, Hexadecimal) else type(value)
         for key in (f"{scope}.{name}", name):
             if key in self.none and kind is type(self.none[key]) and value == self.none[key]:
@@ -214,14 +219,16 @@ class Renaming:
                     return table[text]
         match value:
             case list():
-                return [self._value(scope, name, item) for item in value]
+                return [self._translate_value(scope, name, item) for item in value]
             case dict():
-                return _distinct((k, self._name(name, k), self._value(name, k, v)) for k, v in value.items())
+                return _merge_renamed(
+                    (k, self._rename_field(name, k), self._translate_value(name, k, v)) for k, v in value.items()
+                )
             case _:
                 return value
 
 
-def _distinct(words: Iterable[tuple[str, str, Json]]) -> dict[str, Json]:
+def _merge_renamed(words: Iterable[tuple[str, str, Json]]) -> dict[str, Json]:
     """The values by their names in the spec. Raises InvalidValue if one name has two different values.
 
     Each item of `words` is a name in the trace, the name in the spec, and the value.
@@ -238,57 +245,57 @@ def _distinct(words: Iterable[tuple[str, str, Json]]) -> dict[str, Json]:
     return found
 
 
-def _split(place: str) -> tuple[str, list[str]]:
+def _split_place(place: str) -> tuple[str, list[str]]:
     """The name with which a place begins, and its parts. An invalid place is returned as a name without parts."""
     try:
-        name, *rest = parts(place)
+        name, *rest = split_place(place)
     except InvalidValue:
         return place, []
     return name, rest
 
 
-def read_map(path: str) -> Renaming:
+def read_map(path: str) -> NameMap:
     """Read a map file. Raises SpecError (Q0701, Q0705, Q1004)."""
     try:
         content = read_toml(path)
     except ValueError as error:
-        raise _invalid(path, f"it is not valid TOML: {error}") from None
+        raise _map_file_error(path, f"it is not valid TOML: {error}") from None
     for name, value in content.items():
         if name not in _TABLES:
             hint = did_you_mean(name, _TABLES) or f"the keys are {', '.join(_TABLES)}"
-            raise _invalid(path, f"it has an unknown key `{name}`", hint)
+            raise _map_file_error(path, f"it has an unknown key `{name}`", hint)
         if type(value) is not _TABLES[name]:
-            raise _invalid(path, f"`{name}` must be {_KINDS[_TABLES[name]]}")
+            raise _map_file_error(path, f"`{name}` must be {_KINDS[_TABLES[name]]}")
         if not _is_json(value):
-            raise _invalid(path, f"`{name}` has a value that a trace cannot contain, such as a date")
+            raise _map_file_error(path, f"`{name}` has a value that a trace cannot contain, such as a date")
     for name in ("actions", "fields", "messages", "nodes", "node_of"):
         for key, value in content.get(name, {}).items():
             if not isinstance(value, str) and not (name == "nodes" and type(value) is int):
-                raise _invalid(path, f"`{key}` in `{name}` must be a name")
+                raise _map_file_error(path, f"`{key}` in `{name}` must be a name")
     for key, value in content.get("undecided", {}).items():
         if not isinstance(value, str) or not value:
-            raise _invalid(path, f"`{key}` in `undecided` must be a reason, in quotes")
+            raise _map_file_error(path, f"`{key}` in `undecided` must be a reason, in quotes")
     if "constants" in content.get("header", {}):
-        raise _invalid(path, "`header` has `constants`", "move them to the table `[constants]`")
+        raise _map_file_error(path, "`header` has `constants`", "move them to the table `[constants]`")
     for key, value in content.get("values", {}).items():
         if not isinstance(value, dict):
-            raise _invalid(path, f"`{key}` in `values` must be a table")
+            raise _map_file_error(path, f"`{key}` in `values` must be a table")
     for name in ("ignore", "unlogged", "hidden", "node_sorts"):
         if not all(isinstance(value, str) for value in content.get(name, ())):
-            raise _invalid(path, f"`{name}` must be a list of names")
+            raise _map_file_error(path, f"`{name}` must be a list of names")
     if content.get("most_hidden", 0) < 0:
-        raise _invalid(path, "`most_hidden` must be 0 or greater")
+        raise _map_file_error(path, "`most_hidden` must be 0 or greater")
     for name in ("ignore", "unlogged"):
         content[name] = frozenset(content.get(name, ()))
     for name in content.keys() & {"hidden", "node_sorts"}:
         content[name] = tuple(content[name])
     text: dict[str, Json] = {name: content.pop(name) for name in _OF_TEXT if name in content}
-    return Renaming(**content, text=_text_format(path, text) if text else None)
+    return NameMap(**content, text=_text_format(path, text) if text else None)
 
 
 def _text_format(path: str, content: Mapping[str, Json]) -> TextFormat:
     if not content.get("lines"):
-        raise _invalid(path, f"`{min(content)}` is for text logs, but there are no patterns", "add `[[lines]]`")
+        raise _map_file_error(path, f"`{min(content)}` is for text logs, but there are no patterns", "add `[[lines]]`")
     patterns, nodes, part = [], {}, ""
     one_node = content.get("prefix") == ""
     try:
@@ -297,24 +304,24 @@ def _text_format(path: str, content: Mapping[str, Json]) -> TextFormat:
             nodes[name] = _node_pattern(content[name]) if name in content else None
         for number, entry in enumerate(content["lines"], 1):
             part = f"entry {number} of `lines`"
-            patterns.append(line_pattern(entry))
+            patterns.append(parse_line_pattern(entry))
     except ValueError as error:
-        raise _invalid(path, f"in {part}, {error}") from None
+        raise _map_file_error(path, f"in {part}, {error}") from None
     if "file" in content and all("node" in each.regex.groupindex for each in patterns):
-        raise _invalid(path, "`file` has no effect, because each pattern has a group `node`", "remove `file`")
-    header = header_of(TraceLine(path, 1, "[header]"), {"trace": VERSION, **content.get("header", {})})
+        raise _map_file_error(path, "`file` has no effect, because each pattern has a group `node`", "remove `file`")
+    header = parse_header(TraceLine(path, 1, "[header]"), {"trace": VERSION, **content.get("header", {})})
     actions = [each.kind for each in patterns]
     for check, needed in content.get("checks", {}).items():
         if not isinstance(needed, list) or not needed:
-            raise _invalid(path, f"`{check}` in `checks` must be a list of actions")
+            raise _map_file_error(path, f"`{check}` in `checks` must be a list of actions")
         for name in (each for each in needed if each not in actions):
             reason = f"`{check}` in `checks` needs `{name}`, but no entry of `lines` has this action"
-            raise _invalid(path, reason, did_you_mean(str(name), actions))
+            raise _map_file_error(path, reason, did_you_mean(str(name), actions))
     return TextFormat(tuple(patterns), header, NodePatterns(**nodes, one_node=one_node), content.get("checks"))
 
 
 def _node_pattern(text: str) -> re.Pattern[str]:
-    if set((pattern := compiled(text)).groupindex) != {"node"}:
+    if set((pattern := compile_pattern(text)).groupindex) != {"node"}:
         raise ValueError("the pattern needs exactly one named group, `(?P<node>…)`")
     return pattern
 
@@ -322,7 +329,7 @@ def _node_pattern(text: str) -> re.Pattern[str]:
 _KINDS = {str: "a string", dict: "a table", list: "a list", int: "an integer", bool: "true or false"}
 
 
-def _invalid(path: str, reason: str, hint: str | None = None) -> SpecError:
+def _map_file_error(path: str, reason: str, hint: str | None = None) -> SpecError:
     return SpecError([Diagnostic("Q1004", f"the map file `{path}` is invalid: {reason}", hint=hint)])
 
 

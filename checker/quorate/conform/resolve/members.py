@@ -12,7 +12,7 @@ from quorate.conform.read.events import Event
 
 
 @unique
-class Reading(Enum):
+class EventForm(Enum):
     """The kind of an event, with the members that are compared besides `_ALWAYS`."""
 
     STEP = ("missing", "args", "received", "sent")  # an action of the spec
@@ -24,10 +24,10 @@ class Reading(Enum):
 
 
 _ALWAYS = ("where", "code", "seq", "node", "action", "heard", "set", "present")
-_OTHERS = {each: [f.name for f in fields(Event) if f.name not in (*_ALWAYS, *each.value)] for each in Reading}
+_OTHERS = {each: [f.name for f in fields(Event) if f.name not in (*_ALWAYS, *each.value)] for each in EventForm}
 
 
-def unused_members(event: Event, reading: Reading) -> list[str]:
+def unused_members(event: Event, reading: EventForm) -> list[str]:
     """The members that the event has, and that are not compared. An empty one claims nothing, except for `base`."""
     values = ((name, getattr(event, name)) for name in _OTHERS[reading])
     return [name for name, value in values if value or value == "" or (name == "base" and value is not None)]
@@ -35,10 +35,10 @@ def unused_members(event: Event, reading: Reading) -> list[str]:
 
 def needs_step(event: Event) -> bool:
     """Whether the event has a member that only a step can confirm."""
-    return any(name != "base" for name in unused_members(event, Reading.NO_STEP))
+    return any(name != "base" for name in unused_members(event, EventForm.NO_STEP))
 
 
-def check_members(event: Event, reading: Reading) -> None:
+def check_members(event: Event, reading: EventForm) -> None:
     """Raise SpecError (Q1001) if the event has a member that would not be compared."""
     for name in unused_members(event, reading):
         if name == "base":

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
 
-from quorate.conform.read.events import Event, Json, TraceFiles, is_name
-from quorate.conform.stepping.folding import same
+from quorate.conform.read.events import Event, Json, TraceFiles, is_node_name
+from quorate.conform.stepping.folding import surely_equal
 from quorate.conform.stepping.trace_values import InvalidValue, ValueReader, as_integer
 from quorate.interpret.domains import Value
 from quorate.language import ir
@@ -17,7 +17,7 @@ from quorate.verdict import CheckNotDone
 
 
 @frozen
-class Pattern:
+class MessagePattern:
     """The known fields of a message.
 
     `full`: the message, if all fields are known; `to_all`: one copy of it goes to each node.
@@ -36,7 +36,7 @@ class Pattern:
     def closest(self, sent: Iterable[tuple[str, Value]]) -> Value | None:
         """The message of this kind that differs in the fewest fields."""
         alike = (message for kind, message in sent if kind == self.kind)
-        return min(alike, key=lambda m: sum(not same(m[i], value) for i, value in self.places), default=None)
+        return min(alike, key=lambda m: sum(not surely_equal(m[i], value) for i, value in self.places), default=None)
 
 
 class PatternResolver:
@@ -48,16 +48,20 @@ class PatternResolver:
         self.messages = {m.name: dict(m.layout) for m in spec.messages}
         self.not_done: dict[CheckNotDone, None] = {}
 
-    def received(self, event: Event) -> Pattern | None:
+    def received_pattern(self, event: Event) -> MessagePattern | None:
         """The known fields of the received message; None if the event gives at most its id."""
         return self.pattern(event, event.received, None) if isinstance(event.received, Mapping) else None
 
-    def sent(self, event: Event, node: tuple[str, int] | None) -> tuple[tuple[str | None, Pattern], ...] | None:
+    def sent_patterns(
+        self, event: Event, node: tuple[str, int] | None
+    ) -> tuple[tuple[str | None, MessagePattern], ...] | None:
         if event.sent is None:
             return () if self.trace.headers[event.where.file].messages else None
-        return tuple((message.get("id"), self._to(self.pattern(event, message, node))) for message in event.sent)
+        return tuple(
+            (message.get("id"), self._mark_broadcast(self.pattern(event, message, node))) for message in event.sent
+        )
 
-    def _to(self, pattern: Pattern) -> Pattern:
+    def _mark_broadcast(self, pattern: MessagePattern) -> MessagePattern:
         """The pattern of a sent message. If the trace does not give the receiver, the message goes to all nodes."""
         if pattern.full is not None:
             return pattern
@@ -67,7 +71,7 @@ class PatternResolver:
             return pattern
         return replace(pattern, to_all=True)
 
-    def pattern(self, event: Event, message: Mapping[str, Json], sender: tuple[str, int] | None) -> Pattern:
+    def pattern(self, event: Event, message: Mapping[str, Json], sender: tuple[str, int] | None) -> MessagePattern:
         """The known fields of a message. `sender` is the node of the event, if it has a role."""
         kind = message["type"]
         if kind not in self.messages:
@@ -85,8 +89,10 @@ class PatternResolver:
         for i, (name, type_) in enumerate(layout.items()):
             if name in given:
                 raw = given.pop(name)
-                places[i] = self.node_number(type_, raw) if name in ("from", "to") else self.reader.value(type_, raw)
-            elif name == own == "from" and (number := self._sender(event, sender, type_)) is not None:
+                places[i] = (
+                    self.node_number(type_, raw) if name in ("from", "to") else self.reader.read_value(type_, raw)
+                )
+            elif name == own == "from" and (number := self._sender_number(event, sender, type_)) is not None:
                 places[i] = number
             elif name == own == "from" and event.node is not None and sender is None and ty.show(type_) not in closed:
                 self.not_done[CheckNotDone(f"the sender of `{kind}` (give `from`, or `nodes` in the header)")] = None
@@ -97,32 +103,32 @@ class PatternResolver:
             self.not_done[CheckNotDone(f"`{end}` of `{kind}` (the spec declares this message without it)")] = None
         return _pattern(kind, places, len(layout))
 
-    def _sender(self, event: Event, node: tuple[str, int] | None, type_: ty.Type) -> int | None:
+    def _sender_number(self, event: Event, node: tuple[str, int] | None, type_: ty.Type) -> int | None:
         """The number of the event's node among the senders of this type; None if it is not known as one of them."""
         if node is not None:
             return node[1] if self.roles[node[0]] == type_ else None
         names, number = self.reader.names, as_integer(event.node)
         if isinstance(type_, ty.Order) and type_.name in names.closed:
-            return number if names.lists(type_.name, number) else None
+            return number if names.is_listed(type_.name, number) else None
         known = names.elements.get(sort := ty.show(type_), {})
-        return None if event.node is None else known.get(names.key(sort, str(event.node)))
+        return None if event.node is None else known.get(names.name_of_key(sort, str(event.node)))
 
     def node_number(self, type_: ty.Type, node: str | int) -> int:
         """The number of a node that sends or receives a message."""
         names = self.reader.names
-        if not is_name(node):
+        if not is_node_name(node):
             raise InvalidValue("`from` and `to` must be strings or integers")
         if isinstance(type_, ty.Order):
             if (number := as_integer(node)) is None or number < 0:
                 raise InvalidValue(f"`{node}` is not an element of {type_.name}", "the elements are 0, 1, 2, ...")
-            if number in names.unlisted.get(type_.name, ()):
+            if number in names.skipped.get(type_.name, ()):
                 raise InvalidValue(f"`{node}` is not a listed node of {type_.name}", "add it to `nodes` of the header")
-            names.see(type_.name, number)
+            names.record_number(type_.name, number)
             return number
         assert isinstance(type_, ty.Sort)
-        return names.element(type_.name, node)
+        return names.element_number(type_.name, node)
 
-    def addressed(self, pattern: Pattern, node: tuple[str, int]) -> Pattern:
+    def with_receiver(self, pattern: MessagePattern, node: tuple[str, int]) -> MessagePattern:
         """The pattern, with this node as the receiver."""
         layout = self.reader.fields(ty.Message(pattern.kind))
         if pattern.full is not None or not layout or layout[-1][0] != "to" or layout[-1][1] != self.roles[node[0]]:
@@ -130,6 +136,6 @@ class PatternResolver:
         return _pattern(pattern.kind, {len(layout) - 1: node[1], **dict(pattern.places)}, len(layout))
 
 
-def _pattern(kind: str, places: dict[int, Value], size: int) -> Pattern:
+def _pattern(kind: str, places: dict[int, Value], size: int) -> MessagePattern:
     known = tuple(sorted(places.items()))
-    return Pattern(kind, known, tuple([value for _, value in known]) if len(known) == size else None)
+    return MessagePattern(kind, known, tuple([value for _, value in known]) if len(known) == size else None)

@@ -26,17 +26,17 @@ def later_assertions(action: ir.ActionDecl) -> list[ir.Let]:
     return [s for s in traverse.statements(action.ghost_updates) if isinstance(s, ir.Let) and ir.is_assertion(s.value)]
 
 
-def deciding(spec: ir.Spec, action: ir.ActionDecl) -> Iterator[ir.Statement]:
+def deciding_statements(spec: ir.Spec, action: ir.ActionDecl) -> Iterator[ir.Statement]:
     """The statements that decide whether an event is a step of the action."""
     return statements(spec, (*action.body, *action.ghost_updates) if later_assertions(action) else action.body)
 
 
-def picks(spec: ir.Spec, body: Iterable[ir.Statement]) -> Iterator[ir.Binder]:
+def pick_binders(spec: ir.Spec, body: Iterable[ir.Statement]) -> Iterator[ir.Binder]:
     """The binders of all `pick` statements in a body."""
     yield from (statement.binder for statement in statements(spec, body) if isinstance(statement, ir.Pick))
 
 
-def sends(spec: ir.Spec, action: ir.ActionDecl) -> set[str]:
+def sent_kinds(spec: ir.Spec, action: ir.ActionDecl) -> set[str]:
     """The kinds of messages that an action may send."""
     exprs = (e for s in statements(spec, action.body) if isinstance(s, ir.Assign) for e in traverse.subterms(s.value))
     return {e.type.name for e in exprs if isinstance(e, ir.Construct) and isinstance(e.type, ty.Message)}
@@ -52,7 +52,7 @@ def merged_sends(spec: ir.Spec, action: ir.ActionDecl) -> Iterator[str]:
                 yield new.item.type.name
 
 
-def writes(spec: ir.Spec, action: ir.ActionDecl) -> frozenset[int]:
+def written_variables(spec: ir.Spec, action: ir.ActionDecl) -> frozenset[int]:
     """The positions of the variables that an action may change."""
     names = {s.variable for s in statements(spec, (*action.body, *action.ghost_updates)) if isinstance(s, ir.Assign)}
     return frozenset(i for i, variable in enumerate(spec.variables) if variable.name in names)

@@ -11,7 +11,7 @@ from itertools import compress, count
 from operator import is_not
 from typing import Final, NamedTuple, TypeAlias
 
-from quorate.conform.stepping.folding import same
+from quorate.conform.stepping.folding import surely_equal
 from quorate.conform.stepping.single_step import Driver
 from quorate.interpret.closures import Env
 from quorate.interpret.domains import Domains, Value
@@ -28,7 +28,7 @@ Cell: TypeAlias = tuple[Value, ...]
 ANY: Final = object()
 """A key that is not known."""
 
-_MOST_CHANGES = 32  # keys of one value; more of them count as a change of the whole value
+_MAX_CHANGES = 32  # keys of one value; more of them count as a change of the whole value
 
 
 def overlap(one: Cell, other: Cell) -> bool:
@@ -57,40 +57,42 @@ class Cells:
         """The cells of an action."""
         action = self._spec.actions[number]
         found = Effect(set(), self.reads([b.domain for b in action.parameters], names))
-        self._add((*action.body, *action.ghost_updates), dict(names), found)
+        self._add_effects((*action.body, *action.ghost_updates), dict(names), found)
         return found
 
-    def _add(self, body: Iterable[ir.Statement], names: dict[int, Value], found: Effect) -> None:
+    def _add_effects(self, body: Iterable[ir.Statement], names: dict[int, Value], found: Effect) -> None:
         for statement in statements(body):
             used = list(expressions(statement))
             match statement:
                 case ir.Require():
                     continue
                 case ir.Assign(variable, value):
-                    keys, rest = _update(value, variable, ())
-                    found.writes.add((self._numbers[variable], *(_key(key, names) for key in keys)))
+                    keys, rest = _updated_keys(value, variable, ())
+                    found.writes.add((self._numbers[variable], *(_known_key(key, names) for key in keys)))
                     used = [*keys, *rest]
                 case ir.Let(binder, value):
-                    names[binder.uid] = _key(value, names)
+                    names[binder.uid] = _known_key(value, names)
                 case ir.Invoke(name, arguments):
                     procedure = self._procedures[name]
-                    self._add(procedure.body, _passed(procedure.parameters, arguments, names), found)
+                    self._add_effects(procedure.body, _bind_arguments(procedure.parameters, arguments, names), found)
             found.inputs.update(self.reads(used, names))
 
     def reads(self, exprs: Iterable[ir.Expr | None], names: Mapping[int, Value]) -> set[Cell]:
         found: set[Cell] = set()
         for expr in filter(None, exprs):
-            variable, keys = _path(expr)
+            variable, keys = _access_path(expr)
             if variable in self._numbers:
-                found |= {(self._numbers[variable], *(_key(key, names) for key in keys))} | self.reads(keys, names)
+                found |= {(self._numbers[variable], *(_known_key(key, names) for key in keys))} | self.reads(
+                    keys, names
+                )
                 continue
             if isinstance(expr, ir.Call):
                 definition = self._definitions[expr.name]
-                found |= self.reads([definition.body], _passed(definition.parameters, expr.arguments, names))
+                found |= self.reads([definition.body], _bind_arguments(definition.parameters, expr.arguments, names))
             found |= self.reads(children(expr), names)
         return found
 
-    def deciding(self, formula: ir.Expr, verdict: bool, state: State, names: Env) -> set[Cell]:
+    def deciding_cells(self, formula: ir.Expr, verdict: bool, state: State, names: Env) -> set[Cell]:
         """Cells whose values suffice to give the formula its truth value in the state, which must be `verdict`.
 
         Raises EvaluationError.
@@ -102,7 +104,7 @@ class Cells:
             return bool(self._driver.evaluate(part, state, names, old))
 
         def of(*parts: tuple[ir.Expr | None, bool], names: Env = names) -> set[Cell]:
-            return {cell for part, value in parts if part for cell in self.deciding(part, value, state, names)}
+            return {cell for part, value in parts if part for cell in self.deciding_cells(part, value, state, names)}
 
         match formula:
             case ir.Not(operand):
@@ -128,7 +130,7 @@ class Cells:
                     return self.reads([domain], names)
         return self.reads([formula], names)
 
-    def at(self, variable: int, places: Iterable[int]) -> Cell:
+    def cell_at(self, variable: int, places: Iterable[int]) -> Cell:
         """The cell that contains a part of a variable, which is given by positions."""
         cell, type_ = [variable], self._spec.variables[variable].type
         for place in places:
@@ -138,61 +140,65 @@ class Cells:
             type_ = type_.value
         return tuple(cell)
 
-    def changed(self, before: State, after: State) -> list[Cell]:
+    def changed_cells(self, before: State, after: State) -> list[Cell]:
         """The cells in which two states differ, without those of messages."""
         differing = [(i, type_) for i, type_ in self._fields if before[i] is not after[i]]
-        return [cell for i, type_ in differing for cell in self._changed((i,), type_, before[i], after[i])]
+        return [cell for i, type_ in differing for cell in self._changed_parts((i,), type_, before[i], after[i])]
 
-    def _changed(self, cell: Cell, type_: ty.Type, old: Value, new: Value) -> Iterator[Cell]:
+    def _changed_parts(self, cell: Cell, type_: ty.Type, old: Value, new: Value) -> Iterator[Cell]:
         if isinstance(type_, ty.Map) and isinstance(old, tuple) and isinstance(new, tuple):
-            places = [i for i in compress(count(), map(is_not, old, new)) if not same(old[i], new[i])]
-            if len(places) > _MOST_CHANGES:
+            places = [i for i in compress(count(), map(is_not, old, new)) if not surely_equal(old[i], new[i])]
+            if len(places) > _MAX_CHANGES:
                 yield cell
                 return
             keys = self._domains.values(type_.key, self._spec.span)
             for i in places:
-                yield from self._changed((*cell, keys[i]), type_.value, old[i], new[i])
-        elif isinstance(old, frozenset) and isinstance(new, frozenset) and len(items := old ^ new) <= _MOST_CHANGES:
+                yield from self._changed_parts((*cell, keys[i]), type_.value, old[i], new[i])
+        elif isinstance(old, frozenset) and isinstance(new, frozenset) and len(items := old ^ new) <= _MAX_CHANGES:
             yield from ((*cell, item) for item in items)
-        elif not same(old, new):
+        elif not surely_equal(old, new):
             yield cell
 
 
-def _key(expr: ir.Expr, names: Mapping[int, Value]) -> Value:
+def _known_key(expr: ir.Expr, names: Mapping[int, Value]) -> Value:
     match expr:
         case ir.Local(uid=uid):
             return names.get(uid, ANY)
         case ir.Const(value):
             return value
         case ir.Construct(fields):
-            values = tuple(_key(each, names) for each in fields)
+            values = tuple(_known_key(each, names) for each in fields)
             return ANY if any(value is ANY for value in values) else values
         case _:
             return ANY
 
 
-def _passed(binders: Iterable[ir.Binder], arguments: Iterable[ir.Expr], names: Mapping[int, Value]) -> dict[int, Value]:
-    return {binder.uid: _key(argument, names) for binder, argument in zip(binders, arguments, strict=True)}
+def _bind_arguments(
+    binders: Iterable[ir.Binder], arguments: Iterable[ir.Expr], names: Mapping[int, Value]
+) -> dict[int, Value]:
+    return {binder.uid: _known_key(argument, names) for binder, argument in zip(binders, arguments, strict=True)}
 
 
-def _path(expr: ir.Expr) -> tuple[str, tuple[ir.Expr, ...]]:
+def _access_path(expr: ir.Expr) -> tuple[str, tuple[ir.Expr, ...]]:
     """The name and the keys of `x[a][b]` or `b in x[a]`. The name is empty for other expressions."""
     match expr:
         case ir.Read(name=name):
             return name, ()
         case ir.At(ir.Node(type=ty.Map()) as whole, key) | ir.Binary("in", key, ir.Node(type=ty.Set()) as whole):
-            name, keys = _path(whole)
+            name, keys = _access_path(whole)
             return name, (*keys, key)
         case _:
             return "", ()
 
 
-def _update(value: ir.Expr, variable: str, keys: tuple[ir.Expr, ...]) -> tuple[tuple[ir.Expr, ...], list[ir.Expr]]:
+def _updated_keys(
+    value: ir.Expr, variable: str, keys: tuple[ir.Expr, ...]
+) -> tuple[tuple[ir.Expr, ...], list[ir.Expr]]:
     """For a new value of the variable at these keys: the keys of the part that changes, and what else is evaluated."""
     match value:
-        case ir.WithAt(ir.Node(type=ty.Map()) as whole, key, part) if _path(whole) == (variable, keys):
-            return _update(part, variable, (*keys, key))
-        case ir.Binary("union" | "minus", whole, ir.SetLiteral((item,))) if _path(whole) == (variable, keys):
+        case ir.WithAt(ir.Node(type=ty.Map()) as whole, key, part) if _access_path(whole) == (variable, keys):
+            return _updated_keys(part, variable, (*keys, key))
+        case ir.Binary("union" | "minus", whole, ir.SetLiteral((item,))) if _access_path(whole) == (variable, keys):
             return (*keys, item), []
         case _:
             return keys, [value]

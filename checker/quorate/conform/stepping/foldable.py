@@ -11,7 +11,7 @@ from collections.abc import Collection, Iterator, Mapping
 from functools import cached_property
 from typing import TypeAlias
 
-from quorate.conform.stepping.action_bodies import deciding
+from quorate.conform.stepping.action_bodies import deciding_statements
 from quorate.conform.stepping.trace_values import sorts_in
 from quorate.language import ir
 from quorate.language import types as ty
@@ -29,7 +29,7 @@ ALLOWED = Allowlist(
 _Reasons: TypeAlias = Iterator[tuple[Collection[str], str]]
 
 
-class Foldable:
+class FoldingAnalysis:
     """The analysis for one trace. Its header lists the elements of `closed`, and gives the `constants`."""
 
     def __init__(
@@ -40,10 +40,10 @@ class Foldable:
         self.growing = self._orders | {s.name for s in spec.sorts if s.name not in closed}
 
     @cached_property
-    def rigid(self) -> Mapping[str, str]:
+    def unfoldable_reasons(self) -> Mapping[str, str]:
         """The growing sorts and orders of which an instance needs all elements, each with the reason."""
         found: dict[str, str] = {}
-        for names, reason in (*self._of_declarations(), *self._of_types(), *self._of_steps()):
+        for names, reason in (*self._declaration_reasons(), *self._type_reasons(), *self._step_reasons()):
             for name in sorted(self.growing.intersection(names)):
                 found.setdefault(name, reason)
         return found
@@ -51,9 +51,9 @@ class Foldable:
     @cached_property
     def orders(self) -> frozenset[str]:
         """The orders that can be folded."""
-        return self._orders - frozenset(self.rigid)
+        return self._orders - frozenset(self.unfoldable_reasons)
 
-    def _of_declarations(self) -> _Reasons:
+    def _declaration_reasons(self) -> _Reasons:
         spec = self._spec
         if obstacle := ALLOWED.obstacle(spec):
             yield self.growing, obstacle
@@ -69,15 +69,17 @@ class Foldable:
             if isinstance(part, ir.SizeOf):
                 yield sorts_in(part.of, self._spec), "the spec counts them"
 
-    def _of_types(self) -> _Reasons:
+    def _type_reasons(self) -> _Reasons:
         for variable in self._spec.variables:
             for type_ in ty.types_in(variable.type, self._spec):
                 if isinstance(type_, ty.Seq):
                     yield sorts_in(type_.index, self._spec), f"they are positions of a sequence in `{variable.name}`"
-                elif isinstance(type_, ty.Map) and (not isinstance(type_.key, ty.Order) or self._is_long(type_.value)):
+                elif isinstance(type_, ty.Map) and (
+                    not isinstance(type_.key, ty.Order) or self._has_growing_keys(type_.value)
+                ):
                     yield sorts_in(type_.key, self._spec), f"they are keys in `{variable.name}`"
 
-    def _is_long(self, type_: ty.Type) -> bool:
+    def _has_growing_keys(self, type_: ty.Type) -> bool:
         """Whether the type contains a map or a set over a growing order."""
         for each in ty.types_in(type_, self._spec):
             match each:
@@ -85,7 +87,7 @@ class Foldable:
                     return True
         return False
 
-    def _of_steps(self) -> _Reasons:
+    def _step_reasons(self) -> _Reasons:
         spec, analysis = self._spec, Analysis(self._spec)
         if obstacle := expanded_size.obstacle(spec):
             yield self.growing, obstacle
@@ -95,11 +97,11 @@ class Foldable:
         roots += [clause for each in spec.properties for clause in each.clauses]
         for action in spec.actions:
             roots += [b.domain for b in action.parameters if b.domain is not None]
-            roots += [expr for each in deciding(spec, action) for expr in expressions(each)]
+            roots += [expr for each in deciding_statements(spec, action) for expr in expressions(each)]
         for root in roots:
-            yield from self._of_expression(analysis.inlined(root), {}, False)
+            yield from self._expression_reasons(analysis.inlined(root), {}, False)
 
-    def _of_expression(self, expr: ir.Expr, ranging: Mapping[int, str], inspected: bool) -> _Reasons:
+    def _expression_reasons(self, expr: ir.Expr, ranging: Mapping[int, str], inspected: bool) -> _Reasons:
         """`ranging`: the names that range over an order. `inspected`: the value is only compared or used as a key."""
         line = f"{expr.span.source.name}:{expr.span.line}"
         match expr:
@@ -123,10 +125,10 @@ class Foldable:
             elif binder.domain is None:
                 yield sorts_in(binder.type, self._spec), f"{line} ranges over all of them"
         for child in children(expr):
-            yield from self._of_expression(child, ranging, _inspects(expr, child, inspected))
+            yield from self._expression_reasons(child, ranging, _only_inspects(expr, child, inspected))
 
 
-def _inspects(expr: ir.Expr, child: ir.Expr, inspected: bool) -> bool:
+def _only_inspects(expr: ir.Expr, child: ir.Expr, inspected: bool) -> bool:
     """Whether an expression treats all numbers of a folded range alike, if they are the value of this operand."""
     match expr:
         case ir.Binary() | ir.At() | ir.SentMatch() | ir.Next() | ir.Previous():

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Mapping, Set
 from typing import Final
 
-from quorate.conform.stepping.action_bodies import picks
+from quorate.conform.stepping.action_bodies import pick_binders
 from quorate.conform.stepping.cells import Cell, Cells, Effect
 from quorate.conform.stepping.single_step import Driver
 from quorate.conform.stepping.trace_values import sorts_in
@@ -35,30 +35,32 @@ class SizelessCells(Cells):
 
     def effect(self, number: int, names: Mapping[int, Value]) -> Effect:
         action = self._spec.actions[number]
-        choices = (*action.parameters, *picks(self._spec, action.body))
+        choices = (*action.parameters, *pick_binders(self._spec, action.body))
         free = [b for b in choices if b.uid not in names and b.domain is None]
         self._free |= {b.uid for b in free if sorts_in(b.type, self._spec) & self._growing}
         found = super().effect(number, names)
-        if in_bounds(self._spec, free) & self._growing:
+        if sorts_in_bounds(self._spec, free) & self._growing:
             found.inputs.add((SIZES,))
         return found
 
     def reads(self, exprs: Iterable[ir.Expr | None], names: Mapping[int, Value]) -> set[Cell]:
         parts = list(filter(None, exprs))
-        return super().reads(parts, names) | {(SIZES,) for part in parts if self._varies(part)}
+        return super().reads(parts, names) | {(SIZES,) for part in parts if self._depends_on_size(part)}
 
-    def deciding(self, formula: ir.Expr, verdict: bool, state: State, names: Env) -> set[Cell]:
-        return {(SIZES,)} if self._varies(formula) else super().deciding(formula, verdict, state, names)
+    def deciding_cells(self, formula: ir.Expr, verdict: bool, state: State, names: Env) -> set[Cell]:
+        return {(SIZES,)} if self._depends_on_size(formula) else super().deciding_cells(formula, verdict, state, names)
 
-    def _varies(self, expr: ir.Expr) -> bool:
+    def _depends_on_size(self, expr: ir.Expr) -> bool:
         if isinstance(expr, ir.Read):
             return expr.name in self._open
         if isinstance(expr, ir.Local):
             return expr.uid in self._free
-        return bool(self._driver.watch.ranges_over(expr) or in_bounds(self._spec, binders(expr)) & self._growing)
+        return bool(
+            self._driver.monitor.ranges_over(expr) or sorts_in_bounds(self._spec, binders(expr)) & self._growing
+        )
 
 
-def in_bounds(spec: ir.Spec, part: object) -> set[str]:
+def sorts_in_bounds(spec: ir.Spec, part: object) -> set[str]:
     """The sorts, orders and unbounded types whose size is in a bound of a range in this part of the spec."""
     bounds = [(each.low, each.high) for each in reached(spec, part) if isinstance(each, ty.Range)]
     sizes = (each.of for each in reached(spec, bounds) if isinstance(each, ir.SizeOf))

@@ -31,20 +31,20 @@ class Interval:
     `bounded`: the condition gives a last position, so it does not depend on the size of the domain.
     """
 
-    of: Callable[[StateValues, Env], tuple[int, int]]
+    evaluate: Callable[[StateValues, Env], tuple[int, int]]
     bounded: bool
 
 
 @frozen
-class Among:
+class ValueList:
     """All values for which a condition can be true."""
 
-    of: Callable[[StateValues, Env], Iterable[Value]]
+    evaluate: Callable[[StateValues, Env], Iterable[Value]]
 
 
-Candidates: TypeAlias = Interval | Among
+Candidates: TypeAlias = Interval | ValueList
 
-_Piece: TypeAlias = Callable[[StateValues, Env, int, int], tuple[Value, ...]]
+_MapSlice: TypeAlias = Callable[[StateValues, Env, int, int], tuple[Value, ...]]
 """Computes the values of a map for the keys from the first to the last position, which are both included."""
 
 
@@ -62,13 +62,13 @@ class NarrowEvaluator(Evaluator):
         """The values of a binder, without those for which the condition is known to be false."""
         where = self._narrow.get(binder.uid)
         if binder.domain is not None or where is None:
-            return self._all(binder)
-        if isinstance(where, Among):
-            found, key = where.of, self.domains.key(binder.type)
+            return self._all_choices(binder)
+        if isinstance(where, ValueList):
+            found, key = where.evaluate, self.domains.key(binder.type)
             if (outside := self.domains.outside(binder.type)) is not None:
                 return lambda s, e: sorted({each for each in found(s, e) if outside(each) is None}, key=key)
             return lambda s, e: sorted(set(found(s, e)), key=key)
-        bounds, (low, high) = where.of, self._ends(binder.type)
+        bounds, (low, high) = where.evaluate, self._type_bounds(binder.type)
 
         def between(s: StateValues, e: Env) -> Sequence[Value]:
             first, last = bounds(s, e)
@@ -76,13 +76,13 @@ class NarrowEvaluator(Evaluator):
 
         return between
 
-    def _all(self, binder: ir.Binder) -> Callable[[StateValues, Env], Sequence[Value]]:
+    def _all_choices(self, binder: ir.Binder) -> Callable[[StateValues, Env], Sequence[Value]]:
         if binder.domain is None and self.domains.size(binder.type) > MOST_VALUES:
             # Too many values are an error only if they are really enumerated.
             return lambda s, e: self.domains.values(binder.type, binder.span)
         return super().choices(binder)
 
-    def _ends(self, type_: ty.Type) -> tuple[int, int]:
+    def _type_bounds(self, type_: ty.Type) -> tuple[int, int]:
         if isinstance(type_, ty.Range):
             return self.domains.bounds(type_)
         return 0, self.domains.size(type_) - 1
@@ -90,13 +90,13 @@ class NarrowEvaluator(Evaluator):
     # --- quantifiers and sets ------------------------------------------------------------------------
 
     def _quantified(self, expr: ir.Quantified) -> Eval:
-        self._narrow_binders(expr.binders, _decisive(expr))
+        self._narrow_binders(expr.binders, _decisive_conditions(expr))
         return super()._quantified(expr)
 
-    def _is_open(self, binder: ir.Binder) -> bool:
+    def _tries_last_value(self, binder: ir.Binder) -> bool:
         """Whether all values up to the last one are tried."""
         where = self._narrow.get(binder.uid)
-        return binder.domain is None and not (isinstance(where, Among) or (where is not None and where.bounded))
+        return binder.domain is None and not (isinstance(where, ValueList) or (where is not None and where.bounded))
 
     def _set_of(self, binders: tuple[ir.Binder, ...], where: ir.Expr | None, item: ir.Expr) -> Eval:
         self._narrow_binders(binders, () if where is None else tuple(conjuncts(where)))
@@ -109,50 +109,56 @@ class NarrowEvaluator(Evaluator):
     def _narrow_binders(self, binders: Sequence[ir.Binder], decisive: Sequence[ir.Expr]) -> None:
         for i, binder in enumerate(binders):
             later = frozenset(b.uid for b in binders[i:])
-            self._narrow[binder.uid] = self._where(decisive, binder, later)
+            self._narrow[binder.uid] = self._narrow_conjunction(decisive, binder, later)
 
-    def _where(self, items: Sequence[ir.Expr], binder: ir.Binder, hidden: frozenset[int]) -> Candidates | None:
+    def _narrow_conjunction(
+        self, items: Sequence[ir.Expr], binder: ir.Binder, hidden: frozenset[int]
+    ) -> Candidates | None:
         """Where all of the items can be true. `hidden` are the names that do not have a value yet."""
         found: list[Interval] = []
         for item in items:
             if not self._analysis.total(item):
                 break  # it can raise an error, so it must be evaluated for all remaining values
-            where = self._true_at(item, binder, hidden)
-            if isinstance(where, Among):
+            where = self._narrow_formula(item, binder, hidden)
+            if isinstance(where, ValueList):
                 return where
             if where is not None:
                 found.append(where)
-        return _both(found)
+        return _intersect_intervals(found)
 
-    def _true_at(self, expr: ir.Expr, binder: ir.Binder, hidden: frozenset[int]) -> Candidates | None:
+    def _narrow_formula(self, expr: ir.Expr, binder: ir.Binder, hidden: frozenset[int]) -> Candidates | None:
         """Where a total formula can be true; None if that is not known."""
         match expr:
             case ir.And(items=items):
-                return self._where(items, binder, hidden)
+                return self._narrow_conjunction(items, binder, hidden)
             case ir.Or(items=items):
-                return _either([self._true_at(item, binder, hidden) for item in items])
+                return _unite_candidates([self._narrow_formula(item, binder, hidden) for item in items])
             case ir.Quantified(kind="exists", binders=inner):
-                return self._where(_decisive(expr), binder, hidden | {b.uid for b in inner})
+                return self._narrow_conjunction(_decisive_conditions(expr), binder, hidden | {b.uid for b in inner})
             case ir.Binary(operator="==", left=left, right=right):
-                return self._equal(left, right, binder, hidden) or self._equal(right, left, binder, hidden)
+                return self._narrow_equality(left, right, binder, hidden) or self._narrow_equality(
+                    right, left, binder, hidden
+                )
             case ir.Binary(operator="in", left=ir.Local(uid=uid), right=right) if uid == binder.uid:
                 if free(right) & hidden or isinstance(right.type, ty.Quorum):
                     return None
-                return Among(self.collection(right))
+                return ValueList(self.collection(right))
             case ir.Binary(operator="<" | "<=" | ">" | ">="):
-                return self._compared(expr, binder, hidden)
+                return self._narrow_comparison(expr, binder, hidden)
             case ir.SentMatch(messages=messages, fields=fields):
-                return self._sent_at(messages, fields, binder, hidden)
+                return self._narrow_sent(messages, fields, binder, hidden)
             case _:
                 return None
 
-    def _equal(self, side: ir.Expr, other: ir.Expr, binder: ir.Binder, hidden: frozenset[int]) -> Candidates | None:
+    def _narrow_equality(
+        self, side: ir.Expr, other: ir.Expr, binder: ir.Binder, hidden: frozenset[int]
+    ) -> Candidates | None:
         if not (isinstance(side, ir.Local) and side.uid == binder.uid) or free(other) & hidden:
             return None
         value = self.compile(other)
-        return Among(lambda s, e: (value(s, e),))
+        return ValueList(lambda s, e: (value(s, e),))
 
-    def _compared(self, expr: ir.Binary, binder: ir.Binder, hidden: frozenset[int]) -> Candidates | None:
+    def _narrow_comparison(self, expr: ir.Binary, binder: ir.Binder, hidden: frozenset[int]) -> Candidates | None:
         left, right = expr.left, expr.right
         operator: str = expr.operator
         if isinstance(right, ir.Local) and right.uid == binder.uid:
@@ -164,15 +170,15 @@ class NarrowEvaluator(Evaluator):
         value = self.compile(right)
         match operator:
             case "<":
-                return Interval(lambda s, e: (-_FAR, value(s, e) - 1), True)
+                return Interval(lambda s, e: (-_INFINITY, value(s, e) - 1), True)
             case "<=":
-                return Interval(lambda s, e: (-_FAR, value(s, e)), True)
+                return Interval(lambda s, e: (-_INFINITY, value(s, e)), True)
             case ">":
-                return Interval(lambda s, e: (value(s, e) + 1, _FAR), False)
+                return Interval(lambda s, e: (value(s, e) + 1, _INFINITY), False)
             case _:
-                return Interval(lambda s, e: (value(s, e), _FAR), False)
+                return Interval(lambda s, e: (value(s, e), _INFINITY), False)
 
-    def _sent_at(
+    def _narrow_sent(
         self, messages: ir.Expr, fields: tuple[ir.Expr | None, ...], binder: ir.Binder, hidden: frozenset[int]
     ) -> Candidates | None:
         """The values of a field in the existing messages."""
@@ -180,7 +186,7 @@ class NarrowEvaluator(Evaluator):
             lifted = isinstance(field, ir.Lift)
             inner = field.operand if isinstance(field, ir.Lift) else field
             if isinstance(inner, ir.Local) and inner.uid == binder.uid and not free(messages) & hidden:
-                return Among(_values_sent(self.compile(messages), i, lifted))
+                return ValueList(_values_sent(self.compile(messages), i, lifted))
         return None
 
     # --- maps ---------------------------------------------------------------------------------------
@@ -190,7 +196,7 @@ class NarrowEvaluator(Evaluator):
         if not isinstance(binder.type, ty.Order | ty.Sort | ty.Enum):
             return super()._map(expr)
         last = self.domains.size(binder.type) - 1
-        piece = self._piece(expr.body, binder)
+        piece = self._compile_map_slice(expr.body, binder)
         if self._analysis.total(expr):
             return lambda s, e: piece(s, e, 0, last)
         plain = cache(partial(super()._map, expr))
@@ -203,7 +209,7 @@ class NarrowEvaluator(Evaluator):
 
         return mapped
 
-    def _piece(self, body: ir.Expr, binder: ir.Binder) -> _Piece:
+    def _compile_map_slice(self, body: ir.Expr, binder: ir.Binder) -> _MapSlice:
         uid = binder.uid
         if uid not in free(body):
             value = self.compile(body)
@@ -218,9 +224,11 @@ class NarrowEvaluator(Evaluator):
                 full = self.compile(operand)
                 return lambda s, e, low, high: full(s, e)[low : high + 1]
             case ir.If(condition=condition, then=then, otherwise=otherwise):
-                bounds = self._exactly(condition, binder)
+                bounds = self._exact_interval(condition, binder)
                 if bounds is not None:
-                    return _joined(bounds, self._piece(then, binder), self._piece(otherwise, binder))
+                    return _join_slices(
+                        bounds, self._compile_map_slice(then, binder), self._compile_map_slice(otherwise, binder)
+                    )
         each = self.compile(body)
 
         def values(s: StateValues, e: Env, low: int, high: int) -> tuple[Value, ...]:
@@ -232,21 +240,25 @@ class NarrowEvaluator(Evaluator):
 
         return values
 
-    def _exactly(self, condition: ir.Expr, binder: ir.Binder) -> Interval | None:
+    def _exact_interval(self, condition: ir.Expr, binder: ir.Binder) -> Interval | None:
         """The interval in which the condition is true, if it is true exactly there."""
         parts = list(conjuncts(condition))
         if not self._analysis.total(condition):
             return None
         compared = [p for p in parts if isinstance(p, ir.Binary) and p.operator in _MIRRORED]
-        bounds = [w for p in compared if isinstance(w := self._compared(p, binder, frozenset({binder.uid})), Interval)]
-        return _both(bounds) if len(bounds) == len(parts) else None
+        bounds = [
+            w
+            for p in compared
+            if isinstance(w := self._narrow_comparison(p, binder, frozenset({binder.uid})), Interval)
+        ]
+        return _intersect_intervals(bounds) if len(bounds) == len(parts) else None
 
 
-_FAR = cast(int, math.inf)  # each use limits it to the ends of a type
+_INFINITY = cast(int, math.inf)  # each use limits it to the ends of a type
 _MIRRORED = {"<": ">", "<=": ">=", ">": "<", ">=": "<="}
 
 
-def _decisive(expr: ir.Quantified) -> tuple[ir.Expr, ...]:
+def _decisive_conditions(expr: ir.Quantified) -> tuple[ir.Expr, ...]:
     """The conditions that a value must satisfy to affect the result, in the order of evaluation."""
     where = () if expr.where is None else tuple(conjuncts(expr.where))
     match expr.kind, expr.body:
@@ -258,25 +270,25 @@ def _decisive(expr: ir.Quantified) -> tuple[ir.Expr, ...]:
             return where
 
 
-def _both(found: Sequence[Interval]) -> Interval | None:
+def _intersect_intervals(found: Sequence[Interval]) -> Interval | None:
     if not found:
         return None
     if len(found) == 1:
         return found[0]
 
     def bounds(s: StateValues, e: Env) -> tuple[int, int]:
-        bounded = [each.of(s, e) for each in found]
+        bounded = [each.evaluate(s, e) for each in found]
         return max(low for low, _ in bounded), min(high for _, high in bounded)
 
     return Interval(bounds, any(each.bounded for each in found))
 
 
-def _either(found: Sequence[Candidates | None]) -> Candidates | None:
+def _unite_candidates(found: Sequence[Candidates | None]) -> Candidates | None:
     """The values for which one of several conditions can be true; None unless all of them are lists of values."""
-    lists = [each.of for each in found if isinstance(each, Among)]
+    lists = [each.evaluate for each in found if isinstance(each, ValueList)]
     if len(lists) < len(found):
         return None
-    return Among(lambda s, e: {value for values in lists for value in values(s, e)})
+    return ValueList(lambda s, e: {value for values in lists for value in values(s, e)})
 
 
 def _values_sent(messages: Eval, i: int, some: bool) -> Callable[[StateValues, Env], set[Value]]:
@@ -285,9 +297,9 @@ def _values_sent(messages: Eval, i: int, some: bool) -> Callable[[StateValues, E
     return lambda s, e: {m[i] for m in messages(s, e)}
 
 
-def _joined(bounds: Interval, inside: _Piece, outside: _Piece) -> _Piece:
+def _join_slices(bounds: Interval, inside: _MapSlice, outside: _MapSlice) -> _MapSlice:
     def joined(s: StateValues, e: Env, low: int, high: int) -> tuple[Value, ...]:
-        first, last = bounds.of(s, e)
+        first, last = bounds.evaluate(s, e)
         first, last = max(first, low), min(last, high)
         if first > last:
             return outside(s, e, low, high)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 
-from quorate.conform.stepping.single_step import Blocked, Done
+from quorate.conform.stepping.single_step import BlockedStep, TakenStep
 from quorate.language import ir
 from quorate.language.traverse import reached, statements
 from quorate.source import Diagnostic, SpecError, did_you_mean
@@ -21,9 +21,11 @@ class UndecidedGuards:
         """The reason why this guard is undecided; empty if it is not."""
         return self.reasons.get(guard.name, "") if isinstance(guard, ir.Call) else ""
 
-    def excuse(self, results: Iterable[Done | Blocked]) -> str:
+    def first_reason(self, results: Iterable[TakenStep | BlockedStep]) -> str:
         """The reason of the first undecided guard at which one of the attempts has stopped; empty if there is none."""
-        return next(filter(None, (self.reason(each.condition) for each in results if isinstance(each, Blocked))), "")
+        return next(
+            filter(None, (self.reason(each.condition) for each in results if isinstance(each, BlockedStep))), ""
+        )
 
 
 def undecided_guards(spec: ir.Spec, listed: Mapping[str, str]) -> UndecidedGuards:

@@ -6,7 +6,7 @@ from bisect import bisect
 from collections import deque
 from collections.abc import Iterable, Iterator
 
-from quorate.conform.read.etcd.records import EtcdState, Record, read_record, unsupported
+from quorate.conform.read.etcd.records import EtcdState, Record, read_record, unsupported_error
 from quorate.conform.read.etcd.steps import EtcdSteps
 from quorate.conform.read.events import VERSION, Json, JsonLine, TraceLine
 from quorate.conform.read.unchecked_lines import UncheckedLines
@@ -30,10 +30,10 @@ class EtcdLog:
         for line in lines:
             record = read_record(*line)
             if record.node in self._servers:
-                self._servers[record.node].add(record)
+                self._servers[record.node].add_record(record)
             else:
                 self._servers[record.node] = _Server(record)
-            self._names.update(_names(record))
+            self._names.update(_server_names(record))
             if record.is_send and record.message and record.message.type in ("RequestVote", "HeartbeatReply"):
                 self._posted.add((record.message.id, record.to))
         self._compare_bootstraps()
@@ -46,16 +46,16 @@ class EtcdLog:
             if number == 0:
                 yield record.where, self._header(record.where.file)
             server = self._servers.get(record.node)
-            if server is not None and server.keeps(record.where.line):
-                yield from steps[record.node].of(record)
+            if server is not None and server.keeps_line(record.where.line):
+                yield from steps[record.node].translate_record(record)
             elif server is None or record.where.line > server.started.line:
-                self._skip("steps that a crash has undone", record.where)
+                self._note_unchecked("steps that a crash has undone", record.where)
         for each in steps.values():
-            yield from each.end()
+            yield from each.flush()
             for record in each.unchecked.values():
-                self._skip(f"`{record.name}` that is not part of a complete step", record.where)
+                self._note_unchecked(f"`{record.name}` that is not part of a complete step", record.where)
 
-    def _skip(self, what: str, where: TraceLine) -> None:
+    def _note_unchecked(self, what: str, where: TraceLine) -> None:
         self._unchecked.add(what, where.file, where.line)
 
     def _compare_bootstraps(self) -> None:
@@ -63,16 +63,16 @@ class EtcdLog:
         first: tuple[str, _Server] | None = None
         for name, server in self._servers.items():
             if len(server.bootstrap) < server.size:
-                self._skip("an incomplete `Bootstrap`", server.started)
+                self._note_unchecked("an incomplete `Bootstrap`", server.started)
             elif server.bootstrap:
                 other, model = first = first or (name, server)
                 if server.start != model.start:
                     theirs, own = (", ".join(each.start.members) for each in (model, server))
                     what = f"servers that start with different members: `{other}` has {theirs}, and `{name}` has {own}"
                     hint = "give `Bootstrap` the same peers on each server, and start a later server without peers"
-                    raise unsupported(server.started, what, hint)
+                    raise unsupported_error(server.started, what, hint)
                 if server.bootstrap != model.bootstrap:
-                    self._skip("a `Bootstrap` that adds the members in another order", server.started)
+                    self._note_unchecked("a `Bootstrap` that adds the members in another order", server.started)
 
     def _header(self, file: str) -> dict[str, Json]:
         return {
@@ -85,7 +85,7 @@ class EtcdLog:
         }
 
 
-def _names(record: Record) -> Iterator[str]:
+def _server_names(record: Record) -> Iterator[str]:
     yield from (record.node, *record.members, *record.state.members, record.state.voted_for or record.node)
     if record.change is not None:
         yield record.change[0]
@@ -100,7 +100,9 @@ class _Server:
         members = first.state.members
         bootstrapped = EtcdState(term=1, commit=len(members), last=len(members), members=members)
         if first.name != "InitState" or first.state not in (EtcdState(), bootstrapped):
-            raise unsupported(first.where, f"a trace in which `{first.node}` starts with an unknown log", _ONE_FILE)
+            raise unsupported_error(
+                first.where, f"a trace in which `{first.node}` starts with an unknown log", _ONE_FILE
+            )
         self.start, self.started = first.state, first.where  # with the last line that is part of `start`
         # A log can begin after `Bootstrap`, which has added the members in the order of their ids.
         self.bootstrap = [members[: i + 1] for i in range(len(members))]  # the configuration in each of its entries
@@ -110,9 +112,9 @@ class _Server:
         self._saved: deque[Record] = deque(maxlen=2)  # the last lines up to which its steps can be on disk
         self._restart: int | None = None
 
-    def add(self, record: Record) -> None:
+    def add_record(self, record: Record) -> None:
         if record.where.file != self.started.file:
-            raise unsupported(record.where, f"lines of `{record.node}` in several files", _ONE_FILE)
+            raise unsupported_error(record.where, f"lines of `{record.node}` in several files", _ONE_FILE)
         if not self._bounds and self._is_bootstrap(record):
             self.bootstrap += [record.members] if record.state.last else []
             self.size, self.started, size = record.state.last, record.where, len(self.bootstrap)
@@ -122,7 +124,7 @@ class _Server:
             self.repeats |= record.name == "ApplyConfChange" and record.state.commit == self.start.last
             self._track_disk(record)
 
-    def keeps(self, line: int) -> bool:
+    def keeps_line(self, line: int) -> bool:
         return bisect(self._bounds, line) % 2 == 1
 
     def first_fields(self) -> dict[str, Json]:

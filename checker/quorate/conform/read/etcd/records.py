@@ -62,7 +62,7 @@ class EtcdState(NamedTuple):
         """Whether this can be a server that has opened its log, but not yet loaded its term, vote and members."""
         return self == EtcdState(commit=self.commit, last=self.last)
 
-    def in_term(self, term: int) -> EtcdState:
+    def advance_to_term(self, term: int) -> EtcdState:
         """The state after the server has seen this term."""
         return self._replace(term=term, voted_for=None, mode="follower") if term > self.term else self
 
@@ -118,51 +118,55 @@ class Record:
 
 def read_record(where: TraceLine, data: dict[str, Json]) -> Record:
     """Read an event, or a line of a logger with the event in `event`. Raises SpecError (Q1030, Q1031)."""
-    event = _Object(where, data)
+    event = _JsonObject(where, data)
     if "event" in data:
-        event = event.part("event")
-    name = event.one_of("name", (*_LOCAL, *_WITH_MESSAGE))
-    message = event.part("msg") if name in _WITH_MESSAGE else None
+        event = event.get_object("event")
+    name = event.get_choice("name", (*_LOCAL, *_WITH_MESSAGE))
+    message = event.get_object("msg") if name in _WITH_MESSAGE else None
     return Record(
         where,
         name,
         event.get("nid", str),
-        _state(event),
-        _message(message, _WITH_MESSAGE[name]) if message else None,
-        _change(event.part("prop").part("cc")) if name == "ChangeConf" else None,
-        event.ids("newconf", event.part("prop").part("cc").data.get("newconf")) if name == "ApplyConfChange" else (),
+        _read_state(event),
+        _read_message(message, _WITH_MESSAGE[name]) if message else None,
+        _read_conf_change(event.get_object("prop").get_object("cc")) if name == "ChangeConf" else None,
+        event.check_ids("newconf", event.get_object("prop").get_object("cc").data.get("newconf"))
+        if name == "ApplyConfChange"
+        else (),
         message.get("to", str) if message else None,
         message is None or _is_regular(message, "from" if name.startswith("Send") else "to", event.get("nid", str)),
     )
 
 
-def unsupported(where: TraceLine, what: str, hint: str) -> SpecError:
+def unsupported_error(where: TraceLine, what: str, hint: str) -> SpecError:
     return where.error("Q1031", f"`--format etcd-raft` does not support {what}", hint)
 
 
-def _joint(where: TraceLine) -> SpecError:
-    return unsupported(where, "joint consensus", "change one server at a time, or check the lines before this one")
+def _joint_consensus_error(where: TraceLine) -> SpecError:
+    return unsupported_error(
+        where, "joint consensus", "change one server at a time, or check the lines before this one"
+    )
 
 
-def _state(event: _Object) -> EtcdState:
-    hard, halves = event.part("state"), event.get("conf", list)
+def _read_state(event: _JsonObject) -> EtcdState:
+    hard, halves = event.get_object("state"), event.get("conf", list)
     if len(halves) != 2:
         raise event.error("conf", "two arrays")
     if halves[1]:
-        raise _joint(event.where)
+        raise _joint_consensus_error(event.where)
     vote = hard.get("vote", str)
     return EtcdState(
         hard.get("term", int),
         None if vote == "0" else vote,
         hard.get("commit", int),
         event.get("log", int),
-        _MODES[event.one_of("role", tuple(_MODES))],
-        event.ids("conf", halves[0]),
+        _MODES[event.get_choice("role", tuple(_MODES))],
+        event.check_ids("conf", halves[0]),
     )
 
 
-def _message(message: _Object, types: tuple[str, ...]) -> Message:
-    kind, sender, receiver = message.one_of("type", types), message.get("from", str), message.get("to", str)
+def _read_message(message: _JsonObject, types: tuple[str, ...]) -> Message:
+    kind, sender, receiver = message.get_choice("type", types), message.get("from", str), message.get("to", str)
     term, index, log_term, commit = (message.get(name, int) for name in ("term", "index", "logTerm", "commit"))
     yes = not message.get("reject", bool)
     match kind:
@@ -182,30 +186,30 @@ def _message(message: _Object, types: tuple[str, ...]) -> Message:
             return Message("HeartbeatReply", sender, receiver, {"term": term})
         case _:
             hint = "record a run without log compaction, or check the lines before this one"
-            raise unsupported(message.where, "snapshots that are sent to other servers", hint)
+            raise unsupported_error(message.where, "snapshots that are sent to other servers", hint)
 
 
-def _is_regular(message: _Object, own_end: str, node: str) -> bool:
+def _is_regular(message: _JsonObject, own_end: str, node: str) -> bool:
     data = message.data
     hints = _HINTS if data["type"] == "MsgAppResp" and data["reject"] else ()
     unused = data.keys() - {"type", "term", "from", "to", *_FIELDS[data["type"]], *hints}
     return data[own_end] == node and all(data[name] in (0, "0") for name in unused)
 
 
-def _change(proposal: _Object) -> tuple[str, bool]:
+def _read_conf_change(proposal: _JsonObject) -> tuple[str, bool]:
     """The server, and whether it becomes a voter."""
     changes = proposal.get("changes", list)
     if len(changes) > 1:
-        raise _joint(proposal.where)
+        raise _joint_consensus_error(proposal.where)
     if not changes or not isinstance(changes[0], dict):
         raise proposal.error("changes", "an array with one object")
-    change = _Object(proposal.where, changes[0])
-    action = change.one_of("action", ("AddNewServer", "RemoveServer", "AddLearner"))
+    change = _JsonObject(proposal.where, changes[0])
+    action = change.get_choice("action", ("AddNewServer", "RemoveServer", "AddLearner"))
     return change.get("nid", str), action == "AddNewServer"
 
 
 @frozen
-class _Object:
+class _JsonObject:
     """A JSON object whose members are checked when they are read."""
 
     where: TraceLine
@@ -217,16 +221,16 @@ class _Object:
             raise self.error(name, _KINDS[kind])
         return value
 
-    def part(self, name: str) -> _Object:
-        return _Object(self.where, self.get(name, dict))
+    def get_object(self, name: str) -> _JsonObject:
+        return _JsonObject(self.where, self.get(name, dict))
 
-    def one_of(self, name: str, values: tuple[str, ...]) -> str:
+    def get_choice(self, name: str, values: tuple[str, ...]) -> str:
         value: str = self.get(name, str)
         if value not in values:
             raise self.error(name, f"one of {', '.join(values)}")
         return value
 
-    def ids(self, name: str, value: Json) -> tuple[str, ...]:
+    def check_ids(self, name: str, value: Json) -> tuple[str, ...]:
         if not isinstance(value, list | None) or not all(isinstance(each, str) for each in value or ()):
             raise self.error(name, "an array of strings")
         return tuple(value or ())
