@@ -80,7 +80,7 @@ def walked(*names: str, text: str = LOCK) -> Session:
     """A session after the steps that these names fit."""
     found = session(text)
     for name in names:
-        (step,) = found.named(name)
+        (step,) = found.steps_named(name)
         found.take(step)
     return found
 
@@ -114,7 +114,7 @@ def test_steps_have_the_names_that_reports_print() -> None:
     ],
 )
 def test_a_part_of_a_name_fits_all_steps_that_have_it(text: str, fitting: int) -> None:
-    assert len(session().named(text)) == fitting
+    assert len(session().steps_named(text)) == fitting
 
 
 def test_a_trace_has_the_steps_taken() -> None:
@@ -127,18 +127,18 @@ def test_the_run_is_kept_when_going_back() -> None:
     found = walked("grant(c: c1)", "c1 on Grant")
     found.go_to(0)
     assert (found.position, found.length) == (0, 2)
-    found.take(found.named("grant(c: c1)")[0])
+    found.take(found.steps_named("grant(c: c1)")[0])
     assert found.length == 2, "the same step as before"
     found.go_to(0)
-    found.take(found.named("tick")[0])
+    found.take(found.steps_named("tick")[0])
     assert found.length == 1, "another step begins another run"
     assert code(lambda: found.go_to(2)) == "Q0741"
 
 
 def test_steps_past_a_bound_are_not_listed_but_mentioned() -> None:
     found = walked("tick")
-    assert found.disabled().bounds == (EndOf("Time"),)
-    assert not found.named("tick")
+    assert found.disabled_steps().bounds == (EndOf("Time"),)
+    assert not found.steps_named("tick")
 
 
 def test_another_initial_state_begins_another_run() -> None:
@@ -175,12 +175,12 @@ OWN_GUARD = """
 
 @pytest.mark.parametrize("formula", ["not n.stopped", "n.reaches(n)"])
 def test_a_written_guard_about_faults_is_not_taken_for_a_generated_one(formula) -> None:
-    (reasons,) = session(OWN_GUARD.format(formula)).why("promote(n: n0)")
+    (reasons,) = session(OWN_GUARD.format(formula)).explain_steps("promote(n: n0)")
     assert [(each.clause.text, each.differences) for each in reasons.obstacles] == [("turn == 1 and fine(n)", ())]
 
 
 def test_a_disabled_step_is_explained_by_the_false_condition_and_its_values() -> None:
-    (reasons,) = walked("grant(c: c1)").why("grant(c: c0)")
+    (reasons,) = walked("grant(c: c1)").explain_steps("grant(c: c0)")
     (obstacle,) = reasons.obstacles
     assert not reasons.enabled
     assert obstacle.clause is not None and obstacle.clause.text == "holder == none"
@@ -202,7 +202,7 @@ def test_a_variable_that_decides_a_condition_is_named() -> None:
     """
 
     def facts(found: Session, name: str) -> list[str]:
-        clause = found.why(name)[0].obstacles[0].clause
+        clause = found.explain_steps(name)[0].obstacles[0].clause
         assert clause is not None
         return [fact.text for fact in clause.because]
 
@@ -226,37 +226,37 @@ def test_a_link_that_is_not_broken_cannot_heal() -> None:
         instance two
             Node = 2
     """
-    (reasons,) = session(text).why("the partition heals")
+    (reasons,) = session(text).explain_steps("the partition heals")
     assert reasons.obstacles[0].differences == ("the link is not broken",)
 
 
 def test_choices_with_the_same_reason_are_counted() -> None:
-    (reasons,) = walked("grant(c: c1)").why("grant")
+    (reasons,) = walked("grant(c: c1)").explain_steps("grant")
     assert [(o.action, o.others) for o in reasons.obstacles] == [("s0 grant(c: c0)", 1)]
 
 
 def test_an_enabled_step_is_reported_as_enabled() -> None:
-    (reasons,) = session().why("grant(c: c0)")
+    (reasons,) = session().explain_steps("grant(c: c0)")
     assert reasons.enabled == ("s0 grant(c: c0)",) and not reasons.obstacles
 
 
 def test_a_bound_of_the_instance_is_a_reason() -> None:
-    (reasons,) = walked("tick").why("tick")
+    (reasons,) = walked("tick").explain_steps("tick")
     assert reasons.obstacles[0].differences == ("it needs an element past the end of Time",)
 
 
 def test_a_message_that_was_not_sent_is_a_reason() -> None:
-    (reasons,) = session().why("c0 on Grant")
+    (reasons,) = session().explain_steps("c0 on Grant")
     assert reasons.obstacles[0].differences == ("there is no Grant to receive",)
 
 
 def test_messages_for_other_nodes_are_not_choices() -> None:
-    (reasons,) = walked("grant(c: c1)").why("on Grant")
+    (reasons,) = walked("grant(c: c1)").explain_steps("on Grant")
     assert reasons.enabled == ("c1 on Grant from s0",) and not reasons.obstacles
 
 
 def test_a_pick_without_a_possible_value_is_a_reason() -> None:
-    (reasons,) = session().why("dream(c: c0)")
+    (reasons,) = session().explain_steps("dream(c: c0)")
     assert reasons.obstacles[0].differences == ("there is nothing to pick",)
 
 
@@ -269,19 +269,19 @@ def test_a_condition_after_a_pick_is_explained_for_the_value_that_is_asked_for()
             require card < top
             top := card
     """
-    (reasons,) = session(text).why("draw(card: 3)")
+    (reasons,) = session(text).explain_steps("draw(card: 3)")
     assert [o.action for o in reasons.obstacles] == ["draw(card: 3)"]
-    assert session(text).why("draw(card: 1)")[0].enabled == ("draw(card: 1)",)
+    assert session(text).explain_steps("draw(card: 1)")[0].enabled == ("draw(card: 1)",)
 
 
 def test_without_a_step_all_disabled_actions_are_explained() -> None:
-    names = [reasons.obstacles[0].action for reasons in session().why()]
+    names = [reasons.obstacles[0].action for reasons in session().explain_steps()]
     assert names == ["Client.on Grant", "dream", "lose Grant"]
 
 
 def test_steps_that_cannot_exist_are_errors() -> None:
-    assert code(lambda: session().why("fly")) == "Q0741"
-    assert code(lambda: session().why("grant(c: c7)")) == "Q0741"
+    assert code(lambda: session().explain_steps("fly")) == "Q0741"
+    assert code(lambda: session().explain_steps("grant(c: c7)")) == "Q0741"
 
 
 # --- expressions ------------------------------------------------------------------------------------
@@ -377,17 +377,17 @@ def test_a_state_without_steps_is_a_deadlock_unless_it_is_terminal() -> None:
 
 def test_until_goes_to_the_nearest_state() -> None:
     found = walked("grant(c: c1)")
-    answer = found.until("c1.has_lock", 1000)
+    answer = found.run_until("c1.has_lock", 1000)
     assert answer.end is End.FOUND
     assert (found.position, found.value("c1.has_lock")[0]) == (2, True)
 
 
 def test_until_does_not_move_if_there_is_no_such_state() -> None:
     found = walked("grant(c: c1)")
-    assert found.until("c0.has_lock", 1000).end is End.COMPLETE
-    assert found.until("c0.has_lock", 1).end is End.STATES
+    assert found.run_until("c0.has_lock", 1000).end is End.COMPLETE
+    assert found.run_until("c0.has_lock", 1).end is End.STATES
     assert (found.position, found.length) == (1, 1)
-    assert code(lambda: found.until("now", 1000)) == "Q0301"
+    assert code(lambda: found.run_until("now", 1000)) == "Q0301"
 
 
 def test_until_ignores_ghost_state_that_the_condition_does_not_read() -> None:
@@ -401,10 +401,10 @@ def test_until_ignores_ghost_state_that_the_condition_does_not_read() -> None:
             presses := presses + 1
     """
     found = session(text)
-    assert found.until("on and not on", 10).end is End.COMPLETE
-    assert found.until("presses == 3", 10).end is not End.STATES
+    assert found.run_until("on and not on", 10).end is End.COMPLETE
+    assert found.run_until("presses == 3", 10).end is not End.STATES
     assert (found.position, found.value("presses")[0]) == (3, 3)
-    assert found.until("not on", 10).end is End.FOUND
+    assert found.run_until("not on", 10).end is End.FOUND
     assert found.value("presses")[0] == 4, "the ghost state of the steps taken is known"
 
 
@@ -413,15 +413,15 @@ def test_until_ignores_ghost_state_that_the_condition_does_not_read() -> None:
 
 def test_a_trace_is_repeated() -> None:
     old, new = walked("grant(c: c1)", "c1 on Grant", "tick"), session()
-    assert new.repeat(run_from_trace(old.trace)) == 3
+    assert new.repeat_saved_run(run_from_trace(old.trace)) == 3
     assert new.trace == old.trace
 
 
 def test_a_trace_is_repeated_up_to_the_first_step_that_a_change_disables() -> None:
     old = walked("grant(c: c1)", "c1 on Grant", "tick")
     new = session(replaced(LOCK, ("has_lock := true", "require false\n            has_lock := true")))
-    assert new.repeat(run_from_trace(old.trace)) == 1
-    assert new.named("tick")
+    assert new.repeat_saved_run(run_from_trace(old.trace)) == 1
+    assert new.steps_named("tick")
 
 
 def test_a_trace_begins_in_its_own_initial_state() -> None:
@@ -430,7 +430,7 @@ def test_a_trace_begins_in_its_own_initial_state() -> None:
     old.restart(6)
     values = old.value("x")[0], old.value("limit")[0]
     new = session(text)
-    new.repeat(run_from_trace(old.trace))
+    new.repeat_saved_run(run_from_trace(old.trace))
     assert (new.value("x")[0], new.value("limit")[0]) == values
 
 
@@ -446,8 +446,8 @@ def test_until_uses_compiled_code_for_a_large_search() -> None:
         instance three
             Node = 3
     """)
-    assert found.until("level[n0] == 1", None).engine == "interpreter"
-    stopped = found.until("level[n2] == 40", 3000)
+    assert found.run_until("level[n0] == 1", None).engine == "interpreter"
+    stopped = found.run_until("level[n2] == 40", 3000)
     assert (stopped.engine, stopped.end, found.position) == ("native", End.STATES, 1)
-    assert found.until("level[n2] == 40", None).engine == "native"
+    assert found.run_until("level[n2] == 40", None).engine == "native"
     assert found.position == 41 and found.value("level[n2] == 40 and level[n0] == 1")[0] is True

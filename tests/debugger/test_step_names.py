@@ -3,7 +3,7 @@
 import pytest
 import quorate
 from quorate.debugger.session import Session
-from quorate.debugger.step_names import matching
+from quorate.debugger.step_names import matching_indices
 
 NAMES = ["s1 on Ping from s0", "Ping from s1 to s0 lost", "s1 no longer reaches s0"]
 
@@ -21,7 +21,7 @@ NAMES = ["s1 on Ping from s0", "Ping from s1 to s0 lost", "s1 no longer reaches 
     ],
 )
 def test_a_node_matches_only_in_its_own_place(text, found):
-    assert matching(text, NAMES) == found
+    assert matching_indices(text, NAMES) == found
 
 
 @pytest.mark.parametrize("text", ["put(m: [n0, n1: true])", "put(m: [n0 -> true, n1 -> true])"])
@@ -31,5 +31,5 @@ def test_a_step_is_named_with_either_notation_of_maps(text):
         "action put(m in {[n in Node -> true], [n in Node -> false]})\n    x := m\ninstance two\n    Node = 2\n"
     ).typed
     session = Session(spec, spec.instances[0])
-    assert [step.name for step in session.named(text)] == ["put(m: [n0 -> true, n1 -> true])"]
-    assert [reasons.enabled for reasons in session.why(text)] == [(text,)]
+    assert [step.name for step in session.steps_named(text)] == ["put(m: [n0 -> true, n1 -> true])"]
+    assert [reasons.enabled for reasons in session.explain_steps(text)] == [(text,)]

@@ -110,7 +110,7 @@ def test_a_retry_with_a_new_number_is_not_the_same_message() -> None:
 def test_a_saved_run_is_repeated_without_its_losses() -> None:
     loaded = spec(ASKS_ONCE)
     run = run_from_trace(result(verdict(ASKS_ONCE)).trace).without_fair_steps(loaded)
-    assert Session(loaded, loaded.instances[0]).repeat(run) == len(run.steps) == 1
+    assert Session(loaded, loaded.instances[0]).repeat_saved_run(run) == len(run.steps) == 1
 
 
 IN_A_HANDLER = f"""spec Flush
@@ -255,7 +255,7 @@ def test_a_reply_can_be_late_each_time(name) -> None:
     trace = result(verdict(LATE, name)).trace
     assert [step.action for step in trace.steps] == ["Node.ask", "Node.give_up", "Node.on Reply"]
     loaded = spec(LATE)
-    assert Session(loaded, loaded.instances[0]).repeat(run_from_trace(trace).without_fair_steps(loaded)) == 3
+    assert Session(loaded, loaded.instances[0]).repeat_saved_run(run_from_trace(trace).without_fair_steps(loaded)) == 3
 
 
 ALARM = """spec Alarm
@@ -327,7 +327,7 @@ def test_a_message_without_a_receiver_is_lost_for_one_node_at_a_time(name) -> No
     assert [message.name for step in trace.steps for message in step.sent] == ["Item"]
     loaded = spec(TWO_ROLES)
     run = run_from_trace(trace).without_fair_steps(loaded)
-    assert Session(loaded, loaded.instances[0]).repeat(run) == len(run.steps)
+    assert Session(loaded, loaded.instances[0]).repeat_saved_run(run) == len(run.steps)
 
 
 def test_one_receipt_is_no_loss_for_the_others() -> None:

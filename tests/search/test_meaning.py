@@ -96,7 +96,7 @@ def test_the_debugger_and_the_graph_show_a_deadlock_with_faults():
     session = Session(spec, decl)
     for _ in range(2):
         assert not session.properties()
-        session.take(session.named("queue")[0])
+        session.take(session.steps_named("queue")[0])
     assert [(p.name, p.status) for p in session.properties()] == [("Deadlock", Status.VIOLATED)] and session.steps()
 
 
@@ -285,7 +285,7 @@ def test_a_counterexample_that_leaves_a_constraint_can_be_repeated():
     spec, decl = loaded(TANKS.format(fillings=5) + "    check Dry\n")
     (violation,) = check(spec, decl).violations
     session, run = Session(spec, decl), run_from_trace(violation.trace)
-    assert session.repeat(run) == 3 and not session.steps()
+    assert session.repeat_saved_run(run) == 3 and not session.steps()
     assert [p.name for p in session.properties() if p.status is Status.VIOLATED] == ["Dry", "Gentle"]
     assert steps(follow_route(spec, decl, Route(run), [engine("interpreter").answer], Options())) == {"Dry": 3}
 

@@ -51,7 +51,7 @@ def test_a_link_can_fail_in_each_round_before_the_message_arrives() -> None:
     trace, loaded = results(text)["Goal"].trace, spec(text)
     assert "next round" in [step.action for step in trace.steps[trace.loop_from :]]
     run = run_from_trace(trace).without_fair_steps(loaded)
-    assert Session(loaded, loaded.instances[0]).repeat(run) == len(run.steps)
+    assert Session(loaded, loaded.instances[0]).repeat_saved_run(run) == len(run.steps)
 
 
 def test_a_round_that_handlers_prolong_is_explained() -> None:

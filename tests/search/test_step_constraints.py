@@ -59,14 +59,14 @@ def test_an_error_after_a_state_counts_only_if_the_step_to_it_is_not_cut() -> No
 def test_the_debugger_goes_on_from_a_state_to_which_another_step_is_cut() -> None:
     spec = spec_of(JUMPS)
     session = Session(spec, spec.instances[0])
-    assert session.repeat(SavedRun(("jump",), ({}, {}))) == 1
+    assert session.repeat_saved_run(SavedRun(("jump",), ({}, {}))) == 1
     assert not session.steps()
     with pytest.raises(SpecError, match="outside of a constraint"):
-        session.why()
+        session.explain_steps()
     session.go_to(0)
     for _ in range(2):
-        session.take(*session.named("up"))
-    assert session.named("reset")
+        session.take(*session.steps_named("up"))
+    assert session.steps_named("reset")
 
 
 @pytest.mark.parametrize(

@@ -12,7 +12,7 @@ from quorate.cli.output.console import Console
 from quorate.cli.output.output_files import save_document
 from quorate.cli.output.progress import SearchProgress
 from quorate.debugger.session import Session
-from quorate.debugger.walk import NamedStep, Walk, refusal
+from quorate.debugger.walk import NamedStep, Walk, command_error
 from quorate.interpret.evaluation_errors import shallow
 from quorate.interpret.instance import selected_instances
 from quorate.interpret.watching import Watcher
@@ -80,7 +80,7 @@ class Commands:
     def __init__(self, console: Console, setup: SessionSetup) -> None:
         self.console, self.setup = console, setup
         self.session = self._open_session()
-        with self.session.guarded():
+        with self.session.recursion_guard():
             if setup.recorded is not None:
                 self._replay_run(setup.recorded)
             for text in setup.watches:
@@ -113,14 +113,14 @@ class Commands:
     def run(self, line: str) -> bool:
         """Run one command, and return whether to continue. Raises SpecError if it is wrong."""
         word, _, rest = line.partition(" ")
-        with self.session.guarded():
+        with self.session.recursion_guard():
             if word in COMMANDS:
                 command = COMMANDS[word]
                 rest = rest.strip()
                 if rest and not command.argument:
-                    raise refusal(f"`{word}` takes no argument", f"for an expression, write `eval {line}`")
+                    raise command_error(f"`{word}` takes no argument", f"for an expression, write `eval {line}`")
                 if not rest and command.argument and not command.argument.startswith("["):
-                    raise refusal(f"`{word}` needs an argument", f"write `{word} {command.argument}`")
+                    raise command_error(f"`{word}` needs an argument", f"write `{word} {command.argument}`")
                 command.run(self, rest)
             elif line.isdecimal():
                 steps = self.session.steps()
@@ -138,7 +138,7 @@ class Commands:
         self._list_enabled(text, changes=True)
 
     def _list_enabled(self, text: str, *, changes: bool) -> None:
-        wanted = self.session.named(text) if text else self.session.steps()
+        wanted = self.session.steps_named(text) if text else self.session.steps()
         rows: list[list[Cell]] = []
         for number, step in enumerate(self.session.steps(), start=1):
             if step in wanted:
@@ -146,7 +146,7 @@ class Commands:
                 if changes:
                     rows[-1].append((self._effects_text(self.session.preview(step), 1) or "no change", "plain"))
         self._print(table(rows, self.console.style, right=frozenset({0})) if rows else "  no step is enabled")
-        disabled = self.session.disabled()
+        disabled = self.session.disabled_steps()
         if disabled.bounds:
             self._print_indented(f"bounds of the instance disable more steps: {', '.join(map(str, disabled.bounds))}")
         for error in disabled.errors:
@@ -162,15 +162,17 @@ class Commands:
         if not self.session.is_step(line):
             self._value_or_typo(line)
             return
-        match self.session.named(line):
+        match self.session.steps_named(line):
             case [step]:
                 self._take_step(step)
             case []:
-                raise refusal(f"`{line}` is not enabled", f"`why {line}` shows the reason")
+                raise command_error(f"`{line}` is not enabled", f"`why {line}` shows the reason")
             case several:
                 names = ", ".join(f"`{step.name}`" for step in several[:3])
                 more = ", …" if len(several) > 3 else ""
-                raise refusal(f"`{line}` fits {len(several)} steps: {names}{more}", "add arguments, or use its number")
+                raise command_error(
+                    f"`{line}` fits {len(several)} steps: {names}{more}", "add arguments, or use its number"
+                )
 
     def _value_or_typo(self, line: str) -> None:
         try:
@@ -180,7 +182,7 @@ class Commands:
             near = did_you_mean(word, [*COMMANDS, *names])
             if near is None or word in names:
                 raise
-            raise refusal(f"`{word}` is not a command, a step or a value", near) from None
+            raise command_error(f"`{word}` is not a command, a step or a value", near) from None
 
     def _take_step(self, step: NamedStep[Any]) -> None:
         self.session.take(step)
@@ -200,7 +202,7 @@ class Commands:
         self._show_watched()
 
     def explain_disabled(self, text: str) -> None:
-        found = self.session.why(text)
+        found = self.session.explain_steps(text)
         for reasons in found:
             if reasons.enabled:
                 names = ", ".join(f"`{name}`" for name in reasons.enabled[:3])
@@ -236,7 +238,7 @@ class Commands:
     def run_until(self, text: str) -> None:
         position = self.session.position
         with SearchProgress(self.console, "until") as progress:
-            answer = self.session.until(text, self.setup.states, progress)
+            answer = self.session.run_until(text, self.setup.states, progress)
         if self.session.position > position:
             self._show_since(position)
         elif answer.end is End.INTERRUPTED:
@@ -259,8 +261,8 @@ class Commands:
 
     def _replay_run(self, run: SavedRun) -> None:
         """Repeat the steps of a run, and print where that ends."""
-        run = self.session.adapted(run)
-        done, steps = self.session.repeat(run), len(run.steps)
+        run = self.session.adapt_saved_run(run)
+        done, steps = self.session.repeat_saved_run(run), len(run.steps)
         if done == steps:
             self._print_indented(f"state {done}: all steps were repeated")
         else:
@@ -382,7 +384,9 @@ def _parse_number(text: str, low: int, high: int | None, what: str) -> int:
     number = int(text) if text.isascii() and text.isdecimal() and len(text) < 10 else None
     if number is None or number < low or (high is not None and number > high):
         known = f"from {low} to {high}" if high is None or high >= low else ""
-        raise refusal(f"there is no {what} `{text}`", f"give a number {known}" if known else f"there is no {what} here")
+        raise command_error(
+            f"there is no {what} `{text}`", f"give a number {known}" if known else f"there is no {what} here"
+        )
     return number
 
 

@@ -13,9 +13,9 @@ from itertools import islice
 from quorate.bounds import Constraint
 from quorate.check.modules import ModuleInstance
 from quorate.check.steering.saved_runs import SavedRun, run_from_trace
-from quorate.debugger.step_names import matching
+from quorate.debugger.step_names import matching_indices
 from quorate.debugger.until import COMPILED_STATES
-from quorate.debugger.walk import Disabled, NamedStep, Reasons, Walk, refusal
+from quorate.debugger.walk import DisabledSteps, NamedStep, StepReasons, Walk, command_error
 from quorate.report.formats.step_names import stored_event
 from quorate.report.text.trace import event
 from quorate.search.answer import Answer, End, Found
@@ -35,7 +35,7 @@ from quorate.tla.watching import ModuleWatcher
 from quorate.verdict import Clause, Obstacle, PropertyResult, ShownValue, Status, Step, Trace
 from quorate.verdict.values import sizes_text
 
-_MOST_STARTS = 100_000  # among which the start of a saved run is sought
+_MAX_STARTS = 100_000  # among which the start of a saved run is sought
 
 
 class ModuleSession(Walk[Successor]):
@@ -59,7 +59,7 @@ class ModuleSession(Walk[Successor]):
     def close(self) -> None:
         self._resources.close()
 
-    def guarded(self) -> AbstractContextManager[object]:
+    def recursion_guard(self) -> AbstractContextManager[object]:
         return deep_calls(self._instance.request.path)
 
     @property
@@ -106,14 +106,14 @@ class ModuleSession(Walk[Successor]):
         traces = self._stepper.replay.traces
         return tuple(NamedStep(each, traces.step(each)) for each, cut in self._all_steps() if not cut)
 
-    def disabled(self) -> Disabled:
+    def disabled_steps(self) -> DisabledSteps:
         bounds = tuple(dict.fromkeys(Constraint(cut) for _, cut in self._all_steps() if cut))
         try:
             if self._stepper.expansion(self._run[-1]).has_error:
                 list(self._reference.successors(self._state))
         except Undefined as error:
-            return Disabled(bounds, (error,))
-        return Disabled(bounds, ())
+            return DisabledSteps(bounds, (error,))
+        return DisabledSteps(bounds, ())
 
     def preview(self, step: NamedStep[Successor]) -> Trace:
         return self._stepper.replay.traces.trace_of([self._run[-1], step.taken.values], [step.taken])
@@ -124,7 +124,7 @@ class ModuleSession(Walk[Successor]):
     def restart(self, number: int) -> None:
         found = next(islice(self._stepper.initial(), number - 1, None), None) if number > 0 else None
         if found is None:
-            raise refusal(f"there is no initial state {number}", "`start` goes to the start of the run")
+            raise command_error(f"there is no initial state {number}", "`start` goes to the start of the run")
         self._start, self._taken, self.position = found, (), 0
 
     @property
@@ -144,33 +144,33 @@ class ModuleSession(Walk[Successor]):
         reason = self._reference.why_false(name, [state], 0, {Form.NOW}) if value is False else None
         return shown(value, self._model.order), () if reason is None else (traces.clause(reason, is_of_step=False),)
 
-    def why(self, text: str = "") -> tuple[Reasons, ...]:
+    def explain_steps(self, text: str = "") -> tuple[StepReasons, ...]:
         if text and not self.is_step(text):
             known = ", ".join(dict.fromkeys(f"`{x.name}`" for x in islice(self._stepper.system.actions.labels, 8)))
-            raise refusal(f"`{text}` does not name a step", f"the steps are {known}")
-        enabled = self.named(text) if text else self.steps()
+            raise command_error(f"`{text}` does not name a step", f"the steps are {known}")
+        enabled = self.steps_named(text) if text else self.steps()
         groups: dict[tuple[str, object], list[Obstacle]] = defaultdict(list)
         for (action, arguments, _), reason in self._reference.blocked(self._state):
             step = Step(action, "action", tuple((name, shown(x, self._model.order)) for name, x in arguments))
-            if matching(text, [event(step)]) if text else all(each.shown.action != action for each in enabled):
+            if matching_indices(text, [event(step)]) if text else all(each.shown.action != action for each in enabled):
                 clause = self._stepper.replay.traces.clause(reason, is_of_step=False)
                 groups[action, clause.place].append(Obstacle(event(step), "guard", clause=clause))
         obstacles = tuple(replace(first, others=len(others)) for first, *others in groups.values())
         names = tuple(dict.fromkeys(each.name for each in enabled if text))
         if text and not (names or obstacles):
-            raise refusal(
+            raise command_error(
                 f"`{text}` is not a possible step in this state", "`steps` lists those that a constraint cuts"
             )
-        return (Reasons(names, obstacles),) if names or obstacles else ()
+        return (StepReasons(names, obstacles),) if names or obstacles else ()
 
     def properties(self) -> tuple[PropertyResult, ...]:
         skipped = Occasion.INITIALLY if self.position else Occasion.IN_STEPS
-        found = [self._result(each) for each in self._stepper.system.safety if each.occasion is not skipped]
+        found = [self._claim_result(each) for each in self._stepper.system.safety if each.occasion is not skipped]
         steps, has_error = self._stepper.expansion(self._run[-1])
         is_stuck = self._model.config.check_deadlock and not (steps or has_error)
         return *found, *[replace(DEADLOCK_RESULT, status=Status.VIOLATED)] * is_stuck
 
-    def _result(self, claim: Claim) -> PropertyResult:
+    def _claim_result(self, claim: Claim) -> PropertyResult:
         """The replay only adds the reason, because it evaluates the whole property and not this part."""
         value, result = self._stepper.satisfies(claim, self._run), open_result(claim)
         if value:
@@ -184,11 +184,11 @@ class ModuleSession(Walk[Successor]):
             return replace(result, message=message)
         return violated or replace(result, status=Status.VIOLATED)
 
-    def until(self, text: str, most: int | None, progress: OnProgress = None) -> Answer:
+    def run_until(self, text: str, most: int | None, progress: OnProgress = None) -> Answer:
         stepper, options = self._stepper, Options(states=most or COMPILED_STATES)
         is_true = self._reference.value((word := self._expression(text)).text, self._state)
         if not isinstance(is_true, bool):
-            raise refusal(f"`{text}` is not a condition", "compare it with a value")
+            raise command_error(f"`{text}` is not a condition", "compare it with a value")
         if is_true:
             return Answer(End.FOUND, 1, 0, 0, 1, (), (), {}, (Found(0, ()),))
         if cut := self._last_cut():
@@ -199,21 +199,21 @@ class ModuleSession(Walk[Successor]):
 
     # --- saved runs ---------------------------------------------------------------------------------
 
-    def adapted(self, run: SavedRun) -> SavedRun:
+    def adapt_saved_run(self, run: SavedRun) -> SavedRun:
         return run
 
-    def repeat(self, run: SavedRun) -> int:
+    def repeat_saved_run(self, run: SavedRun) -> int:
         traces = self._stepper.replay.traces
-        self._start = self._closest(islice(self._stepper.initial(), _MOST_STARTS), run.states[0])
+        self._start = self._closest_state(islice(self._stepper.initial(), _MAX_STARTS), run.states[0])
         self._taken, self.position = (), 0
         for name, saved in zip(run.steps, run.states[1:], strict=True):
             named = {each.values: each for each, _ in self._all_steps() if stored_event(traces.step(each)) == name}
             if not named:
                 break
-            self._extend([named[self._closest(named, saved)]])
+            self._extend([named[self._closest_state(named, saved)]])
         return self.position
 
-    def _closest(self, rows: Iterable[Row], saved: Mapping[str, object]) -> Row:
+    def _closest_state(self, rows: Iterable[Row], saved: Mapping[str, object]) -> Row:
         """The first state with the fewest differences from a saved one."""
         best: tuple[int, Row] | None = None
         for row in rows:

@@ -14,9 +14,9 @@ from quorate.check.steering.saved_runs import SavedRun, replay_run
 from quorate.check.steering.waypoints import unrecorded_sent_errors
 from quorate.conform.stepping.single_step import Driver
 from quorate.debugger.step_names import actions_named
-from quorate.debugger.until import nearest
-from quorate.debugger.walk import Disabled, NamedStep, Reasons, Walk, refusal
-from quorate.debugger.why import why
+from quorate.debugger.until import search_nearest
+from quorate.debugger.walk import DisabledSteps, NamedStep, StepReasons, Walk, command_error
+from quorate.debugger.why import explain_action
 from quorate.interpret.display import to_value
 from quorate.interpret.evaluation_errors import EvaluationError, shallow
 from quorate.interpret.instance import instantiate
@@ -58,7 +58,7 @@ class Session(Walk[Taken]):
     def title(self) -> str:
         return f"{self.spec.name}, instance {self.decl.name}: {sizes_text(self.sizes)}"
 
-    def guarded(self) -> AbstractContextManager[object]:
+    def recursion_guard(self) -> AbstractContextManager[object]:
         """The block for a command, in which too deep a recursion is an error."""
         return shallow(self.spec)
 
@@ -91,7 +91,7 @@ class Session(Walk[Taken]):
 
     def _require_steps(self) -> None:
         if self._is_cut_off:
-            raise refusal("the run is outside of a constraint, so no step follows", "go to the state before")
+            raise command_error("the run is outside of a constraint, so no step follows", "go to the state before")
 
     # --- steps --------------------------------------------------------------------------------------
 
@@ -103,11 +103,11 @@ class Session(Walk[Taken]):
         writer = TraceWriter(self._interpreter, state)
         return tuple(NamedStep(each, writer.step(state, each)) for each in self._interpreter.taken(state))
 
-    def disabled(self) -> Disabled:
+    def disabled_steps(self) -> DisabledSteps:
         """The steps that would be enabled in a larger instance, and those that are undefined."""
         found = [] if self._is_cut_off else list(self._interpreter.steps(self._state))
         bounds = dict.fromkeys(each.bound for each in found if isinstance(each, CutStep))
-        return Disabled(tuple(bounds), tuple(each.error for each in found if isinstance(each, FailedStep)))
+        return DisabledSteps(tuple(bounds), tuple(each.error for each in found if isinstance(each, FailedStep)))
 
     def preview(self, step: NamedStep[Taken]) -> Trace:
         """The trace of this step alone, from the current state."""
@@ -121,7 +121,7 @@ class Session(Walk[Taken]):
         """Begin a new run in the initial state with this number, from 1."""
         found = next(islice(self._interpreter.initial(), number - 1, None), None) if number > 0 else None
         if found is None:
-            raise refusal(f"there is no initial state {number}", "`start` goes to the start of the run")
+            raise command_error(f"there is no initial state {number}", "`start` goes to the start of the run")
         self._start, self._taken, self.position = found, (), 0
 
     @property
@@ -144,7 +144,7 @@ class Session(Walk[Taken]):
         except EvaluationError as error:
             raise SpecError([error.diagnostic]) from None
 
-    def why(self, text: str = "") -> tuple[Reasons, ...]:
+    def explain_steps(self, text: str = "") -> tuple[StepReasons, ...]:
         """For each action that the text names, why the steps that it fits are enabled or disabled.
 
         Without a text, the actions are those without an enabled step.
@@ -155,20 +155,20 @@ class Session(Walk[Taken]):
             actions = actions_named(driver.spec, text)
             if not actions:
                 names = ", ".join(f"`{action.label}`" for action in driver.spec.actions[:8])
-                raise refusal(f"`{text}` does not name a step", f"the steps are {names}")
-            return _valid_results(lambda action: why(driver, state, action, text), actions)
+                raise command_error(f"`{text}` does not name a step", f"the steps are {names}")
+            return _valid_results(lambda action: explain_action(driver, state, action, text), actions)
         enabled = {step.taken.action for step in self.steps()}
-        return tuple(why(driver, state, i) for i in range(len(driver.spec.actions)) if i not in enabled)
+        return tuple(explain_action(driver, state, i) for i in range(len(driver.spec.actions)) if i not in enabled)
 
     def properties(self) -> tuple[PropertyResult, ...]:
         """The results of all invariants and lemmas in the current state, and of `step` properties for the last step."""
         checked = ("invariant", "lemma", "step") if self.position else ("invariant", "lemma")
-        found = [self._result(p) for p in self.spec.properties if p.kind in checked]
+        found = [self._property_result(p) for p in self.spec.properties if p.kind in checked]
         if not self._is_cut_off and self._interpreter.is_stuck(self._state):
-            found.append(self._deadlock())
+            found.append(self._deadlock_result())
         return tuple(found)
 
-    def _deadlock(self) -> PropertyResult:
+    def _deadlock_result(self) -> PropertyResult:
         """The result for a state in which only faults can be enabled."""
         try:
             status = Status.HOLDS if self._interpreter.may_stop(self._state) else Status.VIOLATED
@@ -176,7 +176,7 @@ class Session(Walk[Taken]):
             return PropertyResult("Deadlock", "deadlock", Status.UNKNOWN, message=error.message)
         return PropertyResult("Deadlock", "deadlock", status, message=why_stuck(self._interpreter, self._state))
 
-    def _result(self, declared: ir.Property) -> PropertyResult:
+    def _property_result(self, declared: ir.Property) -> PropertyResult:
         old = self._taken[self.position - 2].state if self.position > 1 else self._start
         before = old if declared.kind == "step" else None
         at = place(declared.span)
@@ -187,14 +187,14 @@ class Session(Walk[Taken]):
         status = Status.VIOLATED if clauses else Status.HOLDS
         return PropertyResult(declared.name, declared.kind, status, at, clauses=clauses)
 
-    def until(self, text: str, most: int | None, progress: Callable[[Progress], None] | None = None) -> Answer:
+    def run_until(self, text: str, most: int | None, progress: Callable[[Progress], None] | None = None) -> Answer:
         """Search breadth-first for the nearest state in which a condition is true, and go there if it is found.
 
         The search ends after about `most` states, or with a keyboard interrupt.
         """
         condition = self._expression(text, ty.Bool())
         self._require_steps()
-        answer, steps = nearest(self.spec, self._interpreter, self._state, condition, most, progress)
+        answer, steps = search_nearest(self.spec, self._interpreter, self._state, condition, most, progress)
         self._extend(steps)
         return answer
 
@@ -215,11 +215,11 @@ class Session(Walk[Taken]):
 
     # --- saved runs ---------------------------------------------------------------------------------
 
-    def adapted(self, run: SavedRun) -> SavedRun:
+    def adapt_saved_run(self, run: SavedRun) -> SavedRun:
         """A saved run without the steps that only fair runs have."""
         return run.without_fair_steps(self.spec)
 
-    def repeat(self, run: SavedRun) -> int:
+    def repeat_saved_run(self, run: SavedRun) -> int:
         """Repeat the steps of a saved run as far as possible, and return their number."""
         done = replay_run(self._interpreter, run)
         self._start, self._taken, self.position = done.start, done.steps, len(done.steps)
@@ -227,9 +227,9 @@ class Session(Walk[Taken]):
         return self.position
 
 
-def _valid_results(function: Callable[[int], Reasons], arguments: Iterable[int]) -> tuple[Reasons, ...]:
+def _valid_results(function: Callable[[int], StepReasons], arguments: Iterable[int]) -> tuple[StepReasons, ...]:
     """The results for all arguments that are valid. Raises SpecError if there are none."""
-    found: list[Reasons] = []
+    found: list[StepReasons] = []
     errors: list[SpecError] = []
     for argument in arguments:
         try:

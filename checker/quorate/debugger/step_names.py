@@ -24,21 +24,21 @@ def notation_of(text: str) -> Callable[[Step], str]:
     return stored_event if "[" in text and "->" not in text else event
 
 
-def matching(text: str, names: Sequence[str], picks: frozenset[str] = frozenset()) -> list[int]:
+def matching_indices(text: str, names: Sequence[str], picks: frozenset[str] = frozenset()) -> list[int]:
     """The positions of the names that the text refers to: those equal to it, or else all that it fits.
 
     The names of disabled steps may lack arguments for values that the step would pick. `picks` has their names.
     """
     compact = "".join(text.split())
     equal = [i for i, name in enumerate(names) if "".join(name.split()) == compact]
-    wanted = _parsed(text)
-    return equal or [i for i, name in enumerate(names) if wanted.fits(_parsed(name), picks)]
+    wanted = _parse_step_name(text)
+    return equal or [i for i, name in enumerate(names) if wanted.fits(_parse_step_name(name), picks)]
 
 
 def actions_named(spec: ir.Spec, text: str) -> list[int]:
     """The numbers of the actions whose steps the text can refer to, because it has the words for them."""
-    words = _parsed(text).words
-    return [i for i, action in enumerate(spec.actions) if _words(action) <= words]
+    words = _parse_step_name(text).words
+    return [i for i, action in enumerate(spec.actions) if _action_words(action) <= words]
 
 
 @frozen
@@ -58,29 +58,29 @@ class _StepName:
         )
 
 
-def _parsed(text: str) -> _StepName:
+def _parse_step_name(text: str) -> _StepName:
     words: set[str] = set()
     arguments: list[tuple[str, str]] = []
     step, _, picked = text.partition(" with ")  # a handler with values that it picks: `a0 on Prepare with b = 1`
     before = ""
-    for piece in _split(step, " "):
+    for piece in _split_outside_brackets(step, " "):
         word, _, inner = piece.partition("(")
         word = word.strip(":,|")
         words.add(f"{before} {word}" if before in _OTHER_NODE else word)
         before = word
-        arguments += map(_argument, _split(inner.removesuffix(")"), ","))
-    arguments += map(_argument, _split(picked, ","))
+        arguments += map(_parse_argument, _split_outside_brackets(inner.removesuffix(")"), ","))
+    arguments += map(_parse_argument, _split_outside_brackets(picked, ","))
     return _StepName(frozenset(words - {""}), tuple(arguments))
 
 
-def _argument(text: str) -> tuple[str, str]:
+def _parse_argument(text: str) -> tuple[str, str]:
     """The name of an argument, which may be empty, and its value without blanks."""
     compact = "".join(text.split())
     named = _ARGUMENT.fullmatch(compact)
     return (named[1], named[2]) if named else ("", compact)
 
 
-def _split(text: str, separator: str) -> Iterator[str]:
+def _split_outside_brackets(text: str, separator: str) -> Iterator[str]:
     """The parts of the text between separators that are not in brackets. Empty parts are left out."""
     depth, begin = 0, 0
     for i, character in enumerate(text):
@@ -91,7 +91,7 @@ def _split(text: str, separator: str) -> Iterator[str]:
     yield from filter(None, [text[begin:].strip()])
 
 
-def _words(action: ir.ActionDecl) -> frozenset[str]:
+def _action_words(action: ir.ActionDecl) -> frozenset[str]:
     """The words that distinguish the steps of an action from those of others, and from expressions."""
     match action.kind:
         case "on":

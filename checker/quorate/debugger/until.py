@@ -19,7 +19,7 @@ COMPILED_STATES, INTERPRETED_STATES = 10_000_000, 100_000
 """The default limits, with and without a C compiler. Both take about a minute for a large spec."""
 
 
-def nearest(
+def search_nearest(
     spec: ir.Spec, full: Interpreter, start: State, condition: ir.Expr, most: int | None, progress: OnProgress
 ) -> tuple[Answer, tuple[Taken, ...]]:
     """The answer of a search of about `most` states at most, and the steps of `full` to the state that it has found.
@@ -34,10 +34,10 @@ def nearest(
     def reduced(state: State) -> State:
         return (*(state[i] for i in kept), state[-1])
 
-    question = Problem(interpreter, goals, stop_on=frozenset({0}), starts=(reduced(start),))
+    problem = Problem(interpreter, goals, stop_on=frozenset({0}), starts=(reduced(start),))
     most = most or (COMPILED_STATES if has_compiler() else INTERPRETED_STATES)
     options = Options(states=most, symmetry=False if names_elements(goals) else None)
-    answer = engine("auto").answer(question, options, progress)
+    answer = engine("auto").answer(problem, options, progress)
     states = next((found.run[1:] for found in answer.found if found.subject == 0), ())
     run = Run.following(full, start, states, lambda step: reduced(step.state))
     if run is None:

@@ -9,7 +9,7 @@ from typing import Generic, Protocol, TypeVar
 
 from quorate.bounds import Bound
 from quorate.check.steering.saved_runs import SavedRun
-from quorate.debugger.step_names import matching, notation_of
+from quorate.debugger.step_names import matching_indices, notation_of
 from quorate.report.text.trace import event
 from quorate.search.answer import Answer
 from quorate.search.progress import OnProgress
@@ -41,7 +41,7 @@ class NamedStep(Generic[_T]):
 
 
 @frozen
-class Disabled:
+class DisabledSteps:
     """The steps that are disabled by bounds of the instance, by name of the bound, and the errors of undefined ones."""
 
     bounds: tuple[Bound, ...]
@@ -49,7 +49,7 @@ class Disabled:
 
 
 @frozen
-class Reasons:
+class StepReasons:
     """The names of the steps that are `enabled`, and the obstacles of the others.
 
     There is one obstacle for each reason. The obstacles that an action checks last are listed first.
@@ -75,10 +75,10 @@ class Walk(ABC, Generic[_T]):
         """The number of steps of the run, including those after the current position."""
         return len(self._taken)
 
-    def named(self, text: str) -> tuple[NamedStep[_T], ...]:
+    def steps_named(self, text: str) -> tuple[NamedStep[_T], ...]:
         """The enabled steps that the text fits: a name such as `propose(b: 1)`, or a part of it."""
         steps = self.steps()
-        return tuple(steps[i] for i in matching(text, [notation_of(text)(step.shown) for step in steps]))
+        return tuple(steps[i] for i in matching_indices(text, [notation_of(text)(step.shown) for step in steps]))
 
     def take(self, step: NamedStep[_T]) -> None:
         """Take an enabled step."""
@@ -89,7 +89,7 @@ class Walk(ABC, Generic[_T]):
     def go_to(self, position: int) -> None:
         """Go to a state of the run; 0 is its initial state."""
         if not 0 <= position <= self.length:
-            raise refusal(f"there is no state {position}", f"the run has the states 0 to {self.length}")
+            raise command_error(f"there is no state {position}", f"the run has the states 0 to {self.length}")
         self.position = position
 
     def watch(self, text: str) -> None:
@@ -100,7 +100,7 @@ class Walk(ABC, Generic[_T]):
     def unwatch(self, number: int) -> None:
         """Remove the watched expression with this number, from 1."""
         if not 0 < number <= len(self.watched):
-            raise refusal(f"there is no watched expression {number}", "`watch` lists them")
+            raise command_error(f"there is no watched expression {number}", "`watch` lists them")
         self.watched = (*self.watched[: number - 1], *self.watched[number:])
 
     def _extend(self, steps: Sequence[_T]) -> None:
@@ -136,13 +136,13 @@ class Walk(ABC, Generic[_T]):
     def has_other_starts(self) -> bool: ...
 
     @abstractmethod
-    def guarded(self) -> AbstractContextManager[object]: ...
+    def recursion_guard(self) -> AbstractContextManager[object]: ...
 
     @abstractmethod
     def steps(self) -> tuple[NamedStep[_T], ...]: ...
 
     @abstractmethod
-    def disabled(self) -> Disabled: ...
+    def disabled_steps(self) -> DisabledSteps: ...
 
     @abstractmethod
     def preview(self, step: NamedStep[_T]) -> Trace: ...
@@ -157,24 +157,24 @@ class Walk(ABC, Generic[_T]):
     def value(self, text: str) -> tuple[ShownValue, tuple[Clause, ...]]: ...
 
     @abstractmethod
-    def why(self, text: str = "") -> tuple[Reasons, ...]: ...
+    def explain_steps(self, text: str = "") -> tuple[StepReasons, ...]: ...
 
     @abstractmethod
     def properties(self) -> tuple[PropertyResult, ...]: ...
 
     @abstractmethod
-    def until(self, text: str, most: int | None, progress: OnProgress = None) -> Answer: ...
+    def run_until(self, text: str, most: int | None, progress: OnProgress = None) -> Answer: ...
 
     @abstractmethod
-    def adapted(self, run: SavedRun) -> SavedRun: ...
+    def adapt_saved_run(self, run: SavedRun) -> SavedRun: ...
 
     @abstractmethod
-    def repeat(self, run: SavedRun) -> int: ...
+    def repeat_saved_run(self, run: SavedRun) -> int: ...
 
     @abstractmethod
     def _expression(self, text: str) -> object: ...
 
 
-def refusal(message: str, hint: str) -> SpecError:
+def command_error(message: str, hint: str) -> SpecError:
     """The error (Q0741) for a command or an argument that cannot be used."""
     return SpecError([Diagnostic("Q0741", message, hint=hint)])
