@@ -6,7 +6,7 @@ from collections.abc import Callable
 from pathlib import Path
 
 import pytest
-from quorate.export.tla import Exported, export
+from quorate.export.tla import ExportedModule, export
 from quorate.interpret.overrides import with_overrides
 from quorate.language.ir import Spec
 from quorate.language.load import load_source
@@ -30,12 +30,12 @@ def spec(text: str) -> Spec:
     return load_source(Source("test.spec", text)).spec
 
 
-def exported(of: Spec, name: str | None = None) -> Exported:
+def exported(of: Spec, name: str | None = None) -> ExportedModule:
     (module,) = export(of, [of.instances[0] if name is None else instance(of, name)])
     return module
 
 
-def checked(module: Exported) -> Module:
+def checked(module: ExportedModule) -> Module:
     """The module with the constants of its only configuration."""
     (text,) = module.configurations.values()
     return Module(module.text, configuration(text))

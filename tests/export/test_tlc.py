@@ -9,7 +9,7 @@ from itertools import count, islice
 from pathlib import Path
 
 import pytest
-from quorate.export.tla import Exported, export
+from quorate.export.tla import ExportedModule, export
 from quorate.interpret.instance import instantiate
 from quorate.interpret.overrides import with_overrides
 from quorate.language.ir import ExpectViolated, InstanceDecl, Spec
@@ -54,7 +54,7 @@ def expecting(pattern: str, most: int) -> Iterator[object]:
                     yield pytest.param(path, name, *others, int(number), id=f"{path.stem}-{name}")
 
 
-def configurations(spec: Spec, decl: InstanceDecl) -> list[tuple[Exported, str]]:
+def configurations(spec: Spec, decl: InstanceDecl) -> list[tuple[ExportedModule, str]]:
     """The modules of an instance, each with its configuration. The first one has the states of the instance."""
     return [(module, text) for module in export(spec, [decl]) for text in module.configurations.values()]
 

@@ -10,7 +10,7 @@ from functools import cache
 from pathlib import Path
 
 import pytest
-from quorate.export.tla import Exported
+from quorate.export.tla import ExportedModule
 
 from tests import loopback
 
@@ -28,7 +28,7 @@ def _without_network() -> list[str]:
 
 
 def tlc(
-    module: Exported,
+    module: ExportedModule,
     configuration: str,
     directory: Path,
     libraries: Collection[str] = (),

@@ -6,7 +6,7 @@ import re
 from pathlib import Path
 
 import pytest
-from quorate.export.tla import Exported
+from quorate.export.tla import ExportedModule
 from quorate.formatting.formatter import formatted
 from quorate.tla.importer import Import
 from quorate.tla.request import Request
@@ -60,7 +60,7 @@ def test_each_operator_of_the_library_has_its_value(module, tmp_path):
 def test_tlc_confirms_the_result(model, tmp_path, monkeypatch):
     monkeypatch.setenv("JAVA_TOOL_OPTIONS", "-Dtlc2.tool.impl.Tool.cdot=true")
     path = Path(written(tmp_path, model.text))
-    output = tlc(Exported("Main", path.read_text(), {}), path.with_suffix(".cfg").read_text(), tmp_path)
+    output = tlc(ExportedModule("Main", path.read_text(), {}), path.with_suffix(".cfg").read_text(), tmp_path)
     if "No error has been found" in output:
         assert str(states_without_error(output)) == model.result, output
     else:

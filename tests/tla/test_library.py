@@ -8,7 +8,7 @@ from importlib.resources import files
 from pathlib import Path
 
 import pytest
-from quorate.export.tla import Exported
+from quorate.export.tla import ExportedModule
 from quorate.tla.modules import OF_APALACHE
 
 from tests.export.tlc import needs_tlc, tlc
@@ -62,6 +62,6 @@ def test_tlc_gives_each_example_its_value(tmp_path: Path) -> None:
         for number in numbers:
             found = f"In{module}!Found{number}"
             lines.append(f'ASSUME {found} = In{module}!Wanted{number} \\/ PrintT(<<"differs", {number}, {found}>>)')
-    output = tlc(Exported("All", "\n".join([*lines, "===="]), {}), "", tmp_path, [str(COMMUNITY_MODULES)])
+    output = tlc(ExportedModule("All", "\n".join([*lines, "===="]), {}), "", tmp_path, [str(COMMUNITY_MODULES)])
     assert [(EXAMPLES[int(number)], found) for number, found in re.findall(r'"differs",\s+(\d+),(.*)', output)] == []
     assert "No error has been found" in output, output

@@ -6,7 +6,7 @@ import re
 from pathlib import Path
 
 import pytest
-from quorate.export.tla import Exported
+from quorate.export.tla import ExportedModule
 from quorate.search.problem import Options
 from quorate.tla.direct.check import DirectCheck
 from quorate.tla.importer import Import
@@ -38,7 +38,7 @@ def check_directly(path, **request):
 
 def run_tlc(path, *, writes_traces=False):
     root = Path(path)
-    module, config = Exported(root.stem, root.read_text(), {}), root.with_suffix(".cfg").read_text()
+    module, config = ExportedModule(root.stem, root.read_text(), {}), root.with_suffix(".cfg").read_text()
     return tlc(module, config, root.parent, [COMMUNITY_MODULES], writes_traces=writes_traces)
 
 

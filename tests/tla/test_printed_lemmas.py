@@ -6,7 +6,7 @@ from random import Random
 
 import pytest
 from quorate.export.helpers import HELPERS
-from quorate.export.tla import Exported
+from quorate.export.tla import ExportedModule
 from quorate.infer.clauses.gates import GateList
 from quorate.infer.clauses.grammar.vocabulary import ClauseGrammar, CubeLiteral
 from quorate.infer.clauses.tables import Tables
@@ -156,7 +156,7 @@ def test_tlc_evaluates_random_lemmas(name, tmp_path):
     finite = [text for text in printed if not re.search(INFINITE, text)]
     claims = "".join(f"    /\\ ({text}) \\in BOOLEAN\n" for text in finite)
     text = path.read_text().replace("====", f"Defined ==\n{claims}====")
-    output = tlc(Exported("Main", text, {}), path.with_suffix(".cfg").read_text() + "INVARIANT Defined", tmp_path)
+    output = tlc(ExportedModule("Main", text, {}), path.with_suffix(".cfg").read_text() + "INVARIANT Defined", tmp_path)
     assert "No error has been found" in output, output
 
 

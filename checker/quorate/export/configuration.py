@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from quorate.export.comments import commented
+from quorate.export.comments import comment_lines
 from quorate.export.module import Module
 from quorate.interpret.instance import Instance
 from quorate.language import ir
@@ -20,8 +20,8 @@ def configuration_text(instance: Instance, module: Module) -> str:
     invariants += ["NoDeadlock"] if checks_deadlock(decl) and module.has_faults else []
     reachable = [names["never", p.name] for p in spec.properties if p.kind == "reachable" and p.name not in unreachable]
     temporal = [names["property", p.name] for p in spec.claims if p.kind in ("step", "liveness")]
-    lines = [] if decl.span == spec.span else commented(decl.span)
-    lines += ["SPECIFICATION Spec", "CONSTANTS", *(f"    {line}" for line in _values(instance, module))]
+    lines = [] if decl.span == spec.span else comment_lines(decl.span)
+    lines += ["SPECIFICATION Spec", "CONSTANTS", *(f"    {line}" for line in _constant_assignments(instance, module))]
     lines += ["INVARIANTS", *(f"    {name}" for name in invariants)]
     lines += ["PROPERTIES", *(f"    {name}" for name in temporal)] if temporal else []
     lines += ["CONSTRAINT Constraint"] if module.constraints else []
@@ -38,7 +38,7 @@ def checks_deadlock(decl: ir.InstanceDecl) -> bool:
     return not decl.allow_deadlock and (decl.only is None or "Deadlock" in decl.only)
 
 
-def _values(instance: Instance, module: Module) -> Iterator[str]:
+def _constant_assignments(instance: Instance, module: Module) -> Iterator[str]:
     yield from module.values.assignments(instance)
     for name, most in instance.decl.limits:
         if module.names.given.get(("limit", name)) in module.words:  # a spec can have nothing that the limit counts

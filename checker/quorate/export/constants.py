@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from typing import assert_never
 
 from quorate.export.names import Names
-from quorate.export.unsupported import unsupported
+from quorate.export.unsupported import export_error
 from quorate.interpret.closures import Eval
 from quorate.interpret.display import element
 from quorate.interpret.domains import Domains, Value
@@ -45,46 +45,50 @@ class ConstantValues:
             yield from ("", f"{name} == {value}")
 
     def _assignments(self, instance: Instance) -> Iterator[str]:
-        spec, world, names = instance.spec, instance.worlds[0], self.names
-        simple = _Literals(world.domains, names, None)
+        spec, valuation, names = instance.spec, instance.worlds[0], self.names
+        simple = _Literals(valuation.domains, names, None)
         for sort in spec.sorts:
-            every = frozenset(range(world.domains.sizes[sort.name]))
-            yield f"{names['type', sort.name]} = {simple.of(ty.Set(ty.Sort(sort.name)), every, sort.span)}"
+            every = frozenset(range(valuation.domains.sizes[sort.name]))
+            yield f"{names['type', sort.name]} = {simple.to_text(ty.Set(ty.Sort(sort.name)), every, sort.span)}"
         for order in spec.orders:
-            yield f"{names['last', order.name]} = {world.domains.sizes[order.name] - 1}"
+            yield f"{names['last', order.name]} = {valuation.domains.sizes[order.name] - 1}"
         for quorum in spec.quorums:
-            members = (simple.of(ty.Set(quorum.of), each, quorum.span) for each in world.domains.families[quorum.name])
+            members = (
+                simple.to_text(ty.Set(quorum.of), each, quorum.span) for each in valuation.domains.families[quorum.name]
+            )
             yield f"{names['type', quorum.name]} = {{{', '.join(members)}}}"
-        yield from self._listings(instance)
+        yield from self._order_assignments(instance)
         for constant in (each for each in spec.constants if each.name not in instance.open):
-            name, value = names["value", constant.name], world.constants[constant.name]
-            text = simple.of(constant.type, value, constant.span)
+            name, value = names["value", constant.name], valuation.constants[constant.name]
+            text = simple.to_text(constant.type, value, constant.span)
             if not any(symbol in text for symbol in "[<(-"):
                 yield f"{name} = {text}"
                 continue
-            defined = self._unused(f"{name}_of_{instance.decl.name}")
-            self.definitions[defined] = _Literals(world.domains, names, self).of(constant.type, value, constant.span)
+            defined = self._fresh_name(f"{name}_of_{instance.decl.name}")
+            self.definitions[defined] = _Literals(valuation.domains, names, self).to_text(
+                constant.type, value, constant.span
+            )
             yield f"{name} <- {defined}"
 
-    def _listings(self, instance: Instance) -> Iterator[str]:
+    def _order_assignments(self, instance: Instance) -> Iterator[str]:
         """The assignments of the sequences that give `choose` the order of sorts and quorums."""
         domains, span = instance.worlds[0].domains, instance.spec.span
         literals = _Literals(domains, self.names, self)
         for (kind, of), name in self.names.given.items():
             if kind == "listing":
                 type_ = ty.Quorum(of) if of in domains.families else ty.Sort(of)
-                defined = self._unused(f"{name}_of_{instance.decl.name}")
-                self.definitions[defined] = literals.of(ty.Seq(ty.Int(), type_), domains.values(type_, span), span)
+                defined = self._fresh_name(f"{name}_of_{instance.decl.name}")
+                self.definitions[defined] = literals.to_text(ty.Seq(ty.Int(), type_), domains.values(type_, span), span)
                 yield f"{name} <- {defined}"
 
-    def declared(self, model_value: str) -> str:
+    def declare_element(self, model_value: str) -> str:
         """The name of a model value in the module."""
         if model_value not in self.elements:
-            self.elements[model_value] = self._unused(model_value)
+            self.elements[model_value] = self._fresh_name(model_value)
         return self.elements[model_value]
 
-    def _unused(self, name_hint: str) -> str:
-        return self.names.local(name_hint, (*self.elements.values(), *self.definitions))
+    def _fresh_name(self, name_hint: str) -> str:
+        return self.names.fresh_name(name_hint, (*self.elements.values(), *self.definitions))
 
 
 class _Literals:
@@ -93,7 +97,7 @@ class _Literals:
     def __init__(self, domains: Domains, names: Names, elements: ConstantValues | None) -> None:
         self.domains, self.names, self.elements = domains, names, elements
 
-    def of(self, type_: ty.Type, value: Value, span: Span) -> str:
+    def to_text(self, type_: ty.Type, value: Value, span: Span) -> str:
         domains = self.domains
         match type_:
             case ty.Bool():
@@ -103,26 +107,30 @@ class _Literals:
                 return str(value)
             case ty.Sort():
                 name = element(domains.spec, type_, value)
-                return name if self.elements is None else self.elements.declared(name)
+                return name if self.elements is None else self.elements.declare_element(name)
             case ty.Enum(name):
                 return f'"{domains.enumerators(name)[value]}"'
             case ty.Quorum(name):
                 of = next(quorum.of for quorum in domains.spec.quorums if quorum.name == name)
-                return self.of(ty.Set(of), domains.families[name][value], span)
+                return self.to_text(ty.Set(of), domains.families[name][value], span)
             case ty.Option(item):
                 none = "-1" if isinstance(item, ty.Order) else "None"
-                return none if value is None else self.of(item, value, span)
+                return none if value is None else self.to_text(item, value, span)
             case ty.Set(item):
-                return f"{{{', '.join(self.of(item, each, span) for each in sorted(value, key=domains.key(item)))}}}"
+                return (
+                    f"{{{', '.join(self.to_text(item, each, span) for each in sorted(value, key=domains.key(item)))}}}"
+                )
             case ty.Seq(_, item):
-                return f"<<{', '.join(self.of(item, each, span) for each in value)}>>"
+                return f"<<{', '.join(self.to_text(item, each, span) for each in value)}>>"
             case ty.Map(key, item):
                 pairs = zip(domains.values(key, span), value, strict=True)
-                entries = " @@ ".join(f"{self.of(key, k, span)} :> {self.of(item, v, span)}" for k, v in pairs)
+                entries = " @@ ".join(
+                    f"{self.to_text(key, k, span)} :> {self.to_text(item, v, span)}" for k, v in pairs
+                )
                 return f"({entries})" if entries else "<<>>"
             case ty.Record(name) | ty.Message(name):
                 parts = zip(domains.fields(type_), value, strict=True)
-                fields = [f"{self.names[f'field {name}', f]} |-> {self.of(of, v, span)}" for (f, of), v in parts]
+                fields = [f"{self.names[f'field {name}', f]} |-> {self.to_text(of, v, span)}" for (f, of), v in parts]
                 return f"[{', '.join(fields)}]" if fields else f'[kind |-> "{name}"]'
             case ty.Bag() | ty.Queue():
                 raise ValueError("a constant does not hold messages in transit")
@@ -132,9 +140,11 @@ class _Literals:
 
 def check_integers(instance: Instance) -> None:
     """Raise SpecError (Q0751) for an integer that is too large for TLC and does not depend on the state."""
-    spec, world = instance.spec, instance.worlds[0]
+    spec, valuation = instance.spec, instance.worlds[0]
     analysis = Analysis(spec)
-    evaluator = Evaluator(world.domains, {name: _always(value) for name, value in world.constants.items()})
+    evaluator = Evaluator(
+        valuation.domains, {name: _constant_reader(value) for name, value in valuation.constants.items()}
+    )
     steps = (spec.actions, spec.procedures, spec.initially)
     for part in everything((spec.records, spec.messages, spec.variables, spec.definitions, steps, spec.claims)):
         match part:
@@ -143,11 +153,11 @@ def check_integers(instance: Instance) -> None:
                     _check_integer(evaluator.compile(part)((), {}), part.span)
 
 
-def _always(value: Value) -> Eval:
+def _constant_reader(value: Value) -> Eval:
     return lambda state, names: value
 
 
 def _check_integer(value: int, span: Span) -> None:
     if abs(value) > GREATEST_INTEGER:
         hint = f"the integers of TLC end at {GREATEST_INTEGER}; use smaller numbers in the instance"
-        raise unsupported(f"the integer {value}", span, hint)
+        raise export_error(f"the integer {value}", span, hint)

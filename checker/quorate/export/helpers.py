@@ -134,7 +134,7 @@ HELPERS = {
 """The definition of each operator, and a comment. An operator can use earlier ones."""
 
 
-def used(text: str) -> list[str]:
+def helper_definitions(text: str) -> list[str]:
     """The definitions of the operators that a text uses, as lines."""
     lines: list[str] = []
     for name, (definition, comment) in reversed(HELPERS.items()):

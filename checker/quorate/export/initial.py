@@ -12,9 +12,9 @@ from itertools import takewhile
 from typing import NamedTuple
 
 from quorate.export import terms
-from quorate.export.actions import Actions, Formula
+from quorate.export.actions import ActionTranslator, Formula
 from quorate.export.expressions import TlaScope
-from quorate.export.terms import OPEN, Row, Tla, equation, headed, infix, of_rows
+from quorate.export.terms import OPEN, Row, Tla, equation, head_and_body, infix, join_rows
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import conjuncts
@@ -37,57 +37,57 @@ class InitialValues(NamedTuple):
         return terms.set_of([self.term]) if self.is_value else self.term
 
 
-class Initial:
+class InitTranslator:
     """Translates the initial values and the formulas `initially` of one spec."""
 
-    def __init__(self, actions: Actions) -> None:
+    def __init__(self, actions: ActionTranslator) -> None:
         self.actions, self.expressions, self.spec = actions, actions.expressions, actions.spec
         self.analysis = self.expressions.analysis
 
-    def typed(self, variable: ir.VariableDecl) -> Formula:
+    def type_formula(self, variable: ir.VariableDecl) -> Formula:
         """The formula stating that the variable has a value of its type."""
         name = self.expressions.names["value", variable.name]
         match variable:
             case ir.VariableDecl(type=ty.Bag(item)):
-                return [f"BagToSet({name}) \\subseteq {self.expressions.values(item).text}"]
+                return [f"BagToSet({name}) \\subseteq {self.expressions.type_set(item).text}"]
             case ir.VariableDecl(type=ty.Map(_, ty.Bag(item))):
-                return [f"ItemsOfBags({name}) \\subseteq {self.expressions.values(item).text}"]
+                return [f"ItemsOfBags({name}) \\subseteq {self.expressions.type_set(item).text}"]
             case ir.VariableDecl(kind="limit"):
                 return [f"{name} \\in 0 .. {self.expressions.names['limit', variable.name]}"]
             case _:
-                return [f"{name} \\in {self.expressions.values(variable.type).text}"]
+                return [f"{name} \\in {self.expressions.type_set(variable.type).text}"]
 
     def conjuncts(self, open_constants: Collection[str], assumed: list[ir.Expr]) -> Iterator[Formula]:
         """The conjuncts of `Init`. The open constants come first, because types and values can depend on them."""
-        yield from self._solved([v for v in self.spec.variables if v.name in open_constants], assumed)
+        yield from self._solving_conjuncts([v for v in self.spec.variables if v.name in open_constants], assumed)
         for variable in self.spec.variables:
             if variable.initial is not None:
                 name = self.expressions.names["value", variable.name]
                 yield equation(name, self.expressions.term(variable.initial, TlaScope()))
         unknown = [v for v in self.spec.variables if v.initial is None and v.name not in open_constants]
-        yield from self._solved(unknown, self.spec.initially)
+        yield from self._solving_conjuncts(unknown, self.spec.initially)
 
-    def _solved(self, variables: list[ir.VariableDecl], formulas: Collection[ir.Expr]) -> Iterator[Formula]:
+    def _solving_conjuncts(self, variables: list[ir.VariableDecl], formulas: Collection[ir.Expr]) -> Iterator[Formula]:
         """Conjuncts that give values to the variables. A formula that may be undefined keeps its position."""
         unknown = {variable.name: variable for variable in variables}
         todo = [part for formula in formulas for part in conjuncts(formula)]
 
         def enumerated(names: Collection[str]) -> list[Formula]:
             needed = {*names}.union(*(self.expressions.type_reads(unknown[n].type) for n in names if n in unknown))
-            return [self.typed(unknown.pop(name)) for name in list(unknown) if name in needed]
+            return [self.type_formula(unknown.pop(name)) for name in list(unknown) if name in needed]
 
         while todo:
             movable = [*takewhile(self.analysis.total, todo)] or todo[:1]
             sources = [(formula, *found) for formula in movable for found in self._sources(formula, unknown)]
             if not sources:
                 formula = todo.pop(0)
-                yield from (*enumerated(self.analysis.reads(formula)), self.actions.test(formula, TlaScope()))
+                yield from (*enumerated(self.analysis.reads(formula)), self.actions.guard_lines(formula, TlaScope()))
                 continue
             formula, name, found = min(sources, key=lambda source: len(source[2].reads & unknown.keys()))
             yield from enumerated(found.reads | self.expressions.type_reads(unknown[name].type))
             target = self.expressions.names["value", name]
             yield equation(target, found.term) if found.is_value else infix(Tla(target), "\\in", found.term).lines()
-            yield self.typed(unknown.pop(name))
+            yield self.type_formula(unknown.pop(name))
             if found.is_exact:
                 todo.remove(formula)
         yield from enumerated(list(unknown))
@@ -104,12 +104,12 @@ class Initial:
         """The candidates for a variable, or for an entry of it, which has this type."""
         match formula:
             case ir.Binary("==" | "in" | "subset"):
-                return self._compared(formula, target, type_, scope)
+                return self._comparison_candidates(formula, target, type_, scope)
             case ir.Call():
                 return self._candidates(self.analysis.unfolded(formula), target, type_, scope)
             case ir.Quantified("forall", (key, *others), None, body):
                 rest = replace(formula, binders=tuple(others)) if others else body
-                return self._of_entries(key, rest, target, type_, scope)
+                return self._entry_candidates(key, rest, target, type_, scope)
             case ir.And(items=items) if self.analysis.total(formula):
                 first = next(filter(None, (self._candidates(item, target, type_, scope) for item in items)), None)
                 return first and first._replace(is_exact=False)
@@ -126,7 +126,9 @@ class Initial:
                     return InitialValues(union, found.reads | self.expressions.domain_reads(first_))
         return None
 
-    def _compared(self, formula: ir.Binary, target: ir.Expr, type_: ty.Type, scope: TlaScope) -> InitialValues | None:
+    def _comparison_candidates(
+        self, formula: ir.Binary, target: ir.Expr, type_: ty.Type, scope: TlaScope
+    ) -> InitialValues | None:
         is_equation = formula.operator == "=="
         left, right = formula.left, formula.right
         if is_equation and _is_same(right, target):
@@ -137,10 +139,10 @@ class Initial:
         if formula.operator == "subset":
             if not isinstance(type_, ty.Set):
                 return None
-            term = terms.subsets(infix(term, "\\intersect", self.expressions.values(type_.item)))
+            term = terms.subsets(infix(term, "\\intersect", self.expressions.type_set(type_.item)))
         return InitialValues(term, self.analysis.reads(right), is_equation, is_exact=True)
 
-    def _of_entries(
+    def _entry_candidates(
         self, key: ir.Binder, formula: ir.Expr, target: ir.Expr, type_: ty.Type, scope: TlaScope
     ) -> InitialValues | None:
         """The candidates for a map, if the formula has some for the entry of each key."""
@@ -152,14 +154,14 @@ class Initial:
         if found is None:
             return None
         if found.is_value:
-            return found._replace(term=headed(f"[{name} \\in {keys.text} |->", found.term, "]"))
+            return found._replace(term=head_and_body(f"[{name} \\in {keys.text} |->", found.term, "]"))
         return InitialValues(Tla(f"[{keys.text} -> {_union(found, name, keys).text}]"), found.reads)
 
 
 def _union(found: InitialValues, name: str, domain: Tla) -> Tla:
     """The candidates for all values of a bound name."""
     each = terms.image(found.term, name, domain)
-    return each if found.is_value else of_rows(Row("UNION ", each), level=OPEN)
+    return each if found.is_value else join_rows(Row("UNION ", each), level=OPEN)
 
 
 def _is_same(expr: ir.Expr, target: ir.Expr) -> bool:

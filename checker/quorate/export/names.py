@@ -61,7 +61,7 @@ class Names:
     given: Mapping[tuple[str, str], str]
 
     @cached_property
-    def visible(self) -> frozenset[str]:
+    def taken_names(self) -> frozenset[str]:
         """The names that no bound variable can have."""
         declared = (name for (kind, _), name in self.given.items() if not kind.startswith("field "))
         return RESERVED.union(declared, [self.module])
@@ -69,9 +69,9 @@ class Names:
     def __getitem__(self, key: tuple[str, str]) -> str:
         return self.given[key]
 
-    def local(self, name: str, others: Iterable[str]) -> str:
+    def fresh_name(self, name: str, others: Iterable[str]) -> str:
         """A name for a bound variable that differs from all names that are visible there."""
-        return _unused((name,), self.visible.union(others))
+        return _first_free_name((name,), self.taken_names.union(others))
 
 
 def identifier(name: str) -> str:
@@ -83,10 +83,10 @@ def identifier(name: str) -> str:
 def module_name(name: str) -> str:
     """A name for a module. Some file systems ignore the case of letters, so `bags.tla` would replace `Bags`, too."""
     same_file = name.casefold() in {module.casefold() for module in MODULES}
-    return _unused((name,), RESERVED | {name} if same_file else RESERVED)
+    return _first_free_name((name,), RESERVED | {name} if same_file else RESERVED)
 
 
-def _unused(name_hints: Iterable[str], taken: Container[str]) -> str:
+def _first_free_name(name_hints: Iterable[str], taken: Container[str]) -> str:
     """The first hint that is not taken, or the last one with a number."""
     name = ""
     for name_hint in name_hints:
@@ -96,26 +96,30 @@ def _unused(name_hints: Iterable[str], taken: Container[str]) -> str:
     return next(numbered for n in count(2) if (numbered := f"{name}_{n}") not in taken)
 
 
-def names_of(spec: ir.Spec, module: str) -> Names:
+def assign_names(spec: ir.Spec, module: str) -> Names:
     """Names for all declarations. Fields of roles and their actions lose the name of the role if that is unique."""
     taken = {*RESERVED, module}
     given: dict[tuple[str, str], str] = {}
 
     def add(kind: str, name: str, *name_hints: str) -> None:
-        given[kind, name] = _unused(name_hints or (name,), taken)
+        given[kind, name] = _first_free_name(name_hints or (name,), taken)
         taken.add(given[kind, name])
 
     for declared in (*spec.sorts, *spec.orders, *spec.quorums, *spec.enums, *spec.records, *spec.messages):
         add("type", declared.name)
-    given |= {name: field for record in spec.records for name, field in _fields(record.name, record.fields)}
-    given |= {name: field for message in spec.messages for name, field in _fields(message.name, message.layout)}
+    given |= {name: field for record in spec.records for name, field in _field_names(record.name, record.fields)}
+    given |= {name: field for message in spec.messages for name, field in _field_names(message.name, message.layout)}
     given |= {(f"field {ir.Entry.name}", name): name for name in ("key", "value")}
     for order in spec.orders:
         add("last", order.name, f"Max{order.name}")
     for constant in spec.constants:
         add("value", constant.name)
     for variable in spec.variables:
-        add("value", variable.name, *_short(variable.short_name, variable.name, [v.short_name for v in spec.variables]))
+        add(
+            "value",
+            variable.name,
+            *_name_candidates(variable.short_name, variable.name, [v.short_name for v in spec.variables]),
+        )
         if variable.kind == "limit":
             add("limit", variable.name, f"Max{variable.name.capitalize()}")
     add("limit", "messages", "MaxMessages")
@@ -126,9 +130,13 @@ def names_of(spec: ir.Spec, module: str) -> Names:
             add("never", property_.name, f"Never{property_.name}")
     for definition in spec.definitions:
         last = [d.name.rpartition(".")[2] for d in spec.definitions]
-        add("definition", definition.name, *_short(definition.name.rpartition(".")[2], definition.name, last))
+        add("definition", definition.name, *_name_candidates(definition.name.rpartition(".")[2], definition.name, last))
     for action in spec.actions:
-        add("action", action.qualified, *_short(action.label, action.qualified, [a.label for a in spec.actions]))
+        add(
+            "action",
+            action.qualified,
+            *_name_candidates(action.label, action.qualified, [a.label for a in spec.actions]),
+        )
         add("bound", action.qualified, f"{given['action', action.qualified]}_at_bound")
     chosen = (part.type for part in everything(spec) if isinstance(part, ir.First))
     for type_ in dict.fromkeys(part for each in chosen for part in ty.types_in(each, spec)):
@@ -137,15 +145,15 @@ def names_of(spec: ir.Spec, module: str) -> Names:
     return Names(module, given)
 
 
-def _short(short: str, long: str, others: Sequence[str]) -> tuple[str, ...]:
+def _name_candidates(short: str, long: str, others: Sequence[str]) -> tuple[str, ...]:
     """The names to try: the short one only if no other declaration has it."""
     return (short, long) if others.count(short) == 1 else (long,)
 
 
-def _fields(record: str, layout: Iterable[tuple[str, object]]) -> Iterator[tuple[tuple[str, str], str]]:
+def _field_names(record: str, layout: Iterable[tuple[str, object]]) -> Iterator[tuple[tuple[str, str], str]]:
     """Names for the fields of a record or message. They can be the same as other names of the module."""
     taken = set(KEYWORDS)
     for field, _ in layout:
-        name = _unused((field,), taken)
+        name = _first_free_name((field,), taken)
         taken.add(name)
         yield (f"field {record}", field), name

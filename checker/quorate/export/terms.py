@@ -55,16 +55,16 @@ class Tla(NamedTuple):
     @property
     def atom(self) -> Tla:
         """The expression, in parentheses if it is an operation."""
-        return self.above(ATOM - 1)
+        return self.parenthesize_for(ATOM - 1)
 
     @property
-    def bracketed(self) -> Tla:
+    def bracket_safe(self) -> Tla:
         """The expression as it can follow `{` or `[`. There, a formula that starts with `x \\in S` would bind `x`."""
-        return self.above(LEVELS["\\in"])
+        return self.parenthesize_for(LEVELS["\\in"])
 
-    def above(self, level: int) -> Tla:
+    def parenthesize_for(self, level: int) -> Tla:
         """The expression, in parentheses unless it binds more strongly than an operator of this level."""
-        return self if self.level > level else of_rows(Row("(", self, ")"))
+        return self if self.level > level else join_rows(Row("(", self, ")"))
 
     def lines(self, width: int = WIDTH) -> list[str]:
         """The expression on one line if it is short, or else with its parts below each other."""
@@ -72,20 +72,23 @@ class Tla(NamedTuple):
             return [self.text]
         lines: list[str] = []
         for head, part, tail in self.rows:
-            lines += after(head, part.lines(width - len(head) - len(tail)))
+            lines += prefix_lines(head, part.lines(width - len(head) - len(tail)))
             lines[-1] += tail
         return lines
 
 
-def of_rows(*rows: Row, level: int = ATOM, operator: str = "") -> Tla:
+def join_rows(*rows: Row, level: int = ATOM, operator: str = "") -> Tla:
     return Tla(" ".join(f"{head.lstrip()}{part.text}{tail}" for head, part, tail in rows), level, operator, rows)
 
 
 def infix(left: Tla, operator: str, right: Tla) -> Tla:
     level = LEVELS[operator]
     same = operator in _LEFT_ASSOCIATIVE and left.operator == operator
-    first, second = Row("", left if same else left.above(level)), Row(f"{operator} ", right.above(level))
-    return of_rows(first, second, level=level, operator=operator)
+    first, second = (
+        Row("", left if same else left.parenthesize_for(level)),
+        Row(f"{operator} ", right.parenthesize_for(level)),
+    )
+    return join_rows(first, second, level=level, operator=operator)
 
 
 def junction(operator: str, items: Sequence[Tla]) -> Tla:
@@ -93,24 +96,26 @@ def junction(operator: str, items: Sequence[Tla]) -> Tla:
     if len(items) == 1:
         return items[0]
     level = LEVELS[operator]
-    text = f" {operator} ".join((item if item.operator == operator else item.above(level)).text for item in items)
+    text = f" {operator} ".join(
+        (item if item.operator == operator else item.parenthesize_for(level)).text for item in items
+    )
     return Tla(text, level, operator, tuple(Row(f"{operator} ", item) for item in items))
 
 
 def negation(operand: Tla) -> Tla:
-    return of_rows(Row("~", operand.atom), level=LEVELS["~"])
+    return join_rows(Row("~", operand.atom), level=LEVELS["~"])
 
 
-def is_true(formula: Tla) -> Tla:
-    return of_rows(Row("", formula.atom, " = TRUE"), level=LEVELS["="])
+def equals_true(formula: Tla) -> Tla:
+    return join_rows(Row("", formula.atom, " = TRUE"), level=LEVELS["="])
 
 
-def headed(head: str, body: Tla, tail: str = "") -> Tla:
+def head_and_body(head: str, body: Tla, tail: str = "") -> Tla:
     """A head such as `\\A x \\in S :` with its body. Without a closing `tail`, the body extends to the right."""
-    return of_rows(Row("", Tla(head)), Row("    ", body, tail), level=ATOM if tail else OPEN)
+    return join_rows(Row("", Tla(head)), Row("    ", body, tail), level=ATOM if tail else OPEN)
 
 
-def listed(start: str, parts: Sequence[tuple[str, Tla]], end: str) -> tuple[Row, ...]:
+def list_rows(start: str, parts: Sequence[tuple[str, Tla]], end: str) -> tuple[Row, ...]:
     """Values with a text before each, separated by commas, between two symbols."""
     return tuple(
         Row((" " * len(start) if i else start) + head, value, "," if i < len(parts) - 1 else end)
@@ -119,7 +124,7 @@ def listed(start: str, parts: Sequence[tuple[str, Tla]], end: str) -> tuple[Row,
 
 
 def set_of(items: Sequence[Tla]) -> Tla:
-    return of_rows(*listed("{", [("", item.bracketed) for item in items], "}")) if items else Tla("{}")
+    return join_rows(*list_rows("{", [("", item.bracket_safe) for item in items], "}")) if items else Tla("{}")
 
 
 def subsets(whole: Tla) -> Tla:
@@ -128,12 +133,12 @@ def subsets(whole: Tla) -> Tla:
 
 def image(item: Tla, name: str, domain: Tla) -> Tla:
     """The set of the values of `item` for each `name` in the domain."""
-    return of_rows(Row("{", item.bracketed), Row(f" : {name} \\in ", domain.above(OPEN), "}"))
+    return join_rows(Row("{", item.bracket_safe), Row(f" : {name} \\in ", domain.parenthesize_for(OPEN), "}"))
 
 
 def equation(name: str, value: Tla) -> list[str]:
     """The lines of `name = value` as a whole conjunct. Nothing follows it, so an `IF` needs no parentheses."""
-    return after(f"{name} = ", (value if value.level == OPEN else value.above(LEVELS["="])).lines())
+    return prefix_lines(f"{name} = ", (value if value.level == OPEN else value.parenthesize_for(LEVELS["="])).lines())
 
 
 def call(name: str, *arguments: Tla) -> Tla:
@@ -144,19 +149,19 @@ def bullets(operator: str, items: Iterable[list[str]]) -> list[str]:
     """The lines of a list of conjuncts or disjuncts. The lines of each item are aligned after its operator."""
     lines = []
     for first, *rest in items:
-        lines += [f"{operator} {first}", *indented(rest, 3)]
+        lines += [f"{operator} {first}", *indent_lines(rest, 3)]
     return lines
 
 
 def tuple_of(names: Iterable[str]) -> list[str]:
     """The lines of a tuple of variables."""
-    return after("<<", textwrap.wrap(", ".join(names) + ">>", 76, break_long_words=False))
+    return prefix_lines("<<", textwrap.wrap(", ".join(names) + ">>", 76, break_long_words=False))
 
 
-def indented(lines: Iterable[str], by: int) -> list[str]:
+def indent_lines(lines: Iterable[str], by: int) -> list[str]:
     return [f"{' ' * by}{line}" for line in lines]
 
 
-def after(head: str, lines: list[str]) -> list[str]:
+def prefix_lines(head: str, lines: list[str]) -> list[str]:
     """The lines of a formula after a text on the same line, aligned with each other."""
-    return [f"{head}{lines[0]}", *indented(lines[1:], len(head))]
+    return [f"{head}{lines[0]}", *indent_lines(lines[1:], len(head))]

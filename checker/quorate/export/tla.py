@@ -9,8 +9,8 @@ from quorate.bounds import Constraint
 from quorate.export.configuration import checks_deadlock, configuration_text
 from quorate.export.constants import check_integers
 from quorate.export.module import Module
-from quorate.export.names import identifier, module_name, names_of
-from quorate.export.unsupported import unsupported
+from quorate.export.names import assign_names, identifier, module_name
+from quorate.export.unsupported import export_error
 from quorate.interpret.instance import Instance, instantiate
 from quorate.language import ir
 from quorate.language.analyses.endless import endless_orders
@@ -28,7 +28,7 @@ from quorate.support.frozen import frozen
 
 
 @frozen
-class Exported:
+class ExportedModule:
     """The module `name` with the configurations of its instances, as texts by file name."""
 
     name: str
@@ -41,7 +41,7 @@ class Exported:
         return {f"{self.name}.tla": self.text, **self.configurations}
 
 
-def export(spec: ir.Spec, decls: Iterable[ir.InstanceDecl]) -> tuple[Exported, ...]:
+def export(spec: ir.Spec, decls: Iterable[ir.InstanceDecl]) -> tuple[ExportedModule, ...]:
     """The modules for these instances. Most specs need only one.
 
     Instances that check different properties can have different ghost state, and so different modules. Raises
@@ -51,14 +51,14 @@ def export(spec: ir.Spec, decls: Iterable[ir.InstanceDecl]) -> tuple[Exported, .
     errors: list[Diagnostic] = []
     for decl in decls:
         try:
-            for instance in instances(spec, decl):
-                groups.setdefault(_shape(instance), []).append(instance)
+            for instance in tlc_instances(spec, decl):
+                groups.setdefault(_module_key(instance), []).append(instance)
         except SpecError as error:
             errors += error.diagnostics
     found = []
     for i, group in enumerate(groups.values()):
         try:
-            found.append(_exported(spec, group, "" if i == 0 else f"_{group[0].decl.name}"))
+            found.append(_export_group(spec, group, "" if i == 0 else f"_{group[0].decl.name}"))
         except SpecError as error:
             errors += error.diagnostics
     if errors:
@@ -66,29 +66,29 @@ def export(spec: ir.Spec, decls: Iterable[ir.InstanceDecl]) -> tuple[Exported, .
     return tuple(found)
 
 
-def instances(spec: ir.Spec, decl: ir.InstanceDecl) -> tuple[Instance, ...]:
+def tlc_instances(spec: ir.Spec, decl: ir.InstanceDecl) -> tuple[Instance, ...]:
     """What TLC explores for an instance. Liveness is explored apart if its fair runs have more steps, or if there
     is a view, since a cycle of views need not be a run."""
     for name, value in decl.constants:
         if isinstance(value, ir.OfSize):
-            raise unsupported(f"`{name}`, which takes each set of a size in turn,", value.size.span)
+            raise export_error(f"`{name}`, which takes each set of a size in turn,", value.size.span)
     small = for_instance(spec, decl)
     if small.liveness and (cut := cut_by_ghosts(small)):  # TLC would not see the loops of these actions
-        raise unsupported("liveness with an `after` block that can exceed a bound", cut[0].ghost_updates[0].span)
+        raise export_error("liveness with an `after` block that can exceed a bound", cut[0].ghost_updates[0].span)
     if slow := [each for each in small.liveness if each.slow]:
         rest = replace(spec, liveness=tuple(each for each in spec.liveness if not each.slow))
-        return *instances(rest, decl), *(_with_slow_steps(replace(spec, liveness=(each,)), decl) for each in slow)
+        return *tlc_instances(rest, decl), *(_with_slow_steps(replace(spec, liveness=(each,)), decl) for each in slow)
     if not has_more_steps(small) and not (small.liveness and decl.view):
         return (instantiate(small, decl),)
     if has_more_steps(small) and (constraints := on_steps(decl.constraints)):  # TLC would also cut the added steps
-        raise unsupported("liveness with `fair lossy` or rounds under a constraint on steps", constraints[0].span)
+        raise export_error("liveness with `fair lossy` or rounds under a constraint on steps", constraints[0].span)
     live = tuple(p.name for p in small.liveness)
-    fair = _for_liveness(decl, decl.name, live)
+    fair = _liveness_decl(decl, decl.name, live)
     losing = with_limits(for_fair_runs(spec, decl), decl) if has_more_steps(small) else for_instance(spec, fair)
     return instantiate(for_safety(spec, decl), decl), instantiate(losing, fair)
 
 
-def _for_liveness(decl: ir.InstanceDecl, name: str, only: tuple[str, ...]) -> ir.InstanceDecl:
+def _liveness_decl(decl: ir.InstanceDecl, name: str, only: tuple[str, ...]) -> ir.InstanceDecl:
     return replace(decl, name=f"{name}_fair_runs", only=only, expected=(), allow_deadlock=True, view=None)
 
 
@@ -97,16 +97,16 @@ def _with_slow_steps(spec: ir.Spec, decl: ir.InstanceDecl) -> Instance:
     runs = for_fair_runs(spec, decl)
     (property_,) = runs.liveness
     if constraints := on_steps(decl.constraints):  # TLC would also cut the added step
-        raise unsupported("`assuming slow` under a constraint on steps", constraints[0].span)
+        raise export_error("`assuming slow` under a constraint on steps", constraints[0].span)
     if needs_losses(runs):
-        raise unsupported("`assuming slow` on `fair lossy` links with `duplicating`", property_.slow[0].span)
+        raise export_error("`assuming slow` on `fair lossy` links with `duplicating`", property_.slow[0].span)
     if reason := slow_steps.obstacle(runs):
-        raise unsupported("`assuming slow`", property_.slow[0].span, reason)
-    fair = _for_liveness(decl, f"{decl.name}_{property_.name}", (property_.name,))
+        raise export_error("`assuming slow`", property_.slow[0].span, reason)
+    fair = _liveness_decl(decl, f"{decl.name}_{property_.name}", (property_.name,))
     return instantiate(with_limits(slow_steps.with_slow_steps(runs, property_), decl), fair)
 
 
-def _shape(instance: Instance) -> object:
+def _module_key(instance: Instance) -> object:
     """The properties that instances must have in common to share a module."""
     limits = frozenset(name for name, _ in instance.decl.limits)
     return (
@@ -120,22 +120,22 @@ def _shape(instance: Instance) -> object:
     )
 
 
-def _exported(spec: ir.Spec, group: Sequence[Instance], suffix: str) -> Exported:
-    common = _with_open_constants(_common(spec, [instance.spec for instance in group]), group[0].open)
+def _export_group(spec: ir.Spec, group: Sequence[Instance], suffix: str) -> ExportedModule:
+    common = _with_open_constants(_merge_specs(spec, [instance.spec for instance in group]), group[0].open)
     if not common.variables or not common.actions:
-        raise unsupported(f"`{spec.name}`, which has no state or no actions,", spec.span)
+        raise export_error(f"`{spec.name}`, which has no state or no actions,", spec.span)
     for instance in group:
         check_integers(instance)
-    names = names_of(common, module_name(spec.name + suffix))
+    names = assign_names(common, module_name(spec.name + suffix))
     deadlock = any(checks_deadlock(instance.decl) for instance in group)
     module = Module(_without_constraints(common, group[0].decl), names, group, deadlock)
     configurations = {
         f"{identifier(spec.name)}_{instance.decl.name}.cfg": configuration_text(instance, module) for instance in group
     }
-    return Exported(names.module, module.text(), configurations, tuple(_only_within_bounds(module)))
+    return ExportedModule(names.module, module.text(), configurations, tuple(_bounded_liveness_warnings(module)))
 
 
-def _only_within_bounds(module: Module) -> Iterator[Diagnostic]:
+def _bounded_liveness_warnings(module: Module) -> Iterator[Diagnostic]:
     """A warning if TLC does not see all runs that can violate a liveness property."""
     live = [each for each in module.spec.liveness if any(clause.form != "always" for clause in each.clauses)]
     if live and (module.bounded or module.constraints or module.step_constraints or endless_orders(module.spec)):
@@ -154,7 +154,7 @@ def _without_constraints(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:
     """
     if not decl.constraints:
         return spec
-    bounds = OrderBounds(Analysis(spec), unsupported)
+    bounds = OrderBounds(Analysis(spec), export_error)
 
     def without(statement: ir.Statement) -> Iterator[ir.Statement]:
         match statement:
@@ -170,7 +170,7 @@ def _without_constraints(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:
     )
 
 
-def _common(spec: ir.Spec, specialised: Sequence[ir.Spec]) -> ir.Spec:
+def _merge_specs(spec: ir.Spec, specialised: Sequence[ir.Spec]) -> ir.Spec:
     """One spec with the properties of all instances."""
     fair = next((s for s in specialised if s.liveness), specialised[0])
     checked = {p.name for s in specialised for p in s.claims}

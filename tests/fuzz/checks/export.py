@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterable, Iterator
 from itertools import islice
 from typing import NamedTuple
 
-from quorate.export.tla import Exported, export, instances
+from quorate.export.tla import ExportedModule, export, tlc_instances
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.instance import Instance
 from quorate.interpret.interpreter import FailedStep, Interpreter, Taken
@@ -33,13 +33,13 @@ def export_agrees(case: Case) -> Finding | None:
 
     Temporal formulas are parsed, but not evaluated.
     """
-    pairs = zip(export(case.spec, [case.decl]), instances(case.spec, case.decl), strict=True)
+    pairs = zip(export(case.spec, [case.decl]), tlc_instances(case.spec, case.decl), strict=True)
     if case.spec.liveness:
         case.skip("temporal formulas are not evaluated")
     return next(filter(None, (_module_agrees(case, *pair) for pair in pairs)), None)
 
 
-def _module_agrees(case: Case, exported: Exported, instance: Instance) -> Finding | None:
+def _module_agrees(case: Case, exported: ExportedModule, instance: Instance) -> Finding | None:
     tree = parse(exported.text)
     if (error := first_error(tree)) is not None:
         return Finding("export", "syntax", f"export: line {error.start_point[0] + 1} of the module is not TLA+")

@@ -7,7 +7,7 @@ from random import Random
 import pytest
 from quorate.check.modules import ModuleInstance
 from quorate.cli import run
-from quorate.export.tla import Exported
+from quorate.export.tla import ExportedModule
 from quorate.hunt.rounds import Hunt
 from quorate.report.text.exploration import answer
 from quorate.search.problem import Options
@@ -337,6 +337,6 @@ def test_a_random_module_is_an_error_exactly_if_it_has_a_mistake(first, tmp_path
 @pytest.mark.parametrize("seed", range(60))
 def test_tlc_has_the_same_outcome_for_a_random_mistake(seed, tmp_path):
     path = Path(written(tmp_path, module_with_mistakes(seed)[0]))
-    output = tlc(Exported("Main", path.read_text(), {}), path.with_suffix(".cfg").read_text(), tmp_path)
+    output = tlc(ExportedModule("Main", path.read_text(), {}), path.with_suffix(".cfg").read_text(), tmp_path)
     theirs = "holds" if "No error has been found" in output else "violated" if is_violated(output) else "error"
     assert outcome_of(str(path)) == theirs, output

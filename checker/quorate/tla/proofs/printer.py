@@ -12,7 +12,7 @@ from functools import reduce
 from quorate.export import terms
 from quorate.export.expressions import TlaExpressions, TlaScope
 from quorate.export.names import Names
-from quorate.export.terms import AND, OPEN, OR, Row, Tla, call, headed, infix, listed, of_rows
+from quorate.export.terms import AND, OPEN, OR, Row, Tla, call, head_and_body, infix, join_rows, list_rows
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import conjuncts
@@ -73,7 +73,7 @@ class ModulePrinter(TlaExpressions):
 
     # --- types --------------------------------------------------------------------------------------
 
-    def values(self, type_: ty.Type, notation: Notation = PLAIN) -> Tla:
+    def type_set(self, type_: ty.Type, notation: Notation = PLAIN) -> Tla:
         match type_:
             case ty.Range(low, high) if bounds_in(high):
                 return Tla("Int" if bounds_in(low) else "Nat")
@@ -83,27 +83,31 @@ class ModulePrinter(TlaExpressions):
                 return terms.set_of([*map(self._literal, self._notations.atoms(type_))])
             case ty.Option(item):
                 none = self._literal(self._notations.sentinel(type_, notation))
-                return infix(self.values(item, notation), "\\union", terms.set_of([none]))
+                return infix(self.type_set(item, notation), "\\union", terms.set_of([none]))
             case ty.Set(item):
-                return terms.subsets(self.values(item, notation.elements))
+                return terms.subsets(self.type_set(item, notation.elements))
             case ty.Seq(_, item):
-                return call("Seq", self.values(item, notation.values))
+                return call("Seq", self.type_set(item, notation.values))
             case ty.Map(key, ty.Option(item)) if notation.is_partial:
-                name, _ = self._named("keys", _TOP)
-                functions = Tla(f"[{name} -> {self.values(item, notation.values).text}]")
-                subsets = terms.subsets(self.values(key, notation.keys))
-                return of_rows(Row("UNION ", terms.image(functions, name, subsets)), level=OPEN)
+                name, _ = self._fresh_name("keys", _TOP)
+                functions = Tla(f"[{name} -> {self.type_set(item, notation.values).text}]")
+                subsets = terms.subsets(self.type_set(key, notation.keys))
+                return join_rows(Row("UNION ", terms.image(functions, name, subsets)), level=OPEN)
             case ty.Map(key, value):
-                return Tla(f"[{self.values(key, notation.keys).text} -> {self.values(value, notation.values).text}]")
+                return Tla(
+                    f"[{self.type_set(key, notation.keys).text} -> {self.type_set(value, notation.values).text}]"
+                )
             case ty.Record() if union := ty.union(self.spec, type_):
-                return _union([self.values(member, notation) for member in union.members.values()])
+                return _union([self.type_set(member, notation) for member in union.members.values()])
             case ty.Record(name):
                 fields = ty.fields(self.spec, type_)
-                sets = [self.values(part, self._notations.of_field(type_, field)) for field, part in fields]
+                sets = [self.type_set(part, self._notations.of_field(type_, field)) for field, part in fields]
                 if isinstance(product := self._written.types.products[name], Tuple):
                     return Tla("({})".format(" \\X ".join(each.atom.text for each in sets)))
-                return of_rows(*listed("[", [(f"{x}: ", y) for x, y in zip(product.fields, sets, strict=True)], "]"))
-        return super().values(type_)
+                return join_rows(
+                    *list_rows("[", [(f"{x}: ", y) for x, y in zip(product.fields, sets, strict=True)], "]")
+                )
+        return super().type_set(type_)
 
     def _literal(self, value: Value) -> Tla:
         return Tla(self._model.order.text(value))
@@ -136,7 +140,7 @@ class ModulePrinter(TlaExpressions):
             case ir.If(_, then, otherwise) if (same := self.term(then, scope)) == self.term(otherwise, scope):
                 return same
             case Field(whole, record, field):
-                return of_rows(Row("", self.term(whole, scope).atom, self._selector(record, field)))
+                return join_rows(Row("", self.term(whole, scope).atom, self._selector(record, field)))
             case ir.Construct(fields, type=ty.Record(name)):
                 return _product(self._written.types.products[name], [self.term(each, scope) for each in fields])
             case ir.WithField(whole, field, value):
@@ -160,34 +164,38 @@ class ModulePrinter(TlaExpressions):
         return f"[{key}]" if isinstance(key, int) else f".{key}"
 
     def _except(self, whole: ir.Expr, path: str, value: ir.Expr, scope: TlaScope) -> Tla:
-        return headed(f"[{self.term(whole, scope).atom.text} EXCEPT !{path} =", self.term(value, scope), "]")
+        return head_and_body(f"[{self.term(whole, scope).atom.text} EXCEPT !{path} =", self.term(value, scope), "]")
 
-    def _compared(self, operator: str, type_: ty.Type, left: Tla, right: Tla) -> Tla:
+    def _comparison_term(self, operator: str, type_: ty.Type, left: Tla, right: Tla) -> Tla:
         return infix(left, operator, right)
 
-    def _no_longer(self, sequence: Tla, expr: ir.Append | ir.Concat | ir.SeqLiteral, scope: TlaScope) -> Tla:
+    def _limit_length(self, sequence: Tla, expr: ir.Append | ir.Concat | ir.SeqLiteral, scope: TlaScope) -> Tla:
         return sequence
 
     # --- choices and repetition ---------------------------------------------------------------------
 
-    def _first(self, expr: ir.First, scope: TlaScope) -> Tla:
-        name, inner = self._named("x", scope)
-        return headed(f"CHOOSE {name} \\in {self.term(expr.operand, inner).above(OPEN).text} :", _TRUE)
+    def _choose_term(self, expr: ir.First, scope: TlaScope) -> Tla:
+        name, inner = self._fresh_name("x", scope)
+        return head_and_body(
+            f"CHOOSE {name} \\in {self.term(expr.operand, inner).parenthesize_for(OPEN).text} :", _TRUE
+        )
 
     def _extreme(self, expr: ir.Extreme, scope: TlaScope) -> Tla:
-        candidates = self._set_of((expr.binder,), expr.where, build.use(expr.binder), scope).above(OPEN).text
+        candidates = self._set_of((expr.binder,), expr.where, build.use(expr.binder), scope).parenthesize_for(OPEN).text
         best, with_best = self.bind(expr.binder, scope)
         other, with_both = self.bind(expr.binder, with_best)
         keys = self.term(expr.key, with_both), self.term(expr.key, with_best)
         is_beaten = infix(keys[0], "<=" if expr.kind == "max" else ">=", keys[1])
-        return headed(f"CHOOSE {best} \\in {candidates} :", headed(f"\\A {other} \\in {candidates} :", is_beaten))
+        return head_and_body(
+            f"CHOOSE {best} \\in {candidates} :", head_and_body(f"\\A {other} \\in {candidates} :", is_beaten)
+        )
 
-    def _repeated(self, expr: ir.Fold | ir.Closure | ir.Recursive | ir.Recur, scope: TlaScope) -> Tla:
+    def _iteration_term(self, expr: ir.Fold | ir.Closure | ir.Recursive | ir.Recur, scope: TlaScope) -> Tla:
         match expr:
             case ir.Fold():
                 return self._fold(expr, scope)
             case ir.Recursive(arguments, binders, _, body):
-                again, outer = self._named("Again", scope)
+                again, outer = self._fresh_name("Again", scope)
                 inner, parameters = replace(outer, recursion=(again, "")), []
                 for binder in binders:
                     name, inner = self.bind(binder, inner)
@@ -200,16 +208,16 @@ class ModulePrinter(TlaExpressions):
     def _fold(self, expr: ir.Fold, scope: TlaScope) -> Tla:
         """Return a recursion over a set. It takes the greatest number last, and other elements in any order."""
         (element, total), is_sum = expr.binders, expr.kind == "sum"
-        again, outer = self._named("Total" if is_sum else "Folded", scope)
-        rest, inner = self._named("rest", outer)
+        again, outer = self._fresh_name("Total" if is_sum else "Folded", scope)
+        rest, inner = self._fresh_name("rest", outer)
         last, inner = self.bind(element, inner)
-        other, _ = self._named("other", inner)
+        other, _ = self._fresh_name("other", inner)
         is_last = (
             f"\\A {other} \\in {rest} : {other} <= {last}" if ty.is_ordered(element.type) and not is_sum else "TRUE"
         )
         earlier = f"{again}({rest} \\ {{{last}}})"
         step = self.term(expr.body, replace(inner, names={**inner.names, total.uid: earlier}))
-        body = of_rows(
+        body = join_rows(
             Row(f"IF {rest} = {{}} THEN ", self.term(expr.initial, outer)),
             Row(f"ELSE LET {last} == CHOOSE {last} \\in {rest} : {is_last} IN ", step),
             level=OPEN,
@@ -242,7 +250,7 @@ class ModulePrinter(TlaExpressions):
             if atoms:
                 tests.append(self._is_one_of(value, atoms, is_wanted=is_wanted))
             else:
-                tests.append(infix(value, "\\in" if is_wanted else "\\notin", self.values(member)))
+                tests.append(infix(value, "\\in" if is_wanted else "\\notin", self.type_set(member)))
         return _junction(OR if is_wanted else AND, tests)
 
     def _is_one_of(self, value: Tla, atoms: Sequence[Value], *, is_wanted: bool) -> Tla:
@@ -258,7 +266,7 @@ class ModulePrinter(TlaExpressions):
             tags = self._ty.tags(own, name)
             is_common = all(name in each.fields for each in records)
             if tags and is_common and all(self._ty.tagged(records, name, tag) for tag in tags):
-                field = of_rows(Row("", value.atom, f".{field_key(own, field_name(name))}"))
+                field = join_rows(Row("", value.atom, f".{field_key(own, field_name(name))}"))
                 return self._is_one_of(field, tags, is_wanted=is_wanted)
         fields = terms.set_of([*map(self._literal, own.fields)])
         return infix(Tla(f"DOMAIN {value.atom.text}"), "=" if is_wanted else "#", fields)
@@ -288,12 +296,12 @@ def _implication(premise: Tla, conclusion: Tla) -> Tla:
 
 def _product(product: Record | Tuple, values: Sequence[Tla]) -> Tla:
     if isinstance(product, Tuple):
-        return of_rows(*listed("<<", [("", each) for each in values], ">>"))
-    return of_rows(*listed("[", [(f"{x} |-> ", y) for x, y in zip(product.fields, values, strict=True)], "]"))
+        return join_rows(*list_rows("<<", [("", each) for each in values], ">>"))
+    return join_rows(*list_rows("[", [(f"{x} |-> ", y) for x, y in zip(product.fields, values, strict=True)], "]"))
 
 
 def _recursion(name: str, parameters: Sequence[str], body: Tla, arguments: Sequence[Tla]) -> Tla:
-    return of_rows(
+    return join_rows(
         Row("LET RECURSIVE ", call(name, *(Tla("_") for _ in parameters))),
         Row(f"    {call(name, *map(Tla, parameters)).text} == ", body),
         Row("IN ", call(name, *arguments)),
