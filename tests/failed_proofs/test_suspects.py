@@ -83,7 +83,7 @@ def test_a_hunt_without_time_is_reported_as_cut_short():
 
 
 def test_a_successful_proof_does_not_hunt(monkeypatch):
-    monkeypatch.setattr(suspects, "refutation", None)
+    monkeypatch.setattr(suspects, "find_refutation", None)
     text = replaced(TICKETS, ("a != b and held[a] != zero => held[a] != held[b]", "a == b => held[a] == held[b]"))
     assert quorate.loads(text).prove(jobs=1).outcome is Outcome.PASSED
 
@@ -144,7 +144,7 @@ def test_figure_8_of_raft_is_found_beyond_the_declared_instances():
     text = (Path(__file__).parents[2] / "specs" / "raft.spec").read_text()
     spec = quorate.loads(replaced(text, ("require has(n, term)", "require log[n] != none"))).typed
     searches = growing.ShortSearches(replace(spec, instances=spec.instances[:1]), seed=0, threads=1)
-    found = suspects.refutation(searches, ["LeaderCompleteness"], UNLIMITED)
+    found = suspects.find_refutation(searches, ["LeaderCompleteness"], UNLIMITED)
     assert [p.name for p in found.violations] == ["LeaderCompleteness"]
     assert "--set=Term=" in found.notes[0] and "--set=timeouts=" in found.notes[0]
     assert "not proved, apart from lemmas: ElectionSafety," in report(found, PLAIN)
@@ -186,7 +186,7 @@ def test_the_commands_show_a_deep_run_in_a_larger_instance(command, verb):  # no
 
 @pytest.mark.slow
 def test_the_hunt_can_be_turned_off(command, monkeypatch):  # noqa: F811
-    monkeypatch.setattr(suspects, "refutation", None)
+    monkeypatch.setattr(suspects, "find_refutation", None)
     code, out = command(TICKETS + ONE, "prove", "safe.spec", "--jobs=1", "--no-hunt")
     assert code == 4 and "counterexample to induction" in out
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 from quorate.failed_proofs.growing import ShortSearches
-from quorate.failed_proofs.suspects import refutation
+from quorate.failed_proofs.suspects import find_refutation
 from quorate.infer.repair import repair
 from quorate.infer.results import RepairOptions
 from quorate.infer.search.sizes import ScopeSizes
@@ -77,7 +77,7 @@ def test_a_run_is_found_with_a_larger_number_than_that_of_the_instance():
         "    require a < b and b < c and left[a] and inside[b] and left[c]\n"
         "    armed := true\n"
     )
-    verdict = refutation(ShortSearches(spec(text), seed=0, threads=1), ["Quiet"], UNLIMITED)
+    verdict = find_refutation(ShortSearches(spec(text), seed=0, threads=1), ["Quiet"], UNLIMITED)
     assert [p.name for p in verdict.violations] == ["Quiet"]
     assert verdict.notes[0].endswith("-i small --set=N=3")
 

@@ -128,17 +128,19 @@ def test_an_undecided_invariant_is_derived_only_from_properties_that_imply_it():
 
 def test_the_hunt_makes_up_no_instance_whose_constants_take_long_to_list():
     text = METERS + "constant rate: Map[Meter, 0..9]\nassume forall m, n in Meter: rate[m] + rate[n] < 15\n"
-    assert growing.ShortSearches(spec(text), 0).declared(["Each"])
-    assert not growing.ShortSearches(spec(text), 0, listing_work=100).declared(["Each"])
-    assert growing.ShortSearches(spec(text + "instance two\n    Meter = 2\n"), 0, listing_work=100).declared(["Each"])
+    assert growing.ShortSearches(spec(text), 0).usable_instances(["Each"])
+    assert not growing.ShortSearches(spec(text), 0, listing_work=100).usable_instances(["Each"])
+    assert growing.ShortSearches(spec(text + "instance two\n    Meter = 2\n"), 0, listing_work=100).usable_instances(
+        ["Each"]
+    )
 
 
 def test_the_hunt_does_not_try_to_list_more_after_it_has_given_up():
     text = METERS + "constant rate: Map[Meter, 0..9]\nassume forall m, n in Meter: rate[m] + rate[n] < 15\n"
     searches = growing.ShortSearches(spec(text + "instance two\n    Meter = 2\n"), 0, listing_work=100)
-    (decl,) = searches.declared(["Each"])
+    (decl,) = searches.usable_instances(["Each"])
     with mock.patch("quorate.hunt.growing.first_worlds", side_effect=first_worlds) as listing:
-        assert searches.grown(decl) == searches.grown(decl, {"Meter": 2}) == decl
+        assert searches.grow_instance(decl) == searches.grow_instance(decl, {"Meter": 2}) == decl
     assert listing.call_count == 1
 
 

@@ -83,7 +83,7 @@ def test_a_missing_or_small_bound_gets_a_fix_above_the_least_value(given: dict[s
 
 def test_a_made_up_bound_is_above_the_least_value() -> None:
     spec = loaded(PORT)
-    (decl,) = ShortSearches(spec, seed=1).declared([])
+    (decl,) = ShortSearches(spec, seed=1).usable_instances([])
     assert dict(instantiate(spec, decl).sizes) == {"Count": "3", "Port": "53"}
 
 

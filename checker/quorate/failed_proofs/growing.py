@@ -30,7 +30,7 @@ ROUNDS, _STEPS = 5, 50_000
 BRIEF_LISTING = 3 * PER_SECOND
 """The `listing_work` for a search beside other work."""
 
-_MOST_ROUNDS = 30
+_MAX_ROUNDS = 30
 _OBLIGATIONS_PER_ROUND = 20
 
 _FEW_STATES = 200
@@ -50,57 +50,60 @@ class ShortSearches:
     progress: OnProgress = None
     listing_work: int = LISTING_WORK
     """As in `AllowedSizes`."""
-    _in_vain: list[tuple[ir.InstanceDecl, int]] = field(default_factory=list)
+    _searched_in_vain: list[tuple[ir.InstanceDecl, int]] = field(default_factory=list)
 
     def __post_init__(self) -> None:
         self._sizes = AllowedSizes(self.spec, self.listing_work)
-        self.grown = self._sizes.grown
+        self.grow_instance = self._sizes.grown
 
-    def declared(self, names: Collection[str]) -> list[ir.InstanceDecl]:
-        """The usable instances of the spec, which check only these properties."""
-        decls = self.spec.instances or [_made_up(self.spec)]
+    def usable_instances(self, names: Collection[str]) -> list[ir.InstanceDecl]:
+        """Return the usable instances of the spec, changed to check only these properties."""
+        decls = self.spec.instances or [_small_default_instance(self.spec)]
         plain = (replace(decl, only=tuple(names), expected=(), engine=None) for decl in decls)
         return list(filter(self._sizes.is_allowed, plain))
 
-    def further(self, decl: ir.InstanceDecl, *, at_least_one: bool) -> Iterator[tuple[ir.InstanceDecl, int]]:
-        """Instances with room for longer runs, each with its rounds. The work is in proportion to that of a proof."""
+    def larger_instances(self, decl: ir.InstanceDecl, *, at_least_one: bool) -> Iterator[tuple[ir.InstanceDecl, int]]:
+        """Yield instances with headroom for longer runs, each with the rounds of its hunt.
+
+        The work is in proportion to that of a proof.
+        """
         obligations = len(self.spec.actions) * sum(len(p.clauses) for p in self.spec.properties)
-        rounds = min(_MOST_ROUNDS, max(obligations // _OBLIGATIONS_PER_ROUND, ROUNDS * at_least_one))
-        loose = replace(decl, limits=tuple((name, 4 * (most + 1)) for name, most in decl.limits))
-        least = bound_offsets(self.spec)
-        counts = ((n, x.value - least[n] + 1) for n, x in decl.constants if isinstance(x, ir.Const) and n in least)
-        loose = with_overrides(self.spec, loose, {name: str(least[name] + 4 * count) for name, count in counts})
+        rounds = min(_MAX_ROUNDS, max(obligations // _OBLIGATIONS_PER_ROUND, ROUNDS * at_least_one))
+        loose = replace(decl, limits=tuple((name, 4 * (limit + 1)) for name, limit in decl.limits))
+        offsets = bound_offsets(self.spec)
+        counts = ((n, x.value - offsets[n] + 1) for n, x in decl.constants if isinstance(x, ir.Const) and n in offsets)
+        loose = with_overrides(self.spec, loose, {name: str(offsets[name] + 4 * count) for name, count in counts})
         few = {name: int(size < _FEW_NODES) for name, size in all_sizes(self.spec, decl).items()}
         for sorts, orders in ((few, 2), (few, 4), (dict.fromkeys(few, 2), 2)):
             if rounds >= ROUNDS:
-                yield self.grown(loose, sorts | {order.name: orders for order in self.spec.orders}), rounds
+                yield self.grow_instance(loose, sorts | {order.name: orders for order in self.spec.orders}), rounds
             rounds //= 2
 
-    def violations(self, decl: ir.InstanceDecl, budget: Budget, rounds: int = ROUNDS) -> Verdict | None:
-        """The verdict of a search that finds a violation or an error. Without rounds, only the interpreter searches.
+    def find_violation(self, decl: ir.InstanceDecl, budget: Budget, rounds: int = ROUNDS) -> Verdict | None:
+        """Search an instance, and return the verdict if it has a violation or an error. Otherwise return None.
 
-        Raises KeyboardInterrupt.
+        Without rounds, only the interpreter searches. Raises KeyboardInterrupt.
         """
-        if budget.is_late or any(decl == other and rounds <= done for other, done in self._in_vain):
+        if budget.is_late or any(decl == other and rounds <= done for other, done in self._searched_in_vain):
             return None
         options = Options(budget=budget, deadlock=False, threads=self.threads)
         try:
-            found = check(self.spec, decl, replace(options, states=_FEW_STATES), self.progress)
-            if rounds and found.cut == "states" and not found.violations:
-                found = hunt(self.spec, decl, Hunt(self.seed, rounds, _STEPS), options, self.progress)
+            verdict = check(self.spec, decl, replace(options, states=_FEW_STATES), self.progress)
+            if rounds and verdict.cut == "states" and not verdict.violations:
+                verdict = hunt(self.spec, decl, Hunt(self.seed, rounds, _STEPS), options, self.progress)
         except SpecError:  # also without a compiler. `check` reports errors of instances; proofs do not depend on them
             return None
-        if found.cut == "interrupted":
-            raise stop_for(found.cut)
-        if found.violations:
-            return found
-        if found.cut != "time":
-            self._in_vain.append((decl, rounds))
+        if verdict.cut == "interrupted":
+            raise stop_for(verdict.cut)
+        if verdict.violations:
+            return verdict
+        if verdict.cut != "time":
+            self._searched_in_vain.append((decl, rounds))
         return None
 
 
-def _made_up(spec: ir.Spec) -> ir.InstanceDecl:
-    """An instance for a spec that declares none."""
+def _small_default_instance(spec: ir.Spec) -> ir.InstanceDecl:
+    """Return a small instance for a spec that declares none."""
     sizes = (*((sort.name, 2) for sort in spec.sorts if not sort.single), *((order.name, 3) for order in spec.orders))
     bounds = tuple((name, ir.Const(n + 3, type=ir.Int(), span=spec.span)) for name, n in bound_offsets(spec).items())
     return replace(default_instance(spec), sizes=sizes, constants=bounds)

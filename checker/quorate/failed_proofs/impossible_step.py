@@ -17,7 +17,7 @@ from quorate.verdict.proof import ImpossibleStep
 
 
 def impossible_step(spec: ir.Spec, trace: Trace, *, fails: bool = False) -> ImpossibleStep | None:
-    """The first step that the declared spec cannot take. None if it takes all, or cannot be evaluated.
+    """Return the first step that the declared spec cannot take. None if it takes all, or cannot be evaluated.
 
     If the run `fails`, it has one more step than its trace, which is undefined.
     """
@@ -27,37 +27,51 @@ def impossible_step(spec: ir.Spec, trace: Trace, *, fails: bool = False) -> Impo
         runs: dict[State, tuple[Step, ...]]
         runs = dict.fromkeys(first_states(interpreter, columns(interpreter.instance, trace)), ())
         for number, step in enumerate(trace.steps if runs else (), start=1):
-            longer = {end: (*run, own) for state, run in runs.items() for own, end in _like(step, interpreter, state)}
+            longer = {
+                end: (*run, taken)
+                for state, run in runs.items()
+                for taken, end in _matching_steps(step, interpreter, state)
+            }
             if not longer:
-                return _explained(spec, next(iter(runs.values())), step.received, number)
+                return _explain_impossible_step(spec, next(iter(runs.values())), step.received, number)
             runs = longer
         if fails and runs and not any(interpreter.expand(state).has_error for state in runs):
             return ImpossibleStep(len(trace.steps) + 1)
     return None
 
 
-def _like(step: Step, interpreter: Interpreter, state: State) -> Iterator[tuple[Step, State]]:
-    """The steps with the same choices, and their states. Before them, a lossy queue may lose what is in the way."""
+def _matching_steps(step: Step, interpreter: Interpreter, state: State) -> Iterator[tuple[Step, State]]:
+    """Yield the steps from a state that have the choices of `step`, each with its new state.
+
+    Before them, a lossy queue may lose what is in the way.
+    """
     spec, writer, choices = interpreter.spec, TraceWriter(interpreter, state), dict(step.arguments)
-    for taken in (each for each in interpreter.steps(state) if isinstance(each, Taken)):
-        own = writer.step(state, taken)
-        if (own.action, own.node, own.received) == (step.action, step.node, step.received):
-            ours = dict(own.arguments)  # each network has some choices of its own
+    for taken in (step for step in interpreter.steps(state) if isinstance(step, Taken)):
+        candidate = writer.step(state, taken)
+        if (candidate.action, candidate.node, candidate.received) == (step.action, step.node, step.received):
+            ours = dict(candidate.arguments)  # each network has some choices of its own
             if all(ours[name] == choices[name] for name in ours.keys() & choices.keys()):
-                yield own, taken.state
-        elif own.kind == "lose" and own.received and step.received and _share_queue(spec, own.received, step.received):
-            yield from _like(step, interpreter, taken.state)
+                yield candidate, taken.state
+        elif (
+            candidate.kind == "lose"
+            and candidate.received
+            and step.received
+            and _share_queue(spec, candidate.received, step.received)
+        ):
+            yield from _matching_steps(step, interpreter, taken.state)
 
 
 def _share_queue(spec: ir.Spec, one: RecordValue, other: RecordValue) -> bool:
-    """The last two fields of a message in a queue are its sender and its receiver."""
+    """Return whether two messages use the same queue. Their last two fields are the sender and the receiver."""
     network = spec.network_of(one.name)
     is_queued = network.kind == "fifo" and any(a.handles and a.message == one.name for a in spec.actions)
     return is_queued and network is spec.network_of(other.name) and one.fields[-2:] == other.fields[-2:]
 
 
-def _explained(spec: ir.Spec, run: Sequence[Step], message: RecordValue | None, number: int) -> ImpossibleStep:
-    """Why a message cannot be received after a run of the declared spec."""
+def _explain_impossible_step(
+    spec: ir.Spec, run: Sequence[Step], message: RecordValue | None, number: int
+) -> ImpossibleStep:
+    """Return why a message cannot be received after a run of the declared spec."""
     if message is None:
         return ImpossibleStep(number)
     network, waiting, overtakers = spec.network_of(message.name), list[RecordValue](), list[RecordValue]()
@@ -66,7 +80,7 @@ def _explained(spec: ir.Spec, run: Sequence[Step], message: RecordValue | None, 
             position = waiting.index(step.received)
             overtakers += [step.received] * (message in waiting[:position])
             del waiting[position]
-        waiting += (each for each in step.sent if each == message or _share_queue(spec, each, message))
+        waiting += (sent for sent in step.sent if sent == message or _share_queue(spec, sent, message))
     if message not in waiting:
         return ImpossibleStep(number, repeats=any(step.received == message for step in run))
     if overtakers:

@@ -25,7 +25,7 @@ from quorate.verdict.proof import SpuriousRun
 class AbstractViolation:
     """A violation on the set of all sent messages, with its `spurious` runs by the names of obligations.
 
-    `larger` is the instance `declared` with the sizes of that violation, and with room for its messages in transit.
+    `larger` is the instance `declared` with the sizes of that violation, and with capacity for its messages in transit.
     """
 
     spurious: Mapping[str, SpuriousRun]
@@ -34,62 +34,72 @@ class AbstractViolation:
 
 
 class SpuriousSearch:
-    """Searches like those in the `declared` spec, with the abstract network."""
+    """Repeats the short searches of the `declared` spec with the abstract network."""
 
     def __init__(self, declared: ShortSearches) -> None:
         self.declared = declared
 
-    def violation(self, among: Iterable[ObligationResult], budget: Budget, rounds: int) -> AbstractViolation | None:
-        """What is found for the obligations with a counterexample. Raises KeyboardInterrupt."""
+    def find_violation(
+        self, among: Iterable[ObligationResult], budget: Budget, rounds: int
+    ) -> AbstractViolation | None:
+        """Search the abstract network for a violation of the obligations that have a counterexample.
+
+        Raises KeyboardInterrupt.
+        """
         liveness = {p.name for p in self.declared.spec.liveness}
         broken = [o for o in among if o.failure is not None and o.property not in liveness]
-        if not broken or (searches := self._searches) is None:
+        if not broken or (searches := self._abstract_searches) is None:
             return None
         names = [p.name for p in searches.spec.provable if any(o.property == p.name for o in broken)]
-        if not (usable := searches.declared(names)):
+        if not (usable := searches.usable_instances(names)):
             return None
-        found = searches.violations(decl := usable[0], budget, 0)
-        if found is None and rounds:
-            found = searches.violations(decl := searches.grown(decl), budget, rounds)
-        if found is None:
+        verdict = searches.find_violation(decl := usable[0], budget, 0)
+        if verdict is None and rounds:
+            verdict = searches.find_violation(decl := searches.grow_instance(decl), budget, rounds)
+        if verdict is None:
             return None
         runs: dict[str, SpuriousRun] = {}
-        for p in found.violations:
-            own = [o for o in broken if _is_about(o, p)]
-            if own and (run := self._spurious(p, found, fails=p.is_error and own[0].property not in names)):
-                runs |= {o.name: run for o in own}
-        declared = next((each for each in self.declared.spec.instances if each.name == decl.name), decl)
-        sent = max(sum(len(step.sent) for step in p.trace.steps) if p.trace else 0 for p in found.violations)
-        room = tuple((name, max(sent, 4 * (most + 1))) for name, most in declared.limits if name == "messages")
-        return AbstractViolation(runs, declared, replace(decl, limits=(*decl.limits, *room)))
+        for p in verdict.violations:
+            related = [o for o in broken if _is_about(o, p)]
+            if related and (
+                run := self._as_spurious_run(p, verdict, fails=p.is_error and related[0].property not in names)
+            ):
+                runs |= {o.name: run for o in related}
+        declared = next((instance for instance in self.declared.spec.instances if instance.name == decl.name), decl)
+        sent = max(sum(len(step.sent) for step in p.trace.steps) if p.trace else 0 for p in verdict.violations)
+        message_limits = tuple(
+            (name, max(sent, 4 * (limit + 1))) for name, limit in declared.limits if name == "messages"
+        )
+        return AbstractViolation(runs, declared, replace(decl, limits=(*decl.limits, *message_limits)))
 
-    def _spurious(self, result: PropertyResult, found: Verdict, *, fails: bool) -> SpuriousRun | None:
+    def _as_spurious_run(self, result: PropertyResult, verdict: Verdict, *, fails: bool) -> SpuriousRun | None:
         if result.trace is None or (step := impossible_step(self.declared.spec, result.trace, fails=fails)) is None:
             return None
         clause = result.clauses[0] if result.clauses else Clause(result.message, (), result.place)
-        return SpuriousRun(result.trace, found.sizes, clause, step)
+        return SpuriousRun(result.trace, verdict.sizes, clause, step)
 
     @cached_property
-    def _searches(self) -> ShortSearches | None:
+    def _abstract_searches(self) -> ShortSearches | None:
         """The searches without all that reads the messages in transit, if the networks differ."""
-        own = self.declared
-        if not own.spec.has_transit:
+        declared = self.declared
+        if not declared.spec.has_transit:
             return None
-        spec = for_every_size(own.spec)[0]
+        spec = for_every_size(declared.spec)[0]
         if not spec.has_abstract_network or not is_start_known(spec) or counts_copies(spec, spec.actions):
             return None
         properties = tuple(p for p in spec.properties if not counts_copies(spec, p))
         spec = replace(spec, properties=properties, instances=tuple(_without_transit(spec, d) for d in spec.instances))
-        return ShortSearches(spec, own.seed, own.threads, own.progress, own.listing_work)
+        return ShortSearches(spec, declared.seed, declared.threads, declared.progress, declared.listing_work)
 
 
 def _without_transit(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.InstanceDecl:
-    constraints = tuple(each for each in decl.constraints if not counts_copies(spec, each))
-    limits = tuple((name, most) for name, most in decl.limits if name != "messages")
+    constraints = tuple(formula for formula in decl.constraints if not counts_copies(spec, formula))
+    limits = tuple((name, limit) for name, limit in decl.limits if name != "messages")
     return replace(decl, constraints=constraints, limits=limits, view=None)
 
 
 def _is_about(o: ObligationResult, result: PropertyResult) -> bool:
+    """Return whether a violation is one of this obligation: of its property, or an error on its line."""
     if not result.is_error:
         return o.property == result.name
     is_here = o.place and result.place and (o.place.file, o.place.line) == (result.place.file, result.place.line)
@@ -97,7 +107,7 @@ def _is_about(o: ObligationResult, result: PropertyResult) -> bool:
 
 
 def with_spurious_runs(proof: Verdict, runs: Mapping[str, SpuriousRun]) -> Verdict:
-    """The verdict with these runs beside its counterexamples to induction. No status changes."""
+    """Return the verdict with these runs beside its counterexamples to induction. No status changes."""
     obligations = (
         replace(o, failure=replace(o.failure, spurious=runs.get(o.name))) if o.failure else o for o in proof.obligations
     )

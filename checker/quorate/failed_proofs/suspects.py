@@ -7,7 +7,7 @@ from dataclasses import replace
 
 from quorate.failed_proofs.growing import ROUNDS, ShortSearches
 from quorate.failed_proofs.spurious import SpuriousSearch, with_spurious_runs
-from quorate.failed_proofs.unproved_liveness import liveness_refutation
+from quorate.failed_proofs.unproved_liveness import find_liveness_refutation
 from quorate.hunt.growing import second_element_advice
 from quorate.interpret.replay import place, text
 from quorate.language import ir
@@ -22,7 +22,7 @@ from quorate.verdict import Assurance, ObligationResult, ProofGraph, PropertyRes
 from quorate.verdict.notes import Note, NoteKind, note_text
 from quorate.verdict.proof import SpuriousRun
 
-PATIENCE = 60.0
+MAX_HUNT_SECONDS = 60.0
 """The seconds after which the hunt is given up, for a spec whose single steps are very slow."""
 
 _SAFETY = ("invariant", "lemma", "step")
@@ -37,130 +37,148 @@ def with_hunt(
     *,
     engine: Engine = INTERPRETER,
 ) -> Verdict:
-    """The verdict of a proof for every size, or else one with a run that violates a property that it has left open.
+    """Hunt for a violation of the properties that a proof has left open, and return its verdict or else the proof's.
 
     A false lemma may be only a mistake in the proof, so the hunt then continues for the other properties.
     """
     if proof.assurance not in (Assurance.INCONCLUSIVE, Assurance.VIOLATED) or proof.cut:
         return proof
-    searches, turn = ShortSearches(spec, proof.seed or 0, threads, progress), budget.turn(PATIENCE)
+    searches, turn = ShortSearches(spec, proof.seed or 0, threads, progress), budget.turn(MAX_HUNT_SECONDS)
     try:
         if not proof.violations:
-            proof = _refuted(proof, refutation(searches, suspects(spec, proof.obligations), turn))
+            proof = _merge_refutation(
+                proof, find_refutation(searches, suspected_properties(spec, proof.obligations), turn)
+            )
         if {p.kind for p in proof.violations} == {"lemma"}:
-            proof = _refuted(proof, refutation(searches, lost(proof), turn, has_false_lemma=True))
+            proof = _merge_refutation(
+                proof, find_refutation(searches, unproved_properties(proof), turn, has_false_lemma=True)
+            )
         if not proof.violations:
-            real, runs = on_both_networks(SpuriousSearch(searches), proof.obligations, budget.turn(PATIENCE / 4))
-            proof = _refuted(with_spurious_runs(proof, runs), real)
+            real, runs = search_both_networks(
+                SpuriousSearch(searches), proof.obligations, budget.turn(MAX_HUNT_SECONDS / 4)
+            )
+            proof = _merge_refutation(with_spurious_runs(proof, runs), real)
         if not proof.violations:
             budget.check_time()
-            if found := liveness_refutation(spec, proof, engine, budget, progress):
-                return replace(found, seconds=proof.seconds + found.seconds)
+            if refuted := find_liveness_refutation(spec, proof, engine, budget, progress):
+                return replace(refuted, seconds=proof.seconds + refuted.seconds)
     except STOPS as stop:
         return replace(proof, cut=cause_of(stop))
     return proof
 
 
-def on_both_networks(
+def search_both_networks(
     abstract: SpuriousSearch, among: Iterable[ObligationResult], budget: Budget, rounds: int = ROUNDS
 ) -> tuple[Verdict | None, Mapping[str, SpuriousRun]]:
-    """A refutation with more messages in transit than an instance allows, or else the spurious runs.
+    """Return a refutation with more messages in transit than an instance allows, or else the spurious runs.
 
     The network is not blamed if the declared one also leads to an error. Raises KeyboardInterrupt.
     """
-    if (found := abstract.violation(among, budget, rounds)) is None:
+    if (violation := abstract.find_violation(among, budget, rounds)) is None:
         return None, {}
-    searches, decl = abstract.declared, found.larger
-    if (real := searches.violations(decl, budget, rounds)) is None:
-        return None, found.spurious
-    return _as_proof(searches, real, decl.only or (), tuple(_notes(searches.spec, found.declared, decl))), {}
+    searches, decl = abstract.declared, violation.larger
+    if (real := searches.find_violation(decl, budget, rounds)) is None:
+        return None, violation.spurious
+    return _as_prover_verdict(
+        searches, real, decl.only or (), tuple(_refutation_notes(searches.spec, violation.declared, decl))
+    ), {}
 
 
-def suspects(spec: ir.Spec, obligations: Iterable[ObligationResult]) -> tuple[str, ...]:
-    """The safety properties with an open obligation. Only one of these can be the first to become false in a run."""
+def suspected_properties(spec: ir.Spec, obligations: Iterable[ObligationResult]) -> tuple[str, ...]:
+    """Return the safety properties with an open obligation.
+
+    Only one of these can be the first to become false in a run.
+    """
     open_ = {o.property for o in obligations if o.status is not Status.HOLDS and o.kind != "refused"}
     return tuple(p.name for p in spec.properties if p.kind in _SAFETY and p.name in open_)
 
 
-def lost(proof: Verdict) -> tuple[str, ...]:
-    """The safety properties, other than lemmas, that are not proved."""
+def unproved_properties(proof: Verdict) -> tuple[str, ...]:
+    """Return the safety properties, other than lemmas, that are not proved."""
     return tuple(p.name for p in proof.properties if p.kind in ("invariant", "step") and p.status is Status.UNKNOWN)
 
 
-def _refuted(proof: Verdict, found: Verdict | None) -> Verdict:
-    """The verdict of the hunt, with the other results of the proof. Their runs are left out: these have other sizes."""
-    if found is None:
+def _merge_refutation(proof: Verdict, hunted: Verdict | None) -> Verdict:
+    """Return the verdict of the hunt, with the other results of the proof.
+
+    The runs of those results are left out, because they have other sizes.
+    """
+    if hunted is None:
         return proof
     earlier = {p.name: p for p in proof.properties}
     for p in proof.violations:
         message = "an earlier search found its run, which is not shown"
         earlier[p.name] = PropertyResult(p.name, p.kind, Status.VIOLATED, p.place, message=message)
-    properties = tuple(p if p.trace else earlier.get(p.name, p) for p in found.properties)
+    properties = tuple(p if p.trace else earlier.get(p.name, p) for p in hunted.properties)
     return replace(
-        found,
+        hunted,
         properties=properties,
-        seconds=proof.seconds + found.seconds,
+        seconds=proof.seconds + hunted.seconds,
         size_limit=proof.size_limit,
         validation=proof.validation,
     )
 
 
-def refutation(
+def find_refutation(
     searches: ShortSearches, names: Collection[str], budget: Budget, *, has_false_lemma: bool = False
 ) -> Verdict | None:
-    """A verdict of the prover with a run that violates one of these properties, if the hunt finds one in time.
+    """Return a verdict of the prover with a run that violates one of these properties, if the hunt finds one in time.
 
     It hunts in the largest instance, and then in the first one with ever more elements. Raises KeyboardInterrupt.
     """
 
     def within(declared: ir.InstanceDecl, decl: ir.InstanceDecl, rounds: int = ROUNDS) -> Verdict | None:
-        found = searches.violations(decl, budget, rounds)
-        return found and _as_proof(searches, found, names, tuple(_notes(searches.spec, declared, decl)))
+        verdict = searches.find_violation(decl, budget, rounds)
+        return verdict and _as_prover_verdict(
+            searches, verdict, names, tuple(_refutation_notes(searches.spec, declared, decl))
+        )
 
-    if not names or not (usable := searches.declared(names)):
+    if not names or not (usable := searches.usable_instances(names)):
         return None
     largest, first = max(usable, key=lambda decl: sum(size for _, size in decl.sizes)), usable[0]
-    if found := within(largest, largest):
-        return found
-    if found := within(first, larger := searches.grown(first)):
-        fewer = (first, *(searches.grown(first, {name: 1}) for name in all_sizes(searches.spec, first)))
-        return next(filter(None, (within(first, each) for each in fewer if each != larger)), found)
-    further = searches.further(first, at_least_one=has_false_lemma)
-    return next(filter(None, (within(first, *each) for each in further)), None)
+    if verdict := within(largest, largest):
+        return verdict
+    if verdict := within(first, larger := searches.grow_instance(first)):
+        fewer = (first, *(searches.grow_instance(first, {name: 1}) for name in all_sizes(searches.spec, first)))
+        return next(filter(None, (within(first, smaller) for smaller in fewer if smaller != larger)), verdict)
+    further = searches.larger_instances(first, at_least_one=has_false_lemma)
+    return next(filter(None, (within(first, *instance_and_rounds) for instance_and_rounds in further)), None)
 
 
-def _as_proof(
-    searches: ShortSearches, found: Verdict, names: Collection[str], notes: tuple[str, ...]
+def _as_prover_verdict(
+    searches: ShortSearches, verdict: Verdict, names: Collection[str], notes: tuple[str, ...]
 ) -> Verdict | None:
-    false = {p.name: p for p in found.violations if p.name in names and p.trace is not None}
-    if not false:
+    """Return the violations of these properties as a verdict of the prover, or None if there are none."""
+    violated = {p.name: p for p in verdict.violations if p.name in names and p.trace is not None}
+    if not violated:
         return None
     properties = tuple(
-        false.get(p.name) or PropertyResult(p.name, p.kind, Status.UNKNOWN, place(p.span))
+        violated.get(p.name) or PropertyResult(p.name, p.kind, Status.UNKNOWN, place(p.span))
         for p in searches.spec.provable
     )
     return Verdict(
-        found.spec,
-        found.instance,
+        verdict.spec,
+        verdict.instance,
         "prover",
         Assurance.VIOLATED,
         properties,
-        sizes=found.sizes,
-        seconds=found.seconds,
+        sizes=verdict.sizes,
+        seconds=verdict.seconds,
         seed=searches.seed,
         graph=ProofGraph(),
         notes=notes,
     )
 
 
-def _notes(spec: ir.Spec, declared: ir.InstanceDecl, decl: ir.InstanceDecl) -> Iterator[str]:
-    old, new = ((*all_sizes(spec, each).items(), *each.limits) for each in (declared, decl))
-    grown = [each for each in new if each not in old]
+def _refutation_notes(spec: ir.Spec, declared: ir.InstanceDecl, decl: ir.InstanceDecl) -> Iterator[str]:
+    """Yield notes on how to repeat the hunt, and on how its instance differs from the declared one."""
+    old, new = ((*all_sizes(spec, instance).items(), *instance.limits) for instance in (declared, decl))
+    grown = [size for size in new if size not in old]
     settings = [f"--set={name}={size}" for name, size in (grown if spec.instances else decl.sizes)]
-    settings += [f"--set={each.name}={each.most}" for each in given_bounds(spec, decl)]
+    settings += [f"--set={bound.name}={bound.most}" for bound in given_bounds(spec, decl)]
     command = command_line("hunt", spec, decl.name, settings)
     fact = "a proof failed, and a short hunt found this run"
     yield note_text(Note(NoteKind.OTHER, fact, f"to hunt in the same instance: {command}"))
-    for constraint in (each for each in declared.constraints if each not in decl.constraints):
+    for constraint in (formula for formula in declared.constraints if formula not in decl.constraints):
         yield f"this run ignores the instance's constraint `{text(constraint.span)}`; delete it before you hunt"
     yield from second_element_advice(spec, grown)

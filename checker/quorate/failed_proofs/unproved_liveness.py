@@ -16,42 +16,42 @@ from quorate.verdict import Assurance, ProofGraph, Status, Verdict
 _STATES, _SECONDS = 20_000, 15.0  # for all instances together
 
 
-def liveness_refutation(
+def find_liveness_refutation(
     spec: ir.Spec, proof: Verdict, engine: Engine, budget: Budget, progress: OnProgress = None
 ) -> Verdict | None:
-    """The verdict of the proof with a fair run of a declared instance that violates such a property, if one is found.
+    """Search the declared instances for a fair run that violates an unproved liveness property.
 
-    A violation that an instance expects is known, and is left out. Raises KeyboardInterrupt, and Stopped if the time of
-    the `budget` is up.
+    Returns the verdict with that run, or None. A violation that an instance expects is known, and is left out. Raises
+    KeyboardInterrupt, and Stopped if the time of the `budget` is up.
     """
-    known = {name for decl in spec.instances for name in decl.expected_violations}
-    open_ = [p.name for p in proof.properties if p.kind == "liveness" and p.status is Status.UNKNOWN]
+    expected = {name for decl in spec.instances for name in decl.expected_violations}
+    unproved = [p.name for p in proof.properties if p.kind == "liveness" and p.status is Status.UNKNOWN]
     options, left = Options(budget=budget.turn(_SECONDS), deadlock=False, threads=1), _STATES
     for decl in spec.instances:
-        names = tuple(name for name in open_ if name not in known and (decl.only is None or name in decl.only))
+        names = tuple(name for name in unproved if name not in expected and (decl.only is None or name in decl.only))
         if not names or left <= 0 or options.budget.is_late:
             continue
         plain = replace(decl, only=names, expected=(), engine=None, view=None)
         try:
-            found = check(spec, plain, replace(options, states=left), progress, engine=engine)
+            verdict = check(spec, plain, replace(options, states=left), progress, engine=engine)
         except SpecError:  # `check` reports errors of instances; proofs do not depend on them
             continue
-        if found.cut == "interrupted":
-            raise stop_for(found.cut)
-        if false := {p.name: p for p in found.violations if p.name in names and p.trace is not None}:
+        if verdict.cut == "interrupted":
+            raise stop_for(verdict.cut)
+        if violated := {p.name: p for p in verdict.violations if p.name in names and p.trace is not None}:
             note = f"found by checking the instance {decl.name}; `--no-hunt` skips this check"
             return replace(
                 proof,
                 instance=decl.name,
-                sizes=found.sizes,
+                sizes=verdict.sizes,
                 assurance=Assurance.VIOLATED,
                 reason="",
-                properties=tuple(false.get(p.name, p) for p in proof.properties),
+                properties=tuple(violated.get(p.name, p) for p in proof.properties),
                 obligations=(),
                 graph=ProofGraph(),
-                seconds=found.seconds,
+                seconds=verdict.seconds,
                 notes=(*proof.notes, note),
             )
         budget.check_time()
-        left -= found.census.states
+        left -= verdict.census.states
     return None

@@ -68,8 +68,12 @@ class GuessFile:
             self._leave_out(name, why)
         whole = self._with(self.entries)
         searches, entries = ShortSearches(whole, seed, 1, lambda _: tick(), BRIEF_LISTING), self.entries
-        for decl in [each for first in searches.declared(self.names)[:1] for each in (first, searches.grown(first))]:
-            while self.names and (found := searches.violations(replace(decl, only=self.names), budget)):
+        for decl in [
+            each
+            for first in searches.usable_instances(self.names)[:1]
+            for each in (first, searches.grow_instance(first))
+        ]:
+            while self.names and (found := searches.find_violation(replace(decl, only=self.names), budget)):
                 before = self.names
                 for result in found.violations:
                     self._refute(result, entries)

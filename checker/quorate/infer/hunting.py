@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection
 
 from quorate.failed_proofs.growing import ShortSearches
-from quorate.failed_proofs.suspects import PATIENCE, refutation
+from quorate.failed_proofs.suspects import MAX_HUNT_SECONDS, find_refutation
 from quorate.support.budget import Budget
 from quorate.verdict import Verdict
 
@@ -24,7 +24,7 @@ class HuntInTurns:
 
     def violation(self, budget: Budget) -> Verdict | None:
         """Continue with the instance in which the last turn has ended."""
-        found = refutation(self.searches, self.names, budget, has_false_lemma=self.has_false_lemma)
+        found = find_refutation(self.searches, self.names, budget, has_false_lemma=self.has_false_lemma)
         self.is_done = not budget.is_late
         return found
 
@@ -32,9 +32,9 @@ class HuntInTurns:
 def seconds_due(elapsed: float, hunted: float) -> float:
     """The length of a turn that begins now, or 0. Turns double, because each repeats the search that was cut short."""
     due = (_SHARE * elapsed - hunted) / (1 - _SHARE)
-    return due if due >= max(_FIRST_TURN, hunted) and hunted < PATIENCE else 0.0
+    return due if due >= max(_FIRST_TURN, hunted) and hunted < MAX_HUNT_SECONDS else 0.0
 
 
 def seconds_at_end(limit: float | None, hunted: float) -> float:
     """The length of the turn after the search has failed."""
-    return PATIENCE if limit is None else min(PATIENCE, _SHARE * limit - hunted)
+    return MAX_HUNT_SECONDS if limit is None else min(MAX_HUNT_SECONDS, _SHARE * limit - hunted)

@@ -9,8 +9,8 @@ from typing import cast
 
 from quorate.failed_proofs.growing import BRIEF_LISTING, ShortSearches
 from quorate.failed_proofs.spurious import SpuriousSearch
-from quorate.failed_proofs.suspects import lost, on_both_networks, suspects
-from quorate.failed_proofs.unproved_liveness import liveness_refutation
+from quorate.failed_proofs.suspects import search_both_networks, suspected_properties, unproved_properties
+from quorate.failed_proofs.unproved_liveness import find_liveness_refutation
 from quorate.infer.hunting import HuntInTurns, seconds_at_end, seconds_due
 from quorate.infer.open_ranges import OpenRanges
 from quorate.infer.results import RepairOptions
@@ -165,7 +165,7 @@ class Verifier:
         """Hunt from now on for a violation of the properties of these obligations, if the options ask for it."""
         if not self.may_hunt:
             return
-        names = {*suspects(self.spec, failing), *lost(self.verdict)} - self.false.keys()
+        names = {*suspected_properties(self.spec, failing), *unproved_properties(self.verdict)} - self.false.keys()
         self.hunting = HuntInTurns(self.searches, sorted(names), has_false_lemma=bool(self.false))
 
     def hunt(self, *, at_end: bool = False) -> None:
@@ -185,7 +185,7 @@ class Verifier:
         """Go on with the declared network if a property is false only on the abstract one. True if it does."""
         if self.options.in_transit:
             return False
-        real, spurious = on_both_networks(self.abstract, failing, self.options.total.turn(_SPURIOUS), rounds)
+        real, spurious = search_both_networks(self.abstract, failing, self.options.total.turn(_SPURIOUS), rounds)
         if real is not None:
             self._note_violations(real)
         if spurious:
@@ -203,7 +203,9 @@ class Verifier:
             # A quick proof is not validated, so its results are not reported.
             rows = tuple(PropertyResult(p.name, p.kind, Status.UNKNOWN, place(p.span)) for p in self.spec.provable)
             blank, options = replace(self.verdict, properties=rows, notes=()), self.options
-            if found := liveness_refutation(self.spec, blank, options.engine, options.total, lambda _: self.tick()):
+            if found := find_liveness_refutation(
+                self.spec, blank, options.engine, options.total, lambda _: self.tick()
+            ):
                 self._note_violations(found)
 
     def make_inductive(self, name: str) -> None:
