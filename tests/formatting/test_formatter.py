@@ -8,7 +8,7 @@ from random import Random
 
 import pytest
 from quorate.formatting import formatter
-from quorate.formatting.formatter import formatted
+from quorate.formatting.formatter import format_source
 from quorate.language.syntax.logical_lines import Lexeme, LogicalLine, read_lines
 from quorate.language.syntax.parser import read_source
 from quorate.source import Source, SpecError
@@ -19,7 +19,7 @@ EVERYTHING = Path(__file__).parents[1] / "language" / "everything.spec"
 
 
 def fmt(text: str) -> str:
-    return formatted(Source("test.spec", text))
+    return format_source(Source("test.spec", text))
 
 
 @pytest.mark.parametrize("path", [EVERYTHING, *by_spec(SPECS)])
@@ -156,6 +156,6 @@ def test_a_spec_with_errors_is_not_formatted() -> None:
 
 
 def test_a_change_of_the_meaning_is_an_internal_error(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(formatter, "arranged", lambda source: source.text.replace("-", "+"))
+    monkeypatch.setattr(formatter, "format_unchecked", lambda source: source.text.replace("-", "+"))
     with pytest.raises(AssertionError, match=r"meaning of test\.spec"):
         fmt("spec A\ndefine f = 1 - 2\n")

@@ -5,7 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from quorate.formatting.formatter import arranged
+from quorate.formatting.formatter import format_unchecked
 from quorate.language.syntax.parser import read_source
 
 from specs.__main__ import gallery
@@ -33,4 +33,4 @@ def test_gallery_has_all_specs() -> None:
 def test_all_specs_are_formatted() -> None:
     """This is cheaper than `quorate fmt --check specs`, which parses them as well."""
     sources = (read_source(path) for path in sorted(SPECS.rglob("*.spec")))
-    assert [source.name for source in sources if arranged(source) != source.text] == [], "quorate fmt specs"
+    assert [source.name for source in sources if format_unchecked(source) != source.text] == [], "quorate fmt specs"

@@ -7,7 +7,7 @@ from dataclasses import replace
 from functools import cache
 
 import pytest
-from quorate.formatting.formatter import formatted
+from quorate.formatting.formatter import format_source
 from quorate.infer.text.formulas import clause_text, clause_texts
 from quorate.infer.text.naming_style import NamingStyle
 from quorate.infer.text.patch import patched
@@ -81,7 +81,7 @@ def test_lemmas_are_named_after_their_content_and_share_equal_premises() -> None
         "    forall a in Acceptor, b in Ballot:\n"
         "        sent Promise(b, _) from a => b <= a.promised and sent Prepare(b)"
     )
-    assert formatted(found.spec.source) == found.text
+    assert format_source(found.spec.source) == found.text
     again = patched(found.spec, read(found.spec, lines[1]))
     assert again.names == ("OneValuePerAccept2",)
 

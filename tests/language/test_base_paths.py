@@ -5,7 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from quorate.formatting.formatter import arranged
+from quorate.formatting.formatter import format_unchecked
 from quorate.language.load import load
 from quorate.source import SpecError
 
@@ -30,7 +30,7 @@ def test_a_base_can_be_in_another_directory(base: str) -> None:
     written(base, BASE)
     spec = load(written("mine", text := f"spec Mine extends {base}\n")).spec
     assert [action.qualified for action in spec.actions] == ["halve"]
-    assert arranged(spec.source) == text
+    assert format_unchecked(spec.source) == text
 
 
 def test_an_abstract_spec_can_be_in_another_directory() -> None:

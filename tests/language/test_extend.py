@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from quorate.formatting.formatter import formatted
+from quorate.formatting.formatter import format_source
 from quorate.highlighting.rules import tokens
 from quorate.language.canonical import canonical_form
 from quorate.lsp.completion import completions
@@ -159,7 +159,7 @@ VARIANT = ROLE + "    require (not seen) except up\n\n    extend action up\n    
 
 def test_format_and_highlighting() -> None:
     crooked = replaced(VARIANT, ("require (", "require("), ("extend action", "extend   action"))
-    assert formatted(Source("main.spec", crooked)) == VARIANT
+    assert format_source(Source("main.spec", crooked)) == VARIANT
     kinds = {text: kind for _, kind, text in tokens(VARIANT)}
     assert kinds["extend action"] == "declaration"
     assert {kinds[word] for word in ("require", "except", "inherited")} == {"keyword"}

@@ -5,7 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from quorate.formatting.formatter import formatted
+from quorate.formatting.formatter import format_source
 from quorate.language import ir
 from quorate.language.load import load, load_source
 from quorate.lsp.completion import completions
@@ -119,4 +119,4 @@ def test_editors_know_the_lines() -> None:
     index = workspace.index("a.spec")
     assert {"handlers", "Server", "idle"} <= {each.text for each in completions(workspace, index.source, line, 6)}
     assert any(span.line == line and entity.name == "Server" for span, entity in index.uses.entities.items())
-    assert formatted(Source("a.spec", text + "strongly fair handlers  \n")) == text + "strongly fair handlers\n"
+    assert format_source(Source("a.spec", text + "strongly fair handlers  \n")) == text + "strongly fair handlers\n"

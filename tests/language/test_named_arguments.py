@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from quorate.formatting.formatter import formatted
+from quorate.formatting.formatter import format_source
 from quorate.language.canonical import canonical_form
 from quorate.language.load import load_source
 from quorate.lsp.references import references
@@ -78,7 +78,9 @@ def test_named_arguments_mean_the_same_as_those_in_order() -> None:
 
 def test_the_formatter_keeps_named_arguments() -> None:
     named = replaced(SPEC, *NAMED)
-    assert formatted(Source("named.spec", named.replace("high: ", "high :"))) == formatted(Source("named.spec", named))
+    assert format_source(Source("named.spec", named.replace("high: ", "high :"))) == format_source(
+        Source("named.spec", named)
+    )
 
 
 @pytest.mark.parametrize(

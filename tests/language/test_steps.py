@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 import quorate
-from quorate.formatting.formatter import formatted
+from quorate.formatting.formatter import format_source
 from quorate.language.analyses.meaning import differences
 from quorate.lsp.rename import renamable, rename
 from quorate.lsp.workspace import Workspace
@@ -156,7 +156,7 @@ def test_an_assertion_can_begin_like_any_expression(rest: str) -> None:
     verdict = checked(counter(f"{UP}; assert{rest}"))
     assert failures(verdict) == [("Q0451", 1)] and verdict.violations[0].place.line == 6
     assert "Failed assertion after 1 step" in quorate.as_text(verdict)
-    assert f"assert{rest}\n" in formatted(Source("test.spec", counter(f"assert{rest}")))
+    assert f"assert{rest}\n" in format_source(Source("test.spec", counter(f"assert{rest}")))
 
 
 @pytest.mark.parametrize(

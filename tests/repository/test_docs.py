@@ -9,7 +9,7 @@ import sys
 from pathlib import Path
 
 import pytest
-from quorate.formatting.formatter import formatted
+from quorate.formatting.formatter import format_source
 from quorate.language.load import load_source
 from quorate.search.check import check
 from quorate.source import SpecError
@@ -39,7 +39,7 @@ def test_example_meets_its_expectations(block: Block) -> None:
 
 
 def test_examples_are_formatted() -> None:
-    assert [str(block) for block in GOOD if formatted(block.source) != block.text] == []
+    assert [str(block) for block in GOOD if format_source(block.source) != block.text] == []
 
 
 @pytest.mark.parametrize("block", BAD, ids=str)

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from quorate.check.steering.saved_runs import run_from_trace
 from quorate.export.tla import export
-from quorate.formatting.formatter import arranged
+from quorate.formatting.formatter import format_unchecked
 from quorate.search.liveness.check import check_liveness
 from quorate.search.liveness.proving import wider
 from quorate.search.liveness.reference import ReferenceRuns
@@ -124,7 +124,7 @@ def test_the_words_stay_names() -> None:
     text = replaced(RETRY, (LINE, lines)) + "state slow: Bool = true\ndefine requiring(b in Bool) = b\n"
     (property_,) = spec_of(text).liveness
     assert (len(property_.assumed), len(property_.slow)) == (2, 1)
-    assert arranged(Source("words.spec", text)) == text
+    assert format_unchecked(Source("words.spec", text)) == text
 
 
 def test_a_counterexample_says_that_other_fair_steps_starve_a_slow_one():

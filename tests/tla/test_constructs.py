@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 from quorate.export.tla import ExportedModule
-from quorate.formatting.formatter import formatted
+from quorate.formatting.formatter import format_source
 from quorate.tla.importer import Import
 from quorate.tla.request import Request
 
@@ -39,7 +39,7 @@ def test_a_model_has_the_result_of_tlc_without_a_translation(model, tmp_path):
 @pytest.mark.parametrize("unbounded", [False, True])
 def test_a_spec_that_is_kept_is_formatted_and_narrow(model, unbounded, tmp_path):
     source = Import(Request(written(tmp_path, model.text), is_kept=True, unbounded=unbounded)).loaded.spec.source
-    assert formatted(source) == source.text
+    assert format_source(source) == source.text
     assert max(map(len, source.lines)) <= 120
 
 

@@ -1,4 +1,4 @@
 """The standard format of specs: spacing, indentation and aligned columns.
 
-`formatter.formatted` is the interface. It changes only blanks and empty lines.
+`formatter.format_source` is the interface. It changes only blanks and empty lines.
 """

@@ -9,7 +9,7 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 
-from quorate.formatting.spacing import blanks
+from quorate.formatting.spacing import blank_counts
 from quorate.language.syntax.logical_lines import LogicalLine
 from quorate.source import Source
 
@@ -44,26 +44,26 @@ class Piece:
 Rows = Sequence[Sequence[Piece]]
 
 
-def arrange(source: Source, lines: Iterable[LogicalLine]) -> Rows:
+def assign_columns(source: Source, lines: Iterable[LogicalLine]) -> Rows:
     """The pieces of each row of a source, with their new columns. `lines` are the logical lines of the source."""
-    rows = _rows(source, lines)
+    rows = _split_rows(source, lines)
     _indent(rows, lines)
-    columns = _columns(rows)
+    columns = _aligned_columns(rows)
     for piece in sorted((piece for row in rows for piece in row), key=lambda piece: (piece.old, piece.row)):
         if piece.below is not None:
             piece.new = piece.below.new
         elif piece.new < 0:
             column = columns.get(piece, [piece])
-            start = max(_earliest(rows, other) for other in column)
+            start = max(_earliest_column(rows, other) for other in column)
             for other in column:
                 other.new = start
     return rows
 
 
-def _rows(source: Source, lines: Iterable[LogicalLine]) -> Rows:
+def _split_rows(source: Source, lines: Iterable[LogicalLine]) -> Rows:
     rows: list[list[Piece]] = [[] for _ in source.lines]
     for line in (line for top in lines for line in top.walk()):
-        for lexeme, distance in zip(line.lexemes, blanks(line.lexemes), strict=True):
+        for lexeme, distance in zip(line.lexemes, blank_counts(line.lexemes), strict=True):
             number = lexeme.span.line - 1
             row = rows[number]
             place = lexeme.text if lexeme.kind == "symbol" else len(row)
@@ -127,7 +127,7 @@ def _indent_comments(rows: Rows, numbers: Iterable[int], heads: Sequence[Piece])
 # --- alignment --------------------------------------------------------------------------------------
 
 
-def _columns(rows: Rows) -> dict[Piece, list[Piece]]:
+def _aligned_columns(rows: Rows) -> dict[Piece, list[Piece]]:
     """The aligned pieces, each with its whole column. A column ends at an empty row."""
     found: defaultdict[tuple[int, int, str | int], list[Piece]] = defaultdict(list)
     paragraph = 0
@@ -139,7 +139,7 @@ def _columns(rows: Rows) -> dict[Piece, list[Piece]]:
     return {piece: column for column in found.values() if any(p.is_aligned for p in column) for piece in column}
 
 
-def _earliest(rows: Rows, piece: Piece) -> int:
+def _earliest_column(rows: Rows, piece: Piece) -> int:
     """The first column where a piece can be, after the text before it. An aligned comment also keeps its column."""
     assert piece.before is not None
     least = piece.before.new + len(piece.before.text) + piece.blanks

@@ -4,20 +4,20 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from quorate.formatting.columns import Piece, arrange
+from quorate.formatting.columns import Piece, assign_columns
 from quorate.language.syntax.logical_lines import read_lines
 from quorate.language.syntax.look_alikes import plain_spaces
 from quorate.language.syntax.parser import parse
 from quorate.source import Source, SpecError
 
 
-def formatted(source: Source) -> str:
+def format_source(source: Source) -> str:
     """The text of a spec in the standard format. Raises SpecError if it has syntax errors."""
     source = _with_plain_spaces(source)
     file, problems = parse(source)
     if problems:
         raise SpecError(problems)
-    text = arranged(source)
+    text = format_unchecked(source)
     if text != source.text:
         again, problems = parse(Source(source.name, text))
         if problems or again.items != file.items:
@@ -36,15 +36,15 @@ def _with_plain_spaces(source: Source) -> Source:
     return valid[0][0] if all(items == valid[0][1] for _, items in valid) else source
 
 
-def arranged(source: Source) -> str:
-    """Like `formatted`, but without any checks. The source must not have syntax errors."""
+def format_unchecked(source: Source) -> str:
+    """Like `format_source`, but without any checks. The source must not have syntax errors."""
     lines, _ = read_lines(source)
-    rows = [_row(pieces) for pieces in arrange(source, lines)]
+    rows = [_render_row(pieces) for pieces in assign_columns(source, lines)]
     kept = [row for row, before in zip(rows, ["", *rows], strict=False) if row or before]
     return "\n".join(kept).rstrip("\n") + "\n"
 
 
-def _row(pieces: Iterable[Piece]) -> str:
+def _render_row(pieces: Iterable[Piece]) -> str:
     text = ""
     for piece in pieces:
         text = text.ljust(piece.new) + piece.text

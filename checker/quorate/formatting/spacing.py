@@ -22,13 +22,13 @@ _BEFORE_FORMULAS = words("any taken always initially constraint requiring")
 """Words that are the name of a function if a parenthesis follows at once, and keywords otherwise."""
 
 
-def blanks(line: Sequence[Lexeme]) -> list[int]:
+def blank_counts(line: Sequence[Lexeme]) -> list[int]:
     """The number of blanks before each lexeme of a logical line: 0 or 1."""
     tight = _operators_in_ranges(line)
-    return [0 if i == 0 or {i - 1, i} & tight else _between(line, i) for i in range(len(line))]
+    return [0 if i == 0 or {i - 1, i} & tight else _blanks_before(line, i) for i in range(len(line))]
 
 
-def _between(line: Sequence[Lexeme], i: int) -> int:
+def _blanks_before(line: Sequence[Lexeme], i: int) -> int:
     """The blanks between a lexeme and the one before it, if neither is an operator in a range."""
     before, here = line[i - 1].text, line[i].text
     if {before, here} == {"=", ".."}:  # an unbounded type

@@ -9,7 +9,7 @@ from typing import Any
 
 from lsprotocol import types as lsp
 
-from quorate.formatting.formatter import formatted
+from quorate.formatting.formatter import format_source
 from quorate.language.name_uses import Entity
 from quorate.lsp.completion import completions
 from quorate.lsp.index import Index
@@ -121,7 +121,7 @@ def _completion(document: Document, params: lsp.CompletionParams) -> list[lsp.Co
 def _formatting(document: Document, _: lsp.DocumentFormattingParams) -> list[lsp.TextEdit] | None:
     try:
         source = document.workspace.read(document.name)
-        text = formatted(source)
+        text = format_source(source)
     except SpecError:
         return None
     return document.convert.edits(_changes(source, text))

@@ -8,7 +8,7 @@ from contextlib import contextmanager, suppress
 from dataclasses import replace
 from itertools import combinations
 
-from quorate.formatting.formatter import arranged
+from quorate.formatting.formatter import format_unchecked
 from quorate.language.ir import InstanceDecl, Spec
 from quorate.language.load import Loaded, load_source
 from quorate.language.syntax.added_invariants import with_invariants
@@ -205,7 +205,7 @@ class Import:
             self.runs = Runs(source, written, self._translation, self._samples)
             try:
                 with self._in_module():
-                    source = replace(source, text=arranged(source)) if self._is_for_user else source
+                    source = replace(source, text=format_unchecked(source)) if self._is_for_user else source
                     self.loaded = load_source(with_invariants(source, self._request.spec_invariants))
                     meter = Meter(_WORK_BEFORE_PROOF) if self._may_postpone else None
                     self.is_compared = False

@@ -60,12 +60,12 @@ def _files_to_format(given: tuple[str, ...], only_specs: bool) -> Iterator[str]:
 
 
 def _format_file(file: str, check: bool, diff: bool, console: Console) -> tuple[Exit, tuple[Diagnostic, ...]]:
-    from quorate.formatting.formatter import formatted
+    from quorate.formatting.formatter import format_source
     from quorate.language.syntax.parser import read_source
 
     try:
         source = read_source(file, "surrogateescape")  # keeps the bytes of comments in other encodings
-        text = formatted(source)
+        text = format_source(source)
     except SpecError as error:
         console.diagnose(error.diagnostics)
         return Exit.USAGE, tuple(error.diagnostics)
