@@ -48,15 +48,18 @@ def rules() -> tuple[TokenRule, ...]:
         TokenRule(r"(#.*)", ("comment",)),
         TokenRule(r"^( +)(proof)( +)(of)(?= +\w)", ("blank", "keyword", "blank", "keyword")),
         TokenRule(
-            rf"^( *)({modifiers}(?:{_any(declarations)}))( +)([A-Za-z]\w*)",
+            rf"^( *)({modifiers}(?:{_alternation(declarations)}))( +)([A-Za-z]\w*)",
             ("blank", "declaration", "blank", "declared"),
         ),
-        TokenRule(rf"^( *)({_any(lines)})(?= *(?:#|$)| +[\w({{-])", ("blank", "keyword")),
-        TokenRule(rf"(?<![\w.])({_any(operators)})(?![\w:])", ("operator",)),
-        TokenRule(rf"(?<![\w.])({_any(VALUES)})(?![\w:])", ("value",)),
+        TokenRule(rf"^( *)({_alternation(lines)})(?= *(?:#|$)| +[\w({{-])", ("blank", "keyword")),
+        TokenRule(rf"(?<![\w.])({_alternation(operators)})(?![\w:])", ("operator",)),
+        TokenRule(rf"(?<![\w.])({_alternation(VALUES)})(?![\w:])", ("value",)),
         TokenRule(r"(?<!\w)([A-Z]\w*)", ("type",)),
-        TokenRule(rf"(?<=[ (])({_any(inside)})(?= +(?!(?:{_any(after_operands)})\b)(?:[\w({{]|\.\./))", ("keyword",)),
-        TokenRule(rf"(?<=\w )({_any(last)})(?= *(?:#|$))", ("keyword",)),
+        TokenRule(
+            rf"(?<=[ (])({_alternation(inside)})(?= +(?!(?:{_alternation(after_operands)})\b)(?:[\w({{]|\.\./))",
+            ("keyword",),
+        ),
+        TokenRule(rf"(?<=\w )({_alternation(last)})(?= *(?:#|$))", ("keyword",)),
         TokenRule(r"(?<=fair )(handlers)(?= *(?:#|$))", ("keyword",)),
         TokenRule(r"(?<= without )(proof)(?=,)", ("keyword",)),
         TokenRule(r"(?<=\S after )(sync)(?!\w)", ("keyword",)),
@@ -68,7 +71,7 @@ def rules() -> tuple[TokenRule, ...]:
     )
 
 
-def _any(alternatives: Iterable[str]) -> str:
+def _alternation(alternatives: Iterable[str]) -> str:
     return "|".join(sorted(alternatives))
 
 
