@@ -23,7 +23,7 @@ LIMITS = [
     ("Q0902", "prove.instance.integers", "_MOST_NAMED _MOST_COMPUTED"),
     ("Q0902", "prove.counting.thresholds", "MOST_SETS"),
     ("Q0902", "prove.counting.sums", "_MOST_SUMS _MOST_POINTS"),
-    ("Q1001", "history.values", "_DEEPEST"),
+    ("Q1001", "history.values", "_MAX_DEPTH"),
     ("Q1021", "interpret.instance", "MOST_ELEMENTS"),
     ("limits", "native.kernels", "MOST_CAPACITY"),
     ("limits", "native.fair_goals", "MOST_GOALS"),

@@ -12,26 +12,26 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 from quorate.history.models import MODELS, levels_of
-from quorate.history.objects.base import Object
-from quorate.history.objects.mutex import without_first_pairs
+from quorate.history.objects.base import ObjectModel
+from quorate.history.objects.mutex import drop_first_pairs
 from quorate.history.objects.register import REGISTER
 from quorate.history.operations import Operation
 from quorate.history.orders import register_search
-from quorate.history.orders.linearizability import general_search, quick_answer
+from quorate.history.orders.linearizability import general_search, try_quick_check
 from quorate.history.orders.sequential_consistency import is_sequential
 from quorate.history.orders.session_guarantees import SESSIONS
-from quorate.history.orders.shrink import smallest
-from quorate.history.undecided import NotDecidable
+from quorate.history.orders.shrink import shrink_history
+from quorate.history.undecided import UndecidableHistory
 
 from tests.history.in_memory import check
 
 KEYS = ("x", "y")
 
 
-def is_linearizable(operations: Sequence[Operation], of: Object) -> bool:
+def is_linearizable(operations: Sequence[Operation], of: ObjectModel) -> bool:
     """The answer of the general search, with which the shortcuts must agree."""
     answer = general_search(operations, of)
-    assert quick_answer(operations, of) in (answer, None)
+    assert try_quick_check(operations, of) in (answer, None)
     assert not (answer and of.find_fault(operations))
     return answer
 
@@ -102,13 +102,13 @@ def sets(draw: st.DrawFn) -> list[Operation]:
 
 def orders(operations: Sequence[Operation]) -> Iterator[tuple[Operation, ...]]:
     """Return all orders of the answered operations, with any of the unanswered ones among them."""
-    known = [o for o in operations if o.known]
-    unknown = [o for o in operations if not o.known]
+    known = [o for o in operations if o.is_completed]
+    unknown = [o for o in operations if not o.is_completed]
     for some in chain.from_iterable(combinations(unknown, n) for n in range(len(unknown) + 1)):
         yield from permutations([*known, *some])
 
 
-def explains(order: Sequence[Operation], of: Object) -> bool:
+def explains(order: Sequence[Operation], of: ObjectModel) -> bool:
     states: dict[Hashable, Hashable] = {}
     for operation in order:
         found = of.step(states.get(operation.key, of.initial), operation)
@@ -125,10 +125,10 @@ def in_time(order: Sequence[Operation]) -> bool:
 def in_program_order(order: Sequence[Operation]) -> bool:
     """Whether an order respects each process. An unanswered operation may take effect after the next ones of its
     process."""
-    return not any(a.process == b.process and b.known and b.begin < a.begin for a, b in combinations(order, 2))
+    return not any(a.process == b.process and b.is_completed and b.begin < a.begin for a, b in combinations(order, 2))
 
 
-def explained(operations: Sequence[Operation], of: Object, kept: Callable[[Sequence[Operation]], bool]) -> bool:
+def explained(operations: Sequence[Operation], of: ObjectModel, kept: Callable[[Sequence[Operation]], bool]) -> bool:
     return any(kept(order) and explains(order, of) for order in orders(operations))
 
 
@@ -282,7 +282,7 @@ def test_sequential(operations: list[Operation]) -> None:
 def test_the_reported_part_fails_on_its_own(operations: list[Operation]) -> None:
     if is_linearizable(operations, REGISTER):
         return
-    broken = smallest(operations, REGISTER, lambda part, _: is_linearizable(part, REGISTER), "")
+    broken = shrink_history(operations, REGISTER, lambda part, _: is_linearizable(part, REGISTER), "")
     assert not explained(broken.operations, REGISTER, in_time)
 
 
@@ -346,11 +346,11 @@ def correct_run(rng: random.Random, size: int) -> list[Operation]:
 def test_a_search_in_pieces_agrees_with_the_general_search(runs: int, monkeypatch: pytest.MonkeyPatch) -> None:
     answers = []
     for rng in map(random.Random, range(runs)):
-        monkeypatch.setattr(register_search, "_PIECE", rng.choice([1, 3, 10, 20]))
+        monkeypatch.setattr(register_search, "_PIECE_SIZE", rng.choice([1, 3, 10, 20]))
         operations = correct_run(rng, 40)
         at = rng.randrange(40)
         operations[at] = replace(operations[at], result=rng.randrange(3))
-        answers.append((is_linearizable(operations, REGISTER), quick_answer(operations, REGISTER)))
+        answers.append((is_linearizable(operations, REGISTER), try_quick_check(operations, REGISTER)))
     assert answers.count((True, True)) > runs / 3 and (False, None) in answers
 
 
@@ -364,7 +364,8 @@ def test_a_start_value_takes_the_place_of_null(operations: list[Operation]) -> N
     others = [replace(o, value=moved(o.value), result=moved(o.result)) for o in operations]
     for level in levels_of("kv"):
         assert (
-            check(others, "kv", level, of=REGISTER.starting_at("start")).answer == check(operations, "kv", level).answer
+            check(others, "kv", level, of=REGISTER.with_initial("start")).answer
+            == check(operations, "kv", level).answer
         )
 
 
@@ -373,7 +374,7 @@ def test_omitting_the_first_pairs_of_a_lock_causes_no_fault() -> None:
     runs = [random_run(random.Random(seed), "mutex", 10) for seed in range(200)]
     correct = [run for run in runs if is_linearizable(run, lock)]
     assert len(correct) > 20
-    assert all(is_linearizable(without_first_pairs(run, count), lock) for run in correct for count in (1, 2, 9))
+    assert all(is_linearizable(drop_first_pairs(run, count), lock) for run in correct for count in (1, 2, 9))
 
 
 # --- sessions -------------------------------------------------------------------------------------
@@ -381,8 +382,8 @@ def test_omitting_the_first_pairs_of_a_lock_causes_no_fault() -> None:
 
 def versions(operations: Sequence[Operation]) -> Iterator[list[Hashable]]:
     """Return all orders of the written values that respect real time. The initial value comes first."""
-    seen = {o.result for o in operations if o.f == "read" and o.known}
-    writes = [o for o in operations if o.f == "write" and (o.known or o.value in seen)]
+    seen = {o.result for o in operations if o.f == "read" and o.is_completed}
+    writes = [o for o in operations if o.f == "write" and (o.is_completed or o.value in seen)]
     for order in permutations(writes):
         if in_time(order):
             yield [None, *(o.value for o in order)]
@@ -404,12 +405,12 @@ def own(session: Sequence[Operation], order: list[Hashable]) -> bool:
     return all(
         order.index(a.value) <= order.index(b.result)
         for a, b in combinations(session, 2)
-        if a.f == "write" and a.known and b.f == "read" and b.known
+        if a.f == "write" and a.is_completed and b.f == "read" and b.is_completed
     )
 
 
 def forward(session: Sequence[Operation], order: list[Hashable]) -> bool:
-    reads = [o.result for o in session if o.f == "read" and o.known]
+    reads = [o.result for o in session if o.f == "read" and o.is_completed]
     return all(order.index(a) <= order.index(b) for a, b in combinations(reads, 2))
 
 
@@ -434,7 +435,7 @@ Pair = tuple[Operation, Operation]
 def missing(operations: Sequence[Operation], pairs: Sequence[Pair]) -> Iterator[tuple[Operation, Operation]]:
     """Return reads after the later write of a pair was seen, that lack the earlier one on the key that is read."""
     for session in sessions(operations):
-        reads = [o for o in session if o.f == "read" and o.known]
+        reads = [o for o in session if o.f == "read" and o.is_completed]
         for seen, read in combinations(reads, 2):
             for older, newer in pairs:
                 if (seen.key, seen.result) == (newer.key, newer.value) and read.key == older.key:
@@ -444,7 +445,7 @@ def missing(operations: Sequence[Operation], pairs: Sequence[Pair]) -> Iterator[
 def sees_reversed_pair(operations: Sequence[Operation], pairs: Sequence[Pair]) -> bool:
     """Whether a process sees the later write of a pair on the same key, and then the earlier one."""
     for session in sessions(operations):
-        reads = [o for o in session if o.f == "read" and o.known]
+        reads = [o for o in session if o.f == "read" and o.is_completed]
         for seen, read in combinations(reads, 2):
             for older, newer in pairs:
                 one_key = older.key == newer.key == seen.key == read.key
@@ -476,7 +477,7 @@ def test_monotonic_writes(operations: list[Operation]) -> None:
         (a, b)
         for session in sessions(operations)
         for a, b in combinations([o for o in session if o.f == "write"], 2)
-        if a.known
+        if a.is_completed
     ]
     assert SESSIONS["monotonic-writes"](operations) == is_ordered(operations, pairs)
 
@@ -490,7 +491,7 @@ def test_writes_follow_reads(operations: list[Operation]) -> None:
         (writers[a.key, a.result], b)
         for session in sessions(operations)
         for a, b in combinations(session, 2)
-        if a.f == "read" and a.known and (a.key, a.result) in writers and b.f == "write"
+        if a.f == "read" and a.is_completed and (a.key, a.result) in writers and b.f == "write"
     ]
     assert SESSIONS["writes-follow-reads"](operations) == is_ordered(operations, pairs)
 
@@ -584,16 +585,18 @@ def converges(operations: Sequence[Operation]) -> bool | None:
         if not sane(found):
             return False
         writes = [o for o in found if o.f == "write"]
-        late = [o for o in found if o.f == "read" and o.known and not any(o.begin < (w.end or -1) for w in writes)]
+        late = [
+            o for o in found if o.f == "read" and o.is_completed and not any(o.begin < (w.end or -1) for w in writes)
+        ]
         last = [max((o for o in late if o.process == p), key=lambda o: o.begin) for p in {o.process for o in late}]
         compared = compared or len(last) > 1
         match [*{o.result for o in last}]:
             case [value]:
                 begun = {w.value: w for w in writes}
-                if any(w.known and (value is None or begun[value].precedes(w)) for w in writes):
+                if any(w.is_completed and (value is None or begun[value].precedes(w)) for w in writes):
                     return False
             case [_, *_]:
-                if all(w.known for w in writes):
+                if all(w.is_completed for w in writes):
                     return False
                 agreed = False
     return True if compared and agreed else None
@@ -619,6 +622,6 @@ def test_strong_implies_weak(operations: list[Operation]) -> None:
 @pytest.mark.every_commit
 def test_values_that_are_written_twice_are_inconclusive() -> None:
     twice = [Operation(0, "write", "x", 1, 1, 0, 1), Operation(0, "write", "x", 1, 1, 2, 3)]
-    with pytest.raises(NotDecidable, match="written twice"):
+    with pytest.raises(UndecidableHistory, match="written twice"):
         SESSIONS["monotonic-reads"](twice)
     assert check(twice, "kv", "monotonic-reads").answer == "inconclusive"

@@ -15,13 +15,13 @@ from click.testing import CliRunner
 from quorate.cli.app import quorate
 from quorate.cli.exit_codes import Exit
 from quorate.history.check import check_history
-from quorate.history.fit import operations_of
+from quorate.history.fit import parse_operations
 from quorate.history.models import MODELS, levels_of
 from quorate.history.operations import Operation
-from quorate.history.orders.search import _Search
+from quorate.history.orders.search import _OrderSearch
 from quorate.history.read import edn
 from quorate.history.read.events import Log
-from quorate.history.values import immutable, literal
+from quorate.history.values import to_hashable, to_literal
 from quorate.report.text.history import report
 from quorate.report.text.style import Style
 from quorate.source import SpecError
@@ -62,9 +62,9 @@ def history(tmp_path: Path, events: list[dict[str, Any]]) -> str:
 def test_jepsen_notation_and_the_timeline(tmp_path: Path) -> None:
     path = tmp_path / "stale.edn"
     path.write_text(STALE)
-    operations = operations_of(Log([str(path)]), "kv", MODELS["kv"][0])
+    operations = parse_operations(Log([str(path)]), "kv", MODELS["kv"][0])
     assert [o.f for o in operations] == ["write", "write", "read", "read"]
-    assert [o.known for o in operations] == [True, False, True, True]
+    assert [o.is_completed for o in operations] == [True, False, True, True]
     answer = replace(check(operations, "kv", "linearizable"), file="stale")
     assert report(answer, Style(100)).splitlines()[:7] == TIMELINE.splitlines()[:7]
 
@@ -72,7 +72,7 @@ def test_jepsen_notation_and_the_timeline(tmp_path: Path) -> None:
 def test_a_single_vector_is_read_like_separate_lines(tmp_path: Path) -> None:
     path = tmp_path / "one.edn"
     path.write_text("[" + STALE + "]")
-    assert len(operations_of(Log([str(path)]), "kv", MODELS["kv"][0])) == 4
+    assert len(parse_operations(Log([str(path)]), "kv", MODELS["kv"][0])) == 4
 
 
 def test_edn_values() -> None:
@@ -80,7 +80,7 @@ def test_edn_values() -> None:
         1 -2 3.5 nil true :key "a\\n\\"b\\u0041" sym #{1 2} (3) {:a {:b [1]}} [#inst "2020"] \\c \\u0041 1.50M
         #_ #_ first second #tag #_ not this ##Inf ^{:doc "x"} with [#_ nothing] #jepsen.history.Op{:f :r} 7N
         #'some.space/name #<Object a@1> [#:n{:a 1, :b/c 2, :_/d 3}] ; end"""
-    assert [literal(immutable(value), edn=True) for value, _ in edn.values(text)] == [
+    assert [to_literal(to_hashable(value), edn=True) for value, _ in edn.read_values(text)] == [
         *("1", "-2", "3.5", "nil", "true", ":key", '"a\\n\\"bA"', "sym", "#{1, 2}", "[3]", '{"a" {:b [1]}}'),
         *('[#inst "2020"]', "\\c", "\\A", "1.50M", "this", "##Inf", "with", "[]", '{"f" :r}', "7"),
         *("#'some.space/name", "#<Object a@1>", "[{:b/c 2, :d 3, :n/a 1}]"),
@@ -91,13 +91,13 @@ def test_edn_values() -> None:
     "text", ["1\n[2\n3]\n#_4 5", "[1\n[2\n3]\n#_4 5]", "#jepsen.history.DenseHistory (1\n[2\n3]\n5)"]
 )
 def test_values_and_the_lines_they_begin_on(text: str) -> None:
-    assert list(edn.values(text)) == [(1, 1), ((2, 3), 2), (5, 4)]
+    assert list(edn.read_values(text)) == [(1, 1), ((2, 3), 2), (5, 4)]
 
 
 @pytest.mark.parametrize("text", ["1 [1", "]", "{:a}", '"open', "[" * 500, "#tag", "[1] 2", "[#tag]", "#_", "[1 #_]"])
 def test_invalid_edn_is_refused(text: str) -> None:
     with pytest.raises(edn.EdnError):
-        list(edn.values(text))
+        list(edn.read_values(text))
 
 
 INVOKE = {"process": 0, "type": "invoke", "f": "write", "value": ["x", 1]}
@@ -145,13 +145,13 @@ def scarce(each: int) -> list[Operation]:
 def steps(monkeypatch: pytest.MonkeyPatch) -> Iterator[list[Operation]]:
     """Return the number of operations that a search has ordered so far, including those that it has undone."""
     done: list[Operation] = []
-    do = _Search.do
+    do = _OrderSearch.apply_choice
 
-    def noted(search: _Search, choice: tuple[bool, int]) -> None:
+    def noted(search: _OrderSearch, choice: tuple[bool, int]) -> None:
         done.append(search.operation(choice))
         do(search, choice)
 
-    monkeypatch.setattr(_Search, "do", noted)
+    monkeypatch.setattr(_OrderSearch, "apply_choice", noted)
     yield done
 
 
@@ -307,11 +307,11 @@ def test_long_histories_of_many_clients(clients: int, values: int | None, level:
 @pytest.mark.parametrize("level", ["linearizable", "sequential", "monotonic-reads"])
 def test_a_stale_read_is_reported_with_few_operations(level: str) -> None:
     operations = store(5000, 20, 2)
-    late = [i for i, o in enumerate(operations) if o.f == "read" and o.known]
-    early = next(o for o in operations[500:] if o.f == "write" and o.known)
+    late = [i for i, o in enumerate(operations) if o.f == "read" and o.is_completed]
+    early = next(o for o in operations[500:] if o.f == "write" and o.is_completed)
     at = late[-200]
     mine = next(
-        o for o in reversed(operations[:at]) if o.process == operations[at].process and o.f == "read" and o.known
+        o for o in reversed(operations[:at]) if o.process == operations[at].process and o.f == "read" and o.is_completed
     )
     operations[at] = replace(operations[at], result=early.value)
     assert mine.result != early.value

@@ -423,7 +423,7 @@ def test_a_long_check_shows_progress_and_stops_before_the_memory_is_full(
 def test_a_fault_is_reported_if_there_is_no_time_to_shrink_it(
     history: Command, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("quorate.history.orders.shrink._SHRINKING", -1.0)
+    monkeypatch.setattr("quorate.history.orders.shrink._MAX_SHRINK_SECONDS", -1.0)
     code, output = history("list", in_turn("append 1", "append 2", "read [2 1]"))
     assert code == 1 and "may be irrelevant" in output
 
@@ -452,7 +452,7 @@ def test_the_reads_of_an_unanswered_transaction_are_ignored(history: Command) ->
 def test_the_fast_reader_of_maps_agrees_with_the_general_one(monkeypatch: pytest.MonkeyPatch) -> None:
     def read(text: str) -> object:
         try:
-            return list(edn.values(text))
+            return list(edn.read_values(text))
         except edn.EdnError as error:
             return str(error), error.line
 
@@ -461,5 +461,5 @@ def test_the_fast_reader_of_maps_agrees_with_the_general_one(monkeypatch: pytest
     valid = "{:a [1 [nil]],\n :b x}\n{:a 2, :b []}"
     texts = [valid[:i] + extra + valid[i + rng.randrange(3) :] for i in range(len(valid)) for extra in extras]
     fast = [read(text) for text in texts]
-    monkeypatch.setattr(edn._Reader, "plain_maps", lambda _: [])
+    monkeypatch.setattr(edn._Reader, "read_plain_maps", lambda _: [])
     assert fast == [read(text) for text in texts]

@@ -18,7 +18,7 @@ from quorate.history.operations import Operation
 from quorate.history.orders import search
 from quorate.history.orders.faults import find_fault
 from quorate.history.orders.linearizability import general_search
-from quorate.history.values import immutable
+from quorate.history.values import to_hashable
 from quorate.support.budget import UNLIMITED
 
 from tests.history.in_memory import check
@@ -52,7 +52,7 @@ def run(rng, model, start, size, clients=3, unknown=0.15, wrong=0.2):
 
     def argument():
         if model == "bank":
-            return immutable({"from": rng.randrange(3), "to": rng.randrange(3), "amount": rng.randint(1, 2)})
+            return to_hashable({"from": rng.randrange(3), "to": rng.randrange(3), "amount": rng.randint(1, 2)})
         if model == "counter":
             return rng.choice(signs) * rng.randrange(4)
         return rng.choice([None, 1, 2][model == "set" :]) if repeats else next(fresh)
@@ -87,7 +87,7 @@ def run(rng, model, start, size, clients=3, unknown=0.15, wrong=0.2):
         elif rng.random() < unknown / 2:
             o = running.pop(client)
             found.append(replace(o, result=o.value, end=None))
-        elif not running[client].known:
+        elif not running[client].is_completed:
             running[client] = execute(running[client])
         else:
             found.append(replace(running.pop(client), end=moment))
@@ -123,11 +123,11 @@ def is_possible(model, start, operations, level):
 
 
 def fitted(of, operations):
-    return of.expanded([of.parsed(o) for o in operations])
+    return of.expanded([of.parse_operation(o) for o in operations])
 
 
 def object_of(model, start):
-    return (Bank(negative_balances=True) if model == "bank" else MODELS[model][0]).starting_at(start)
+    return (Bank(negative_balances=True) if model == "bank" else MODELS[model][0]).with_initial(start)
 
 
 RUNS = [150, pytest.param(2500, marks=pytest.mark.slow)]
@@ -190,7 +190,7 @@ def test_the_bounds_of_a_counter_are_those_of_all_subsets_of_adds(runs):
 
 @pytest.mark.parametrize("model", ["set", "queue"])
 def test_sets_and_queues_need_no_search(model, monkeypatch):
-    monkeypatch.delattr(search, "_Search")
+    monkeypatch.delattr(search, "_OrderSearch")
     of = MODELS[model][0]
     for wrong, answer in ((0, "consistent"), (0.05, "inconsistent")):
         operations = fitted(of, run(random.Random(2), model, (), 600, clients=20, unknown=0.01, wrong=wrong))

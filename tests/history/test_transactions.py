@@ -11,11 +11,11 @@ from typing import Any
 import pytest
 from quorate.history.transactions import isolation, write_order
 from quorate.history.transactions.dependencies import Dependency, FoundAnomaly
-from quorate.history.transactions.describe import MEANINGS, described
+from quorate.history.transactions.describe import MEANINGS, describe_anomalies
 from quorate.history.transactions.isolation import find_anomalies
 from quorate.history.transactions.levels import ISOLATION
 from quorate.history.transactions.reading import KeyAccess, Transaction
-from quorate.history.undecided import NotDecidable
+from quorate.history.undecided import UndecidableHistory
 from quorate.support.budget import Budget, Stopped
 
 SERIAL, SNAPSHOT = "serializable", "snapshot-isolation"
@@ -39,7 +39,9 @@ def parsed(text: str) -> tuple[list[Transaction], bool]:
 
 
 def names(history: Sequence[Transaction], lists: bool, level: str) -> list[str]:
-    return [anomaly.name for anomaly in described(find_anomalies(history, lists, ISOLATION[level]), history, lists)]
+    return [
+        anomaly.name for anomaly in describe_anomalies(find_anomalies(history, lists, ISOLATION[level]), history, lists)
+    ]
 
 
 @pytest.mark.parametrize(
@@ -133,7 +135,7 @@ def test_a_stale_read_violates_only_the_levels_with_an_order() -> None:
 
 @pytest.mark.parametrize("text", ["a=1, a=1", "a+1 a+1", "a+1, a+1 info", "a=, a?"])
 def test_repeated_values_are_not_decided(text: str) -> None:
-    with pytest.raises(NotDecidable):
+    with pytest.raises(UndecidableHistory):
         names(*parsed(text), SERIAL)
 
 
@@ -155,7 +157,7 @@ def test_a_timeout_gives_no_answer() -> None:
 def test_a_wrong_order_is_not_believed(
     text: str, level: str, order: list[int], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(isolation, "schedule", lambda *_: order)
+    monkeypatch.setattr(isolation, "find_schedule", lambda *_: order)
     with pytest.raises(AssertionError, match="does not explain"):
         names(*parsed(text), level)
 
@@ -431,13 +433,13 @@ def test_long_histories_need_few_decisions(
     size: int, lists: bool, serial: bool, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     attempts = count()
-    attempt: Callable[..., Any] = write_order._Search._try
+    attempt: Callable[..., Any] = write_order._WriteOrderSearch._try_decision
 
     def counted(*arguments: Any) -> Any:
         assert next(attempts) < 30 * size
         return attempt(*arguments)
 
-    monkeypatch.setattr(write_order._Search, "_try", counted)
+    monkeypatch.setattr(write_order._WriteOrderSearch, "_try_decision", counted)
     history = database(size, lists, serial)
     for level in ISOLATION:
         found = {name.removesuffix("-realtime").removesuffix("-process") for name in names(history, lists, level)}

@@ -8,24 +8,24 @@ from functools import partial
 from shlex import quote
 from typing import TypeVar
 
-from quorate.history.fit import operations_of
+from quorate.history.fit import parse_operations
 from quorate.history.models import MODELS, TRANSACTIONAL, levels_of
 from quorate.history.objects.bank import Bank
-from quorate.history.objects.base import Object
+from quorate.history.objects.base import ObjectModel
 from quorate.history.objects.register import REGISTER
 from quorate.history.operations import Operation
-from quorate.history.orders.describe import described
+from quorate.history.orders.describe import describe_fault
 from quorate.history.orders.faults import find_fault
 from quorate.history.read.events import Log, Stage
-from quorate.history.read.notations import Notation, value_of
-from quorate.history.undecided import NotDecidable
-from quorate.history.values import literal, shown
+from quorate.history.read.notations import Notation, parse_value
+from quorate.history.undecided import UndecidableHistory
+from quorate.history.values import show_value, to_literal
 from quorate.source import Diagnostic, SpecError
 from quorate.support.budget import STOPS, Budget, cause_of
 from quorate.support.frozen import frozen
 from quorate.verdict import Consistency, Cut
 
-_Object = TypeVar("_Object", bound=Object)
+_Object = TypeVar("_Object", bound=ObjectModel)
 
 _Decide = Callable[[Consistency, Budget], Consistency]
 """Gives the answer for a level within a budget. Its argument is the inconclusive answer, which names the level."""
@@ -59,10 +59,10 @@ def check_files(
     short, there is only one answer.
     """
     _check_options(workload, levels)
-    budget, about = Budget(timeout), _unknown(" + ".join(paths), workload.model)
+    budget, about = Budget(timeout), _inconclusive_result(" + ".join(paths), workload.model)
     cut: Cut = ""
     try:
-        about, decide = _read(Log(paths, merge, budget, stage), workload, about)
+        about, decide = _read_history(Log(paths, merge, budget, stage), workload, about)
     except STOPS as error:
         cut = cause_of(error)
     if cut:
@@ -70,7 +70,7 @@ def check_files(
         return
     for level in levels:
         stage(f"checking {level} on {about.operations:,} operations of {about.file}")
-        yield _timed(decide, replace(about, level=level), budget)
+        yield _decide_timed(decide, replace(about, level=level), budget)
         budget = Budget(timeout)
 
 
@@ -87,13 +87,13 @@ def _check_options(workload: Workload, levels: Sequence[str]) -> None:
         raise SpecError([Diagnostic("Q1006", "the lists of `list-append` start empty", hint="remove `--initial`")])
 
 
-def _unknown(file: str, model: str) -> Consistency:
+def _inconclusive_result(file: str, model: str) -> Consistency:
     are_transactions = model in TRANSACTIONAL
     has_keys = are_transactions or MODELS[model][1]
     return Consistency(file, model, "", "inconclusive", 0, 0, has_keys=has_keys, are_transactions=are_transactions)
 
 
-def _read(log: Log, workload: Workload, about: Consistency) -> tuple[Consistency, _Decide]:
+def _read_history(log: Log, workload: Workload, about: Consistency) -> tuple[Consistency, _Decide]:
     """The size of a history with the notes about its files, and the function that checks it."""
     notation = log.notations[0]
     decide: _Decide
@@ -101,19 +101,19 @@ def _read(log: Log, workload: Workload, about: Consistency) -> tuple[Consistency
         about, decide = _read_transactions(log, workload, about)
     else:
         of = Bank(negative_balances=True) if workload.negative_balances else MODELS[workload.model][0]
-        of = _started(of, workload.initial, notation)
-        operations = operations_of(log, workload.model, of)
+        of = _with_initial_value(of, workload.initial, notation)
+        operations = parse_operations(log, workload.model, of)
         about = replace(about, operations=len(operations), keys=len({o.key for o in operations}))
-        decide = partial(_of_operations, operations, of, notation)
+        decide = partial(_check_operations, operations, of, notation)
     if "ok" not in log.types:
         reason = "the history has no operations" if log.types <= {"info"} else "no operation succeeded"
         about, decide = replace(about, is_empty=True, reason=reason), lambda empty, _: empty
     return replace(about, notes=tuple(log.notes)), decide
 
 
-def _started(of: _Object, initial: str | None, notation: Notation) -> _Object:
+def _with_initial_value(of: _Object, initial: str | None, notation: Notation) -> _Object:
     try:
-        return of if initial is None else of.starting_at(value_of(initial, notation))
+        return of if initial is None else of.with_initial(parse_value(initial, notation))
     except ValueError as error:
         raise SpecError([Diagnostic("Q1006", f"`--initial {initial}` is not valid: {error}")]) from None
 
@@ -121,36 +121,38 @@ def _started(of: _Object, initial: str | None, notation: Notation) -> _Object:
 def _start_hint(value: Hashable, notation: Notation) -> tuple[str, ...]:
     if value is None:
         return ()
-    option = f"--initial {quote(literal(value, notation is not Notation.JSON))}"
+    option = f"--initial {quote(to_literal(value, notation is not Notation.JSON))}"
     advice = f"add `{option}`" if len(option) <= 80 else "give it with `--initial`"
-    return (f"objects start empty, but the first read suggests {shown(value)}; if this is the start value, {advice}",)
+    return (
+        f"objects start empty, but the first read suggests {show_value(value)}; if this is the start value, {advice}",
+    )
 
 
-def _of_operations(
-    operations: Sequence[Operation], of: Object, notation: Notation, about: Consistency, budget: Budget
+def _check_operations(
+    operations: Sequence[Operation], of: ObjectModel, notation: Notation, about: Consistency, budget: Budget
 ) -> Consistency:
     fault = find_fault(operations, of, about.level, budget)
-    if fault is None and (reason := of.nothing_to_check(operations)):
+    if fault is None and (reason := of.why_vacuous(operations)):
         return replace(about, is_empty=True, reason=reason)
     if fault is None:
         return replace(about, answer="consistent", notes=(*about.notes, *of.notes(operations)))
     if of.initial == type(of).initial and not fault.cut:
         start = of.suggested_start([o for o in operations if o.key == fault.operations[-1].key])
         about = replace(about, notes=(*about.notes, *_start_hint(start, notation)))
-    return described(fault, of, about)
+    return describe_fault(fault, of, about)
 
 
 def _read_transactions(log: Log, workload: Workload, about: Consistency) -> tuple[Consistency, _Decide]:
     from quorate.history.transactions import describe, isolation, levels, reading
 
     lists, notation = workload.model == "list-append", log.notations[0]
-    initial = _started(REGISTER, workload.initial, notation).initial
-    transactions = reading.transactions_of(log, lists)
+    initial = _with_initial_value(REGISTER, workload.initial, notation).initial
+    transactions = reading.parse_transactions(log, lists)
     counted = [t for t in transactions if t.outcome != "fail"]
 
     def decide(about: Consistency, budget: Budget) -> Consistency:
         found = isolation.find_anomalies(transactions, lists, levels.ISOLATION[about.level], budget, initial)
-        if not (anomalies := describe.described(found, transactions, lists)):
+        if not (anomalies := describe.describe_anomalies(found, transactions, lists)):
             return replace(about, answer="consistent")
         start = reading.suggested_start(transactions) if initial is None and not lists else None
         message, notes = ", ".join(a.name for a in anomalies), (*about.notes, *_start_hint(start, notation))
@@ -159,12 +161,12 @@ def _read_transactions(log: Log, workload: Workload, about: Consistency) -> tupl
     return replace(about, operations=len(counted), keys=len({a.key for t in counted for a in t.accesses})), decide
 
 
-def _timed(decide: _Decide, about: Consistency, budget: Budget) -> Consistency:
+def _decide_timed(decide: _Decide, about: Consistency, budget: Budget) -> Consistency:
     """The answer with its duration. It is inconclusive if the check does not finish."""
     cut: Cut = ""
     try:
         about = decide(about, budget)
-    except NotDecidable as error:
+    except UndecidableHistory as error:
         about = replace(about, reason=str(error))
     except STOPS as error:
         cut = cause_of(error)  # the memory of the check is free only after this block

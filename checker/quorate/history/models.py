@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from quorate.history.objects.bank import Bank
-from quorate.history.objects.base import Object
+from quorate.history.objects.base import ObjectModel
 from quorate.history.objects.counter import SharedCounter
-from quorate.history.objects.lists import AppendList, Text
+from quorate.history.objects.lists import AppendList, AppendString
 from quorate.history.objects.mutex import Mutex
 from quorate.history.objects.queues import FifoQueue
 from quorate.history.objects.register import REGISTER
@@ -16,7 +16,7 @@ from quorate.history.objects.unique_ids import IdGenerator
 from quorate.history.orders.session_guarantees import SESSIONS
 from quorate.history.transactions.levels import ISOLATION
 
-MODELS: Mapping[str, tuple[Object, bool]] = {
+MODELS: Mapping[str, tuple[ObjectModel, bool]] = {
     "kv": (REGISTER, True),
     "register": (REGISTER, False),
     "set": (GrowingSet(), False),
@@ -24,7 +24,7 @@ MODELS: Mapping[str, tuple[Object, bool]] = {
     "mutex": (Mutex(), False),
     "list": (AppendList(), False),
     "kv-list": (AppendList(), True),
-    "kv-string": (Text(), True),
+    "kv-string": (AppendString(), True),
     "counter": (SharedCounter(), False),
     "bank": (Bank(), False),
     "generator": (IdGenerator(), False),

@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from typing import Any, NamedTuple
 
 from quorate.history.read.events import ClientEvent, ClientName, error_at
-from quorate.history.values import immutable
+from quorate.history.values import to_hashable
 from quorate.support.frozen import frozen
 from quorate.verdict import Cut
 
@@ -33,7 +33,7 @@ class Operation:
     end: int | None
 
     @property
-    def known(self) -> bool:
+    def is_completed(self) -> bool:
         return self.end is not None
 
     def precedes(self, other: Operation) -> bool:
@@ -54,12 +54,12 @@ class Inconsistency:
     cut: Cut = ""
 
 
-def unwritten(read: Operation) -> Inconsistency:
+def unwritten_read_fault(read: Operation) -> Inconsistency:
     """The fault of a read whose result no operation had written."""
     return Inconsistency("the value that was read had not been written", (read,), "to")
 
 
-def moments(operations: Sequence[Operation]) -> list[tuple[int, Operation]]:
+def timeline(operations: Sequence[Operation]) -> list[tuple[int, Operation]]:
     """Each operation at its begin and, if that is known, at its end, in the order of time."""
     found = [(o.begin, o) for o in operations] + [(o.end, o) for o in operations if o.end is not None]
     return sorted(found, key=lambda each: each[0])
@@ -74,7 +74,7 @@ class Exchange(NamedTuple):
     completion: ClientEvent
 
 
-def exchanges(events: Iterable[ClientEvent]) -> Iterator[Exchange]:
+def pair_events(events: Iterable[ClientEvent]) -> Iterator[Exchange]:
     """Each invocation with its completion. Raises SpecError."""
     pending: dict[ClientName, tuple[int, ClientEvent]] = {}
     for number, event in enumerate(events):
@@ -93,9 +93,9 @@ def exchanges(events: Iterable[ClientEvent]) -> Iterator[Exchange]:
     yield from (Exchange(begin, begin, event, event) for begin, event in pending.values())
 
 
-def frozen_at(event: ClientEvent, value: Any) -> Hashable:
+def freeze_event_value(event: ClientEvent, value: Any) -> Hashable:
     """A value of an event in a hashable form. Raises SpecError."""
     try:
-        return immutable(value)
+        return to_hashable(value)
     except ValueError as error:
         raise error_at(event, f"the value cannot be read: {error}") from None

@@ -3,5 +3,5 @@
 from __future__ import annotations
 
 
-class NotDecidable(Exception):
+class UndecidableHistory(Exception):
     """The history does not contain enough information; the message says why."""

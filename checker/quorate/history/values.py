@@ -13,8 +13,8 @@ from typing import Any
 
 from quorate.support.frozen import frozen
 
-_DEEPEST = 100
-_WIDEST = 60
+_MAX_DEPTH = 100
+_MAX_WIDTH = 60
 _PLAIN = frozenset({int, str, type(None)})
 
 
@@ -46,63 +46,66 @@ class EdnValue:
     content: Hashable
 
 
-def content(value: Any) -> Any:
+def untag(value: Any) -> Any:
     """The value without its EDN type or tag, for places where only a name, a number or a collection makes sense."""
     return value.content if type(value) is EdnValue else value
 
 
-def immutable(value: Any, depth: int = 0) -> Hashable:
+def to_hashable(value: Any, depth: int = 0) -> Hashable:
     """The value in a hashable form. Raises ValueError if it is nested too deeply."""
     if type(value) in _PLAIN:
         return value  # type: ignore[no-any-return]
-    if depth > _DEEPEST:
-        raise ValueError(f"it is nested too deeply: the limit is {_DEEPEST} levels")
+    if depth > _MAX_DEPTH:
+        raise ValueError(f"it is nested too deeply: the limit is {_MAX_DEPTH} levels")
     match value:
         case list() | tuple():
-            return tuple([item if type(item) in _PLAIN else immutable(item, depth + 1) for item in value])
+            return tuple([item if type(item) in _PLAIN else to_hashable(item, depth + 1) for item in value])
         case bool():
             return Truth.TRUE if value else Truth.FALSE
         case set() | frozenset():
-            return frozenset(immutable(item, depth + 1) for item in value)
+            return frozenset(to_hashable(item, depth + 1) for item in value)
         case dict():
-            return Dictionary(frozenset((immutable(k, depth + 1), immutable(v, depth + 1)) for k, v in value.items()))
+            return Dictionary(
+                frozenset((to_hashable(k, depth + 1), to_hashable(v, depth + 1)) for k, v in value.items())
+            )
         case _:
             assert isinstance(value, Hashable)
             return value
 
 
-def shown(value: Hashable) -> str:
+def show_value(value: Hashable) -> str:
     """The value as short text. Strings have quotes only where they could be mistaken for another value."""
     if value is None:
         return "nothing"
     is_word = isinstance(value, str) and value != "nothing" and value[:1] not in ":\\#" and not _is_json(value)
-    text = str(value) if is_word else literal(value)
-    return text if len(text) <= _WIDEST else text[: _WIDEST - 3] + "..."
+    text = str(value) if is_word else to_literal(value)
+    return text if len(text) <= _MAX_WIDTH else text[: _MAX_WIDTH - 3] + "..."
 
 
-def shown_key(key: Hashable) -> str:
+def show_key(key: Hashable) -> str:
     """A key as short text. A keyword has no colon."""
-    return shown(content(key))
+    return show_value(untag(key))
 
 
-def literal(value: Hashable, edn: bool = False) -> str:
+def to_literal(value: Hashable, edn: bool = False) -> str:
     """The complete text of a value, in EDN or as close to JSON as its types allow."""
     match value:
         case Truth():
             return value.value
         case tuple():
-            return f"[{', '.join(literal(item, edn) for item in value)}]"
+            return f"[{', '.join(to_literal(item, edn) for item in value)}]"
         case frozenset():
-            return f"{'#' * edn}{{{', '.join(literal(item, edn) for item in _sorted(value))}}}"
+            return f"{'#' * edn}{{{', '.join(to_literal(item, edn) for item in _sort_for_display(value))}}}"
         case Dictionary(items):
             entries = (
-                f"{literal(k, edn)}{':' * (not edn and type(k) is str)} {literal(v, edn)}" for k, v in _sorted(items)
+                f"{to_literal(k, edn)}{':' * (not edn and type(k) is str)} {to_literal(v, edn)}"
+                for k, v in _sort_for_display(items)
             )
             return f"{{{', '.join(entries)}}}"
         case EdnValue(EdnType() as kind, inside):
             return kind.value.format(inside)
         case EdnValue(tag, inside):
-            return f"{tag} {literal(inside, edn)}"
+            return f"{tag} {to_literal(inside, edn)}"
         case None:
             return "nil" if edn else "null"
         case str():
@@ -111,9 +114,9 @@ def literal(value: Hashable, edn: bool = False) -> str:
             return str(value)
 
 
-def _sorted(items: frozenset[Any]) -> list[Any]:
+def _sort_for_display(items: frozenset[Any]) -> list[Any]:
     """Integers in numerical order, then everything else in the order of its text."""
-    return sorted(items, key=lambda v: (0, v, "") if isinstance(v, int) else (1, 0, literal(v)))
+    return sorted(items, key=lambda v: (0, v, "") if isinstance(v, int) else (1, 0, to_literal(v)))
 
 
 def _is_json(text: str) -> bool:

@@ -8,7 +8,7 @@ from copy import copy
 from typing import Literal, NamedTuple, Self
 
 from quorate.history.operations import Inconsistency, Operation
-from quorate.history.values import shown
+from quorate.history.values import show_value
 
 ObjectState = Hashable
 
@@ -27,12 +27,12 @@ class KeyedValue(NamedTuple):
 class Lookahead:
     """The needs of the remaining operations. They prune the search, so every answer must be certain.
 
-    This class prunes nothing. `is_hopeless`: some result is impossible in every order.
+    This class prunes nothing. `is_impossible`: some result is impossible in every order.
     """
 
-    is_hopeless = False
+    is_impossible = False
 
-    def is_free(self, operation: Operation, state: ObjectState) -> bool:
+    def is_safe_next(self, operation: Operation, state: ObjectState) -> bool:
         """Whether an operation that is possible in this state can be next without loss: if an order of the remaining
         operations exists, one that begins with this operation exists as well."""
         return False
@@ -45,29 +45,29 @@ class Lookahead:
         """Whether a remaining operation may depend on this one, whose outcome is unknown."""
         return True
 
-    def summary(self, states: dict[Hashable, ObjectState]) -> Hashable:
+    def state_key(self, states: dict[Hashable, ObjectState]) -> Hashable:
         """A value that is equal only for states of all keys that the remaining operations cannot distinguish."""
         return tuple(states.values())
 
-    def count(self, operation: Operation, by: Literal[1, -1]) -> None:
+    def update_remaining(self, operation: Operation, by: Literal[1, -1]) -> None:
         """Add an operation to the remaining ones (1), or remove it because it is in the order now (-1)."""
 
 
-class Object(ABC):
+class ObjectModel(ABC):
     """The sequential specification of an object. It `accumulates` if each write affects all later reads."""
 
     operations: frozenset[str]
     initial: ObjectState
     accumulates = False
 
-    def starting_at(self, value: Hashable) -> Self:
+    def with_initial(self, value: Hashable) -> Self:
         """This kind of object with another start value. Raises ValueError, which says what the value must be."""
         other = copy(self)
-        other.initial = self.state_of(value)
+        other.initial = self.parse_state(value)
         return other
 
     @abstractmethod
-    def state_of(self, value: Hashable) -> ObjectState:
+    def parse_state(self, value: Hashable) -> ObjectState:
         """The state for a start value. Raises ValueError."""
 
     def suggested_start(self, operations: Sequence[Operation]) -> Hashable:
@@ -77,21 +77,21 @@ class Object(ABC):
             return None
         return first.result if all(o.f in READS or first.precedes(o) for o in operations) else None
 
-    def parsed(self, operation: Operation) -> Operation:
+    def parse_operation(self, operation: Operation) -> Operation:
         """The operation with its value and result in the form that `step` expects. Raises ValueError."""
         return operation
 
-    def expanded(self, operations: list[Operation]) -> list[Operation]:
+    def expand_operations(self, operations: list[Operation]) -> list[Operation]:
         """The operations, with steps in place of those that consist of several."""
         return operations
 
-    def text(self, operation: Operation) -> str:
+    def describe_operation(self, operation: Operation) -> str:
         """The value or result of an operation, for reports."""
         if operation.f in (*READS, "dequeue"):
-            return f"gives {shown(operation.result)}" if operation.known else ""
-        return shown(operation.value)
+            return f"gives {show_value(operation.result)}" if operation.is_completed else ""
+        return show_value(operation.value)
 
-    def nothing_to_check(self, operations: Sequence[Operation]) -> str:
+    def why_vacuous(self, operations: Sequence[Operation]) -> str:
         """Why a history without a fault says nothing about the service; empty if it does."""
         return ""
 
@@ -117,11 +117,11 @@ class Object(ABC):
     def lookahead(self, operations: Sequence[Operation]) -> Lookahead:
         return Lookahead()
 
-    def made(self, operation: Operation) -> Hashable | None:
+    def written_value(self, operation: Operation) -> Hashable | None:
         """The value that an operation writes, or None."""
         return None
 
-    def seen(self, operation: Operation) -> Hashable | None:
+    def observed_value(self, operation: Operation) -> Hashable | None:
         """The value that another operation must have written for this one to have its result, or None."""
         return None
 
@@ -129,21 +129,21 @@ class Object(ABC):
         """Whether a report may show only some of the operations."""
         return True
 
-    def limited(self, operation: Operation, made: Container[Hashable]) -> Operation:
+    def restrict_result(self, operation: Operation, made: Container[Hashable]) -> Operation:
         """The operation with its result restricted to these written values, if it has several."""
         return operation
 
-    def invents(self, operation: Operation, made: Container[Hashable]) -> bool:
+    def reads_unwritten(self, operation: Operation, made: Container[Hashable]) -> bool:
         """Whether the result contains a value that is not among these written values."""
-        seen = self.seen(operation)
+        seen = self.observed_value(operation)
         return seen is not None and seen not in made
 
 
-def is_answer(operation: Operation) -> bool:
+def is_completed_read(operation: Operation) -> bool:
     """Whether an operation is a read that completed."""
-    return operation.f in READS and operation.known
+    return operation.f in READS and operation.is_completed
 
 
 def first_read(operations: Sequence[Operation]) -> Operation | None:
     """The read that completed first."""
-    return min(filter(is_answer, operations), key=lambda o: o.end or 0, default=None)
+    return min(filter(is_completed_read, operations), key=lambda o: o.end or 0, default=None)

@@ -4,28 +4,28 @@ from __future__ import annotations
 
 from collections.abc import Hashable, Sequence
 
-from quorate.history.objects.base import Object, ObjectState
+from quorate.history.objects.base import ObjectModel, ObjectState
 from quorate.history.operations import Operation
 
 
-class Mutex(Object):
+class Mutex(ObjectModel):
     """A lock with `acquire` and `release`, which must alternate. Any process can release it, as in Knossos."""
 
     operations = frozenset({"acquire", "release"})
     initial = False
 
-    def state_of(self, value: Hashable) -> ObjectState:
+    def parse_state(self, value: Hashable) -> ObjectState:
         raise ValueError("a lock is always free at the start")
 
-    def text(self, operation: Operation) -> str:
+    def describe_operation(self, operation: Operation) -> str:
         return ""
 
     def step(self, state: ObjectState, operation: Operation) -> tuple[ObjectState] | None:
         held = operation.f == "acquire"
-        return (held,) if held != state or not operation.known else None
+        return (held,) if held != state or not operation.is_completed else None
 
 
-def without_first_pairs(operations: Sequence[Operation], count: int) -> list[Operation]:
+def drop_first_pairs(operations: Sequence[Operation], count: int) -> list[Operation]:
     """The operations without the acquires and releases that completed first, at most `count` and as many of each.
 
     A linearizable history stays linearizable: of two equal operations, the one that ends later can take the later

@@ -16,12 +16,12 @@ from math import inf
 from operator import attrgetter
 from typing import Any, NamedTuple
 
-from quorate.history.objects.base import KeyedValue, Lookahead, Object, ObjectState
-from quorate.history.operations import Inconsistency, Operation, unwritten
-from quorate.history.values import content
+from quorate.history.objects.base import KeyedValue, Lookahead, ObjectModel, ObjectState
+from quorate.history.operations import Inconsistency, Operation, unwritten_read_fault
+from quorate.history.values import untag
 
 
-class FifoQueue(Object):
+class FifoQueue(ObjectModel):
     """A first-in, first-out queue with `enqueue` and `dequeue`, which returns `null` if the queue is empty.
 
     `drain` is one dequeue for each value of its result. Without a known outcome, it is any number of dequeues.
@@ -30,40 +30,42 @@ class FifoQueue(Object):
     operations = frozenset({"enqueue", "dequeue", "drain"})
     initial: tuple[Hashable, ...] = ()
 
-    def state_of(self, value: Hashable) -> ObjectState:
+    def parse_state(self, value: Hashable) -> ObjectState:
         if not isinstance(value, tuple):
             raise ValueError("the start value of a queue must be an array")
         return value
 
-    def parsed(self, operation: Operation) -> Operation:
-        if operation.f != "drain" or not operation.known:
+    def parse_operation(self, operation: Operation) -> Operation:
+        if operation.f != "drain" or not operation.is_completed:
             return operation
-        items = () if operation.result is None else content(operation.result)
+        items = () if operation.result is None else untag(operation.result)
         if not isinstance(items, tuple):
             raise ValueError("the result of a `drain` must be an array, in the order of the dequeues")
         return replace(operation, result=items)
 
-    def expanded(self, operations: list[Operation]) -> list[Operation]:
+    def expand_operations(self, operations: list[Operation]) -> list[Operation]:
         def steps(operation: Operation, unknown: int) -> list[Operation]:
             if operation.f != "drain":
                 return [operation]
-            results: Any = operation.result if operation.known else unknown * [None]
+            results: Any = operation.result if operation.is_completed else unknown * [None]
             return [replace(operation, f="dequeue", value=None, result=result) for result in results]
 
-        left = self._left([step for o in operations for step in steps(o, 0)]).total() + self._nulls(operations)
+        left = self._remaining_values([step for o in operations for step in steps(o, 0)]).total() + self._count_nulls(
+            operations
+        )
         return [step for o in operations for step in steps(o, left)]
 
-    def _nulls(self, operations: Sequence[Operation]) -> int:
+    def _count_nulls(self, operations: Sequence[Operation]) -> int:
         return self.initial.count(None) + sum(o.f == "enqueue" and o.value is None for o in operations)
 
-    def _left(self, operations: Sequence[Operation]) -> Counter[Hashable]:
+    def _remaining_values(self, operations: Sequence[Operation]) -> Counter[Hashable]:
         """The values other than `null` that no completed dequeue returned."""
         entered = Counter([*self.initial, *(o.value for o in operations if o.f == "enqueue")])
         del entered[None]
-        return entered - Counter(o.result for o in operations if o.f == "dequeue" and o.known)
+        return entered - Counter(o.result for o in operations if o.f == "dequeue" and o.is_completed)
 
     def notes(self, operations: Sequence[Operation]) -> tuple[str, ...]:
-        left = self._left([o for o in operations if o.known]).total()
+        left = self._remaining_values([o for o in operations if o.is_completed]).total()
         values = "1 value was" if left == 1 else f"{left:,} values were"
         return (
             (f"{values} enqueued and never dequeued; the history cannot show whether that is a loss",) if left else ()
@@ -71,7 +73,7 @@ class FifoQueue(Object):
 
     def suggested_start(self, operations: Sequence[Operation]) -> Hashable:
         entered = {o.value for o in operations if o.f == "enqueue"}
-        results = [o.result for o in operations if o.f == "dequeue" and o.known]
+        results = [o.result for o in operations if o.f == "dequeue" and o.is_completed]
         foreign = tuple(result for result in results if result is not None and result not in entered)
         return foreign if foreign and foreign[0] == results[0] else None
 
@@ -80,46 +82,47 @@ class FifoQueue(Object):
         if operation.f == "enqueue":
             return ((*state, operation.value),)
         first = state[0] if state else None
-        return (state[1:],) if not operation.known or operation.result == first else None
+        return (state[1:],) if not operation.is_completed or operation.result == first else None
 
     def lookahead(self, operations: Sequence[Operation]) -> Lookahead:
-        return _Items(operations, self.initial)
+        return _QueueLookahead(operations, self.initial)
 
     def needs_search(self, operations: Sequence[Operation]) -> bool:
         values = [None, *self.initial, *(o.value for o in operations if o.f == "enqueue")]
-        answers = [o for o in operations if o.f == "dequeue" and o.known]
+        answers = [o for o in operations if o.f == "dequeue" and o.is_completed]
         drains_null = any(a.begin == b.begin and None in (a.result, b.result) for a, b in pairwise(answers))
         return len(set(values)) < len(values) or drains_null
 
     def find_fault(self, operations: Sequence[Operation]) -> Inconsistency | None:
-        return None if self.needs_search(operations) else _Stays(operations, self.initial).fault()
+        return None if self.needs_search(operations) else _QueueChecker(operations, self.initial).find_fault()
 
-    def made(self, operation: Operation) -> Hashable | None:
+    def written_value(self, operation: Operation) -> Hashable | None:
         return KeyedValue(None, operation.value) if operation.f == "enqueue" else None
 
-    def seen(self, operation: Operation) -> Hashable | None:
-        is_item = operation.f == "dequeue" and operation.known and operation.result not in (None, *self.initial)
+    def observed_value(self, operation: Operation) -> Hashable | None:
+        is_item = operation.f == "dequeue" and operation.is_completed and operation.result not in (None, *self.initial)
         return KeyedValue(None, operation.result) if is_item else None
 
     def may_keep_only(self, some: Sequence[Operation], whole: Sequence[Operation]) -> bool:
         """An item must keep the dequeues that may have removed it."""
         items = {*self.initial, *(o.value for o in some if o.f == "enqueue")}
         kept, every = (
-            [o for o in part if o.f == "dequeue" and (not o.known or o.result in items)] for part in (some, whole)
+            [o for o in part if o.f == "dequeue" and (not o.is_completed or o.result in items)]
+            for part in (some, whole)
         )
         return len(kept) == len(every)
 
 
-class _Items(Lookahead):
+class _QueueLookahead(Lookahead):
     """The lookahead of a queue, which prunes little."""
 
     def __init__(self, operations: Sequence[Operation], initial: Sequence[Hashable]) -> None:
         entered = Counter([*initial, *(o.value for o in operations if o.f == "enqueue")])
-        left = Counter(o.result for o in operations if o.f == "dequeue" and o.known and o.result is not None)
-        self.is_hopeless = not left <= entered
+        left = Counter(o.result for o in operations if o.f == "dequeue" and o.is_completed and o.result is not None)
+        self.is_impossible = not left <= entered
         self.has_null = None in entered
 
-    def is_free(self, operation: Operation, state: ObjectState) -> bool:
+    def is_safe_next(self, operation: Operation, state: ObjectState) -> bool:
         """A dequeue of an empty queue changes nothing, but if nulls are enqueued, it may have to return one of them."""
         return operation.f == "dequeue" and not state and not self.has_null
 
@@ -133,11 +136,11 @@ class _Stay(NamedTuple):
     dequeue: Operation | None
 
 
-def _longer(a: _Stay, b: _Stay) -> _Stay:
+def _later_ending_stay(a: _Stay, b: _Stay) -> _Stay:
     return b if b.until > a.until else a
 
 
-class _Stays:
+class _QueueChecker:
     """Finds the four faults in a history whose values are unique and not `null`.
 
     Items that no dequeue returned go to the dequeues without a known outcome, the oldest item to the first dequeue. No
@@ -148,17 +151,17 @@ class _Stays:
         given = [Operation(0, "enqueue", None, v, v, -2 * i - 2, -2 * i - 1) for i, v in enumerate(reversed(initial))]
         self.enqueues = {o.value: o for o in (*given, *operations) if o.f == "enqueue"}
         dequeues = sorted((o for o in operations if o.f == "dequeue"), key=attrgetter("begin"))
-        self.answers = [o for o in dequeues if o.known]
+        self.answers = [o for o in dequeues if o.is_completed]
         self.dequeues = {o.result: o for o in reversed(self.answers) if o.result is not None}
-        done = sorted((o for o in self.enqueues.values() if o.known), key=attrgetter("end"))
+        done = sorted((o for o in self.enqueues.values() if o.is_completed), key=attrgetter("end"))
         left = [o for o in done if o.value not in self.dequeues]
-        unknown = [o for o in dequeues if not o.known][: len(left)]
+        unknown = [o for o in dequeues if not o.is_completed][: len(left)]
         self.left = {enqueue.value: dequeue for enqueue, dequeue in zip_longest(left, unknown)}
-        self.stays = [self.stay(o) for o in done]
+        self.stays = [self.stay_of(o) for o in done]
         self.starts = [stay.since for stay in self.stays]
-        self.longest = list(accumulate(self.stays, _longer))
+        self.longest = list(accumulate(self.stays, _later_ending_stay))
 
-    def stay(self, enqueue: Operation) -> _Stay:
+    def stay_of(self, enqueue: Operation) -> _Stay:
         assert enqueue.end is not None
         dequeue = self.dequeues.get(enqueue.value) or self.left[enqueue.value]
         return _Stay(enqueue.end, inf if dequeue is None else dequeue.begin, enqueue, dequeue)
@@ -168,45 +171,45 @@ class _Stays:
         count = bisect_left(self.starts, moment)
         return self.longest[count - 1] if count else None
 
-    def fault(self) -> Inconsistency | None:
+    def find_fault(self) -> Inconsistency | None:
         empty_again = -inf  # the first moment at which the queue can be empty, from the last empty dequeue on
         newest: dict[int, Operation] = {}  # for the present drain, the step whose item was enqueued last
         for dequeue in self.answers:
             assert dequeue.end is not None
             if dequeue.result is None:
                 start = max(empty_again, dequeue.begin)
-                empty_again = max((stay.until for stay in self.cover(start)), default=start)
+                empty_again = max((stay.until for stay in self.covering_stays(start)), default=start)
                 if empty_again > dequeue.end:
-                    stays = [stay for stay in self.cover(dequeue.begin) if stay.since < dequeue.end]
-                    return self.part("a dequeue finds nothing although the queue is not empty", stays, dequeue)
-            elif fault := self.wrong_item(dequeue, before := newest.get(dequeue.begin)):
+                    stays = [stay for stay in self.covering_stays(dequeue.begin) if stay.since < dequeue.end]
+                    return self.inconsistency("a dequeue finds nothing although the queue is not empty", stays, dequeue)
+            elif fault := self.check_dequeue(dequeue, before := newest.get(dequeue.begin)):
                 return fault
             else:
                 newest = {dequeue.begin: max(before or dequeue, dequeue, key=lambda o: self.enqueues[o.result].begin)}
         return None
 
-    def cover(self, moment: float) -> Iterator[_Stay]:
+    def covering_stays(self, moment: float) -> Iterator[_Stay]:
         """Overlapping stays, from a moment until the queue can be empty."""
         while (stay := self.longest_before(moment)) and stay.until > moment:
             yield stay
             moment = stay.until
 
-    def wrong_item(self, dequeue: Operation, before: Operation | None) -> Inconsistency | None:
+    def check_dequeue(self, dequeue: Operation, before: Operation | None) -> Inconsistency | None:
         """The fault of a dequeue with an item. `before` is an earlier step of the same drain."""
         enqueue = self.enqueues.get(dequeue.result)
         if enqueue is None or dequeue.precedes(enqueue):
-            return unwritten(dequeue)
+            return unwritten_read_fault(dequeue)
         if (first := self.dequeues[dequeue.result]) is not dequeue:
-            return self.part("a value is dequeued twice", (), enqueue, first, dequeue)
+            return self.inconsistency("a value is dequeued twice", (), enqueue, first, dequeue)
         message = "a value is dequeued before one that was enqueued earlier"
         if before is not None and enqueue.precedes(newer := self.enqueues[before.result]):
-            return self.part(message, (), enqueue, newer, before, dequeue)
+            return self.inconsistency(message, (), enqueue, newer, before, dequeue)
         older = self.longest_before(enqueue.begin)
         if older is not None and older.until > (dequeue.end or 0):
-            return self.part(message, [older], enqueue, dequeue)
+            return self.inconsistency(message, [older], enqueue, dequeue)
         return None
 
-    def part(self, message: str, stays: Iterable[_Stay], *others: Operation) -> Inconsistency:
+    def inconsistency(self, message: str, stays: Iterable[_Stay], *others: Operation) -> Inconsistency:
         """The operations of some stays, and of the older ones that compete with them for unanswered dequeues."""
         shown = dict.fromkeys(stays)
         last = max((s.since for s in shown if s.enqueue.value in self.left), default=-inf)

@@ -10,18 +10,26 @@ from math import inf
 from operator import attrgetter
 from typing import Any, Literal
 
-from quorate.history.objects.base import NO_ORDER, KeyedValue, Lookahead, Object, ObjectState, first_read, is_answer
-from quorate.history.operations import Inconsistency, Operation, unwritten
-from quorate.history.values import content
+from quorate.history.objects.base import (
+    NO_ORDER,
+    KeyedValue,
+    Lookahead,
+    ObjectModel,
+    ObjectState,
+    first_read,
+    is_completed_read,
+)
+from quorate.history.operations import Inconsistency, Operation, unwritten_read_fault
+from quorate.history.values import untag
 
 
-class GrowingSet(Object):
+class GrowingSet(ObjectModel):
     """A grow-only set with `add` and `read`, which returns all elements. Maelstrom's `broadcast` is an `add`."""
 
     operations = frozenset({"add", "broadcast", "read"})
     initial: frozenset[Hashable] = frozenset()
 
-    def state_of(self, value: Hashable) -> ObjectState:
+    def parse_state(self, value: Hashable) -> ObjectState:
         if not isinstance(value, tuple | frozenset):
             raise ValueError("the start value of a set must be an array")
         return frozenset(value)
@@ -29,12 +37,12 @@ class GrowingSet(Object):
     def suggested_start(self, operations: Sequence[Operation]) -> Hashable:
         first = first_read(operations)
         added = {o.value for o in operations if o.f == "add"}
-        return None if first is None else tuple(e for e in _listed(first) if e not in added) or None
+        return None if first is None else tuple(e for e in _read_items(first) if e not in added) or None
 
-    def parsed(self, operation: Operation) -> Operation:
-        if is_answer(operation) and operation.result is None:  # Go writes an empty slice as `null`
+    def parse_operation(self, operation: Operation) -> Operation:
+        if is_completed_read(operation) and operation.result is None:  # Go writes an empty slice as `null`
             return replace(operation, result=())
-        if is_answer(operation) and not isinstance(_listed(operation), tuple | frozenset):
+        if is_completed_read(operation) and not isinstance(_read_items(operation), tuple | frozenset):
             raise ValueError("the result of a `read` of a set must be an array")
         return replace(operation, f="add") if operation.f == "broadcast" else operation
 
@@ -42,39 +50,41 @@ class GrowingSet(Object):
         assert isinstance(state, frozenset)
         if operation.f == "add":
             return (state | {operation.value},)
-        return (state,) if not operation.known or elements_of(operation) == state else None
+        return (state,) if not operation.is_completed or elements_of(operation) == state else None
 
     def lookahead(self, operations: Sequence[Operation]) -> Lookahead:
-        return _Elements(operations, self.initial)
+        return _SetLookahead(operations, self.initial)
 
     def find_fault(self, operations: Sequence[Operation]) -> Inconsistency | None:
-        return _Growth(operations, self.initial).fault()
+        return _SetChecker(operations, self.initial).find_fault()
 
     def needs_search(self, operations: Sequence[Operation]) -> bool:
         return False
 
-    def made(self, operation: Operation) -> Hashable | None:
+    def written_value(self, operation: Operation) -> Hashable | None:
         return KeyedValue(None, operation.value) if operation.f == "add" else None
 
-    def limited(self, operation: Operation, made: Container[Hashable]) -> Operation:
-        if not is_answer(operation):
+    def restrict_result(self, operation: Operation, made: Container[Hashable]) -> Operation:
+        if not is_completed_read(operation):
             return operation
-        kept = frozenset(e for e in _listed(operation) if (None, e) in made or e in self.initial)
+        kept = frozenset(e for e in _read_items(operation) if (None, e) in made or e in self.initial)
         return replace(operation, result=kept)
 
-    def invents(self, operation: Operation, made: Container[Hashable]) -> bool:
-        return is_answer(operation) and any((None, e) not in made for e in elements_of(operation) - self.initial)
+    def reads_unwritten(self, operation: Operation, made: Container[Hashable]) -> bool:
+        return is_completed_read(operation) and any(
+            (None, e) not in made for e in elements_of(operation) - self.initial
+        )
 
 
-def _listed(read: Operation) -> Any:
-    return content(read.result)
+def _read_items(read: Operation) -> Any:
+    return untag(read.result)
 
 
 def elements_of(read: Operation) -> frozenset[Hashable]:
-    return frozenset(_listed(read))
+    return frozenset(_read_items(read))
 
 
-class _Growth:
+class _SetChecker:
     """Linearizes the operations in the time that it takes to read them.
 
     The results of the reads must contain each other, so their sizes give their order. All adds of an element come after
@@ -84,79 +94,85 @@ class _Growth:
 
     def __init__(self, operations: Sequence[Operation], initial: frozenset[Hashable]) -> None:
         self.initial = initial
-        self.reads = sorted(((len(elements_of(o)), o) for o in operations if is_answer(o)), key=lambda each: each[0])
+        self.reads = sorted(
+            ((len(elements_of(o)), o) for o in operations if is_completed_read(o)), key=lambda each: each[0]
+        )
         self.adds: dict[Hashable, list[Operation]] = defaultdict(list)
         for operation in operations:
             if operation.f == "add":
                 self.adds[operation.value].append(operation)
         self.latest: list[Operation] = []  # it is the first item; an add is followed by a read that shows it
 
-    def fault(self) -> Inconsistency | None:
+    def find_fault(self) -> Inconsistency | None:
         present, before = self.initial, list[Operation]()  # the last result, and one read that has it
         for _, group in groupby(self.reads, key=lambda each: each[0]):
             reads = [read for _, read in group]
-            first = min(reads, key=_end)
+            first = min(reads, key=_end_time)
             new = elements_of(first) - present
             for read in reads:
                 elements = elements_of(read)
                 if invented := [e for e in elements - present if e not in self.adds]:
-                    return unwritten(replace(read, result=frozenset(invented)))
+                    return unwritten_read_fault(replace(read, result=frozenset(invented)))
                 if not self.initial <= elements:
                     return Inconsistency("a read lacks an element of the start value", (read,))
                 if not present <= elements:
-                    return self.part([*before, read], *_first(present - elements), *_first(elements - present))
+                    return self.inconsistency(
+                        [*before, read], *_pick_one(present - elements), *_pick_one(elements - present)
+                    )
                 if not new <= elements:
-                    return self.part([first, read], *_first(new - elements), *_first(elements - present - new))
-            if missed := self.missed(new):
+                    return self.inconsistency(
+                        [first, read], *_pick_one(new - elements), *_pick_one(elements - present - new)
+                    )
+            if missed := self.find_missed_add(new):
                 return missed
             for element in new:
-                self.place(min(self.adds[element], key=attrgetter("begin")), first)
+                self.update_latest(min(self.adds[element], key=attrgetter("begin")), first)
             if self.latest and first.precedes(self.latest[0]):
-                shown = [self.latest[0].value] if self.latest[0].f == "add" else _first(new)
-                return self.part([self.latest[-1], first], *shown)
-            self.place(max(reads, key=attrgetter("begin")))
+                shown = [self.latest[0].value] if self.latest[0].f == "add" else _pick_one(new)
+                return self.inconsistency([self.latest[-1], first], *shown)
+            self.update_latest(max(reads, key=attrgetter("begin")))
             present, before = present | new, [first]
-        return self.missed(self.adds.keys() - present)
+        return self.find_missed_add(self.adds.keys() - present)
 
-    def place(self, operation: Operation, *shown_by: Operation) -> None:
+    def update_latest(self, operation: Operation, *shown_by: Operation) -> None:
         if not self.latest or self.latest[0].begin < operation.begin:
             self.latest = [operation, *shown_by]
 
-    def missed(self, elements: Iterable[Hashable]) -> Inconsistency | None:
+    def find_missed_add(self, elements: Iterable[Hashable]) -> Inconsistency | None:
         """The fault if an add of an element that all reads so far lack is too early to follow these reads."""
-        first = min((add for element in elements for add in self.adds[element]), key=_end, default=None)
+        first = min((add for element in elements for add in self.adds[element]), key=_end_time, default=None)
         if first is None or not self.latest or not first.precedes(self.latest[0]):
             return None
-        return self.part(self.latest[-1:], first.value, *(o.value for o in self.latest if o.f == "add"))
+        return self.inconsistency(self.latest[-1:], first.value, *(o.value for o in self.latest if o.f == "add"))
 
-    def part(self, reads: Sequence[Operation], *elements: Hashable) -> Inconsistency:
+    def inconsistency(self, reads: Sequence[Operation], *elements: Hashable) -> Inconsistency:
         """Some reads with only these elements, and the adds of the elements."""
         kept = self.initial.union(elements)
         adds = [add for element in elements for add in self.adds[element]]
         limited = {replace(read, result=elements_of(read) & kept) for read in reads}
-        return Inconsistency(NO_ORDER, (*adds, *sorted(limited, key=_end)))
+        return Inconsistency(NO_ORDER, (*adds, *sorted(limited, key=_end_time)))
 
 
-def _first(elements: frozenset[Hashable]) -> list[Hashable]:
+def _pick_one(elements: frozenset[Hashable]) -> list[Hashable]:
     """One of the elements, if there are any. It is the same one in each run."""
     return [min(elements, key=str)] if elements else []
 
 
-def _end(operation: Operation) -> float:
+def _end_time(operation: Operation) -> float:
     return inf if operation.end is None else operation.end
 
 
-class _Elements(Lookahead):
+class _SetLookahead(Lookahead):
     """How many reads remain, and how many of them contain each element."""
 
     def __init__(self, operations: Sequence[Operation], initial: frozenset[Hashable]) -> None:
         self.reads = 0
         self.seen: Counter[Hashable] = Counter()  # the number of remaining reads that contain each element
         for operation in operations:
-            self.count(operation, 1)
-        self.is_hopeless = not self.seen.keys() <= initial.union(o.value for o in operations if o.f == "add")
+            self.update_remaining(operation, 1)
+        self.is_impossible = not self.seen.keys() <= initial.union(o.value for o in operations if o.f == "add")
 
-    def is_free(self, operation: Operation, state: ObjectState) -> bool:
+    def is_safe_next(self, operation: Operation, state: ObjectState) -> bool:
         return operation.f == "read" or not self.blocks(operation, state)
 
     def blocks(self, operation: Operation, state: ObjectState) -> bool:
@@ -165,8 +181,8 @@ class _Elements(Lookahead):
     def is_needed(self, operation: Operation) -> bool:
         return operation.f == "add" and self.seen[operation.value] > 0
 
-    def count(self, operation: Operation, by: Literal[1, -1]) -> None:
-        if is_answer(operation):
+    def update_remaining(self, operation: Operation, by: Literal[1, -1]) -> None:
+        if is_completed_read(operation):
             self.reads += by
             for element in elements_of(operation):
                 self.seen[element] += by

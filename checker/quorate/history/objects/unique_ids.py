@@ -4,33 +4,33 @@ from __future__ import annotations
 
 from collections.abc import Hashable, Sequence
 
-from quorate.history.objects.base import Object, ObjectState
+from quorate.history.objects.base import ObjectModel, ObjectState
 from quorate.history.operations import Inconsistency, Operation
-from quorate.history.values import shown
+from quorate.history.values import show_value
 
 
-class IdGenerator(Object):
+class IdGenerator(ObjectModel):
     """`generate` returns a value that it has not returned before."""
 
     operations = frozenset({"generate"})
     initial: frozenset[Hashable] = frozenset()
 
-    def state_of(self, value: Hashable) -> ObjectState:
+    def parse_state(self, value: Hashable) -> ObjectState:
         raise ValueError("a generator of ids has no start value")
 
-    def text(self, operation: Operation) -> str:
-        return f"gives {shown(operation.result)}"
+    def describe_operation(self, operation: Operation) -> str:
+        return f"gives {show_value(operation.result)}"
 
     def step(self, state: ObjectState, operation: Operation) -> tuple[ObjectState] | None:
         assert isinstance(state, frozenset)
-        if not operation.known:
+        if not operation.is_completed:
             return (state,)
         return None if operation.result in state else (state | {operation.result},)
 
     def find_fault(self, operations: Sequence[Operation]) -> Inconsistency | None:
         first: dict[Hashable, Operation] = {}
         for o in operations:
-            if o.known and first.setdefault(o.result, o) is not o:
+            if o.is_completed and first.setdefault(o.result, o) is not o:
                 return Inconsistency("an id is generated twice", (first[o.result], o))
         return None
 

@@ -16,47 +16,47 @@ from collections.abc import Callable, Hashable, Iterator, Sequence
 from itertools import pairwise
 from math import inf
 
-from quorate.history.objects.base import KeyedValue, Object
-from quorate.history.objects.register import Register, place_made, place_needed
+from quorate.history.objects.base import KeyedValue, ObjectModel
+from quorate.history.objects.register import Register, keyed_read, keyed_write
 from quorate.history.operations import Operation
-from quorate.history.orders.register_search import short_search
-from quorate.history.orders.search import is_explained
+from quorate.history.orders.register_search import try_register_search
+from quorate.history.orders.search import has_valid_order
 from quorate.support.budget import UNLIMITED, Budget
 
 
-def is_linearizable(operations: Sequence[Operation], of: Object, budget: Budget = UNLIMITED) -> bool:
+def is_linearizable(operations: Sequence[Operation], of: ObjectModel, budget: Budget = UNLIMITED) -> bool:
     """Whether operations on one object are linearizable. Raises Stopped."""
-    quick = quick_answer(operations, of, budget)
+    quick = try_quick_check(operations, of, budget)
     return general_search(operations, of, budget) if quick is None else quick
 
 
-def quick_answer(operations: Sequence[Operation], of: Object, budget: Budget = UNLIMITED) -> bool | None:
+def try_quick_check(operations: Sequence[Operation], of: ObjectModel, budget: Budget = UNLIMITED) -> bool | None:
     """Like `is_linearizable`, but None if the answer needs more than about linear time."""
     if isinstance(of, Register):
-        return short_search(operations, of.initial, budget)
+        return try_register_search(operations, of.initial, budget)
     if of.find_fault(operations) is not None:
         return False
     return None if of.needs_search(operations) else True
 
 
-def general_search(operations: Sequence[Operation], of: Object, budget: Budget = UNLIMITED) -> bool:
-    """Like `is_linearizable`, without `quick_answer`."""
-    if isinstance(of, Register) and _are_in_conflict(_intervals(operations, of.initial)):
+def general_search(operations: Sequence[Operation], of: ObjectModel, budget: Budget = UNLIMITED) -> bool:
+    """Like `is_linearizable`, without `try_quick_check`."""
+    if isinstance(of, Register) and _are_in_conflict(_value_intervals(operations, of.initial)):
         return False
-    return is_explained(_RealTime(operations), of, budget)
+    return has_valid_order(_RealTimeFrontier(operations), of, budget)
 
 
 # --- intervals of values --------------------------------------------------------------------------
 
 
-def _intervals(operations: Sequence[Operation], initial: Hashable) -> Iterator[tuple[float, float]]:
+def _value_intervals(operations: Sequence[Operation], initial: Hashable) -> Iterator[tuple[float, float]]:
     """For each value that is written once: the first end and the last begin of the operations that write or read it."""
-    makers = Counter(place for o in operations if (place := place_made(o)) is not None)
+    makers = Counter(place for o in operations if (place := keyed_write(o)) is not None)
     found: dict[KeyedValue, tuple[float, float]] = {}
     for operation in operations:
         end = inf if operation.end is None else operation.end
-        seen = place_needed(operation) if operation.known else None
-        for place in filter(None, {place_made(operation), seen}):
+        seen = keyed_read(operation) if operation.is_completed else None
+        for place in filter(None, {keyed_write(operation), seen}):
             if makers[place] + (place.value == initial) == 1:
                 first, last = found.get(place, (-1 if place.value == initial else inf, -1))
                 found[place] = min(first, end), max(last, operation.begin)
@@ -85,7 +85,7 @@ def _are_in_conflict(intervals: Iterator[tuple[float, float]]) -> bool:
 # --- the search -----------------------------------------------------------------------------------
 
 
-class _RealTime:
+class _RealTimeFrontier:
     """A frontier in real time: an operation can be next if it began before any remaining operation ended.
 
     Of two equal operations, the one that ended first can be linearized first, unless some are the steps of one
@@ -94,27 +94,27 @@ class _RealTime:
 
     def __init__(self, operations: Sequence[Operation]) -> None:
         ordered = sorted(operations, key=lambda o: o.begin)
-        self.known = [o for o in ordered if o.known]
-        self.unknown = [o for o in ordered if not o.known]
+        self.known = [o for o in ordered if o.is_completed]
+        self.unknown = [o for o in ordered if not o.is_completed]
         self.spans = [(o.begin, o.end) for o in self.known if o.end is not None]
         self.steps = {i for i, (a, b) in enumerate(pairwise(self.known), start=1) if a.begin == b.begin}
-        self.first_will_do = not self.steps
+        self.first_suffices = not self.steps
         self.first = 0  # all operations before this index are linearized
         self.others = 0  # bit mask of the linearized operations from there on
 
     @property
-    def place(self) -> Hashable:
+    def progress_key(self) -> Hashable:
         return self.first, self.others
 
-    def ready(self) -> list[int]:
-        found, _ = self._ready()
+    def ready_operations(self) -> list[int]:
+        found, _ = self._ready_and_first_end()
         return [i for j, i in pairwise([-1, *found]) if i not in self.steps or j != i - 1] if self.steps else found
 
-    def ready_unknown(self) -> Callable[[int], bool]:
-        _, bound = self._ready()
+    def unknown_ready_test(self) -> Callable[[int], bool]:
+        _, bound = self._ready_and_first_end()
         return lambda i: bound is None or self.unknown[i].begin < bound
 
-    def _ready(self) -> tuple[list[int], int | None]:
+    def _ready_and_first_end(self) -> tuple[list[int], int | None]:
         """The completed operations that can be next, and the first end among the remaining ones."""
         found: list[int] = []
         bound: int | None = None

@@ -15,41 +15,43 @@ from math import inf
 from operator import attrgetter, or_
 from typing import Literal, TypeAlias
 
-from quorate.history.objects.register import written
+from quorate.history.objects.register import new_value
 from quorate.history.operations import Operation
 from quorate.support.budget import UNLIMITED, Budget
 
-_PIECE = 1000
+_PIECE_SIZE = 1000
 """The number of new operations in a piece, and the most of each kind that it takes over from the one before."""
 
-_STEPS = 30
+_STEPS_PER_OPERATION = 30
 """The steps for each operation after which the search gives up."""
 
 _Configuration: TypeAlias = tuple[int, Hashable]
 """The remaining operations, and the value of the register."""
 
 
-def short_search(operations: Sequence[Operation], initial: Hashable = None, budget: Budget = UNLIMITED) -> bool | None:
+def try_register_search(
+    operations: Sequence[Operation], initial: Hashable = None, budget: Budget = UNLIMITED
+) -> bool | None:
     """Whether the operations are linearizable. None if the search needs many steps. Raises Stopped."""
     ordered = sorted(operations, key=attrgetter("begin"))
     rest, value = list[Operation](), initial
-    for start in range(0, len(ordered), _PIECE):
+    for start in range(0, len(ordered), _PIECE_SIZE):
         budget.check_time()
-        end = start + _PIECE
-        masks = _Masks(rest + ordered[start:end])
+        end = start + _PIECE_SIZE
+        masks = _BitmaskSearch(rest + ordered[start:end])
         found = masks.search(value, ordered[end].begin if end < len(ordered) else inf)
         if not found:
             return False if found is False and not start else None
         left, value = found
         rest = [o for i, o in enumerate(masks.ordered) if left >> i & 1]
-        known = sum(o.known for o in rest)
-        if known > _PIECE:
+        known = sum(o.is_completed for o in rest)
+        if known > _PIECE_SIZE:
             return None
-        del rest[known:-_PIECE]  # the oldest operations without a known outcome
+        del rest[known:-_PIECE_SIZE]  # the oldest operations without a known outcome
     return True
 
 
-class _Masks:
+class _BitmaskSearch:
     """Sets of operations as bit masks: the completed ones in the order of their ends, then the others."""
 
     def __init__(self, operations: Sequence[Operation]) -> None:
@@ -85,7 +87,7 @@ class _Masks:
         goal, most = (1 << count) - 1, (1 << count - count // 8) - 1
         stack: list[tuple[_Configuration, _Configuration | None]] = [(((1 << len(self.ordered)) - 1, value), None)]
         tried: dict[_Configuration, list[int]] = defaultdict(list)
-        for _ in range(_STEPS * len(self.ordered) + 1):
+        for _ in range(_STEPS_PER_OPERATION * len(self.ordered) + 1):
             if not stack:
                 return False
             (left, value), passed = stack.pop()
@@ -113,7 +115,7 @@ class _Masks:
             bit = choices & -choices
             choices ^= bit
             o = self.ordered[bit.bit_length() - 1]
-            new = written(o)
+            new = new_value(o)
             if o.end is not None or (new != value and ready & (self.reads[new] | self.swaps[new])):
                 found.setdefault((o.f, new), (left ^ bit, new))  # of equal operations, the one that ends first
         return [*reversed(found.values())]

@@ -13,7 +13,7 @@ from __future__ import annotations
 from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from typing import Protocol
 
-from quorate.history.objects.base import Object, ObjectState
+from quorate.history.objects.base import ObjectModel, ObjectState
 from quorate.history.operations import Operation
 from quorate.support.budget import Budget
 
@@ -27,19 +27,19 @@ class Frontier(Protocol):
 
     known: list[Operation]
     unknown: list[Operation]
-    first_will_do: bool
+    first_suffices: bool
     """Whether it is enough to try the first of several equal operations."""
 
     @property
-    def place(self) -> Hashable:
+    def progress_key(self) -> Hashable:
         """The set of completed operations that are in the order already."""
         ...
 
-    def ready(self) -> Iterable[int]:
+    def ready_operations(self) -> Iterable[int]:
         """The completed operations that can be next."""
         ...
 
-    def ready_unknown(self) -> Callable[[int], bool]:
+    def unknown_ready_test(self) -> Callable[[int], bool]:
         """A function that says whether an operation of `unknown` can be next, if it is not in the order already."""
         ...
 
@@ -50,17 +50,17 @@ class Frontier(Protocol):
     def put_back(self, i: int) -> None: ...
 
 
-def is_explained(frontier: Frontier, of: Object, budget: Budget) -> bool:
+def has_valid_order(frontier: Frontier, of: ObjectModel, budget: Budget) -> bool:
     """Whether an order of all completed operations and some of the others exists. Raises Stopped."""
-    return _Search(frontier, of).run(budget)
+    return _OrderSearch(frontier, of).run(budget)
 
 
 _Choice = tuple[bool, int]
 """Whether the operation is a completed one, and its index."""
 
 
-class _Search:
-    def __init__(self, frontier: Frontier, of: Object) -> None:
+class _OrderSearch:
+    def __init__(self, frontier: Frontier, of: ObjectModel) -> None:
         self.frontier = frontier
         self.of = of
         self.lookahead = of.lookahead([*frontier.known, *frontier.unknown])
@@ -68,18 +68,18 @@ class _Search:
         self.left = len(frontier.known)
         self.ends = [o.end or 0 for o in frontier.known]  # operations that ended first are tried first
         self.used = 0  # bit mask of the operations of `unknown` in the order
-        self.same = self.alike(frontier.unknown)
+        self.same = self.group_equal(frontier.unknown)
         self.failed: dict[Hashable, list[int]] = {}  # values of `used` that failed, by completed operations and states
         self.choices: list[list[_Choice | None]] = []
         self.trail: list[tuple[_Choice, ObjectState]] = []  # the order so far, with the state before each operation
         self.marks: list[int] = []  # the length of the trail at each choice
 
     def run(self, budget: Budget) -> bool:
-        if self.lookahead.is_hopeless:
+        if self.lookahead.is_impossible:
             return False
         while True:
             budget.check_time()
-            self.append_free(budget)
+            self.append_safe(budget)
             if not self.left:
                 return True
             self.marks.append(len(self.trail))
@@ -89,36 +89,36 @@ class _Search:
 
     # --- steps without a choice -------------------------------------------------------------------
 
-    def append_free(self, budget: Budget) -> None:
+    def append_safe(self, budget: Budget) -> None:
         """Appends operations that can be next in every order."""
-        while free := [*self.free_known()] or [*self.free_unknown()]:
+        while free := [*self.safe_completed()] or [*self.safe_unknown()]:
             budget.check_time()
             for choice in free:
-                if self.is_free(self.operation(choice)):  # the operations before it may have changed that
-                    self.do(choice)
+                if self.is_safe_next(self.operation(choice)):  # the operations before it may have changed that
+                    self.apply_choice(choice)
 
-    def free_known(self) -> Iterator[_Choice]:
-        return ((True, i) for i in self.frontier.ready() if self.is_free(self.frontier.known[i]))
+    def safe_completed(self) -> Iterator[_Choice]:
+        return ((True, i) for i in self.frontier.ready_operations() if self.is_safe_next(self.frontier.known[i]))
 
-    def free_unknown(self) -> Iterator[_Choice]:
+    def safe_unknown(self) -> Iterator[_Choice]:
         for same in self.same:
             operation = self.frontier.unknown[same[0]]
-            if self.is_free(operation) and self.is_useful(operation):
-                yield from self.first_ready(same)
+            if self.is_safe_next(operation) and self.is_useful(operation):
+                yield from self.first_ready_choice(same)
 
-    def is_free(self, operation: Operation) -> bool:
+    def is_safe_next(self, operation: Operation) -> bool:
         state = self.states[operation.key]
         following = self.of.step(state, operation)
-        return following is not None and self.lookahead.is_free(operation, state)
+        return following is not None and self.lookahead.is_safe_next(operation, state)
 
     def backtrack(self) -> bool:
         """Backtracks to the last choice with an alternative, and takes it. Returns False if there is none."""
         while self.choices:
-            self.go_back(self.marks[-1])
+            self.undo_to(self.marks[-1])
             if self.choices[-1]:
                 choice = self.choices[-1].pop()
                 if choice is not None:
-                    self.do(choice)
+                    self.apply_choice(choice)
                     return True
                 self.choices[-1].extend(self.unknown_alternatives())
             else:
@@ -130,29 +130,29 @@ class _Search:
 
     def alternatives(self) -> list[_Choice | None]:
         """The candidates for the next operation, the best one last. None stands for those of `unknown`."""
-        ready = sorted(self.frontier.ready(), key=self.ends.__getitem__)
+        ready = sorted(self.frontier.ready_operations(), key=self.ends.__getitem__)
         known = [(True, i) for i in ready if self.is_possible(self.frontier.known[i])]
-        if self.frontier.first_will_do:
-            known = self.different(known)
+        if self.frontier.first_suffices:
+            known = self.distinct_choices(known)
         return [None, *reversed(known)]
 
     def unknown_alternatives(self) -> Iterator[_Choice]:
         """The operations of `unknown` that can be next and may be needed; one of each group of equal operations."""
         for same in self.same:
             if self.is_useful(self.frontier.unknown[same[0]]):
-                yield from self.first_ready(same)
+                yield from self.first_ready_choice(same)
 
-    def first_ready(self, same: Sequence[int]) -> Iterator[_Choice]:
-        ready = self.frontier.ready_unknown()
+    def first_ready_choice(self, same: Sequence[int]) -> Iterator[_Choice]:
+        ready = self.frontier.unknown_ready_test()
         i = next((i for i in same if not self.used >> i & 1 and ready(i)), None)
         if i is not None:
             yield False, i
 
-    def different(self, choices: Sequence[_Choice]) -> list[_Choice]:
+    def distinct_choices(self, choices: Sequence[_Choice]) -> list[_Choice]:
         operations = [self.operation(choice) for choice in choices]
-        return [choices[same[0]] for same in self.alike(operations)]
+        return [choices[same[0]] for same in self.group_equal(operations)]
 
-    def alike(self, operations: Sequence[Operation]) -> list[list[int]]:
+    def group_equal(self, operations: Sequence[Operation]) -> list[list[int]]:
         """The indices of operations, grouped by equality."""
         found: dict[Hashable, list[int]] = {}
         for i, operation in enumerate(operations):
@@ -172,7 +172,7 @@ class _Search:
 
     def was_visited(self) -> bool:
         """Whether this configuration failed before with at least the same operations of `unknown` left."""
-        before = self.failed.setdefault((self.frontier.place, self.lookahead.summary(self.states)), [])
+        before = self.failed.setdefault((self.frontier.progress_key, self.lookahead.state_key(self.states)), [])
         if any(used & self.used == used for used in before):
             return True
         before.append(self.used)
@@ -184,14 +184,14 @@ class _Search:
 
     # --- doing and undoing ------------------------------------------------------------------------
 
-    def do(self, choice: _Choice) -> None:
+    def apply_choice(self, choice: _Choice) -> None:
         is_known, i = choice
         operation = self.operation(choice)
         state = self.states[operation.key]
         following = self.of.step(state, operation)
         assert following is not None
         self.states[operation.key] = following[0]
-        self.lookahead.count(operation, -1)
+        self.lookahead.update_remaining(operation, -1)
         if is_known:
             self.frontier.take(i)
             self.left -= 1
@@ -200,13 +200,13 @@ class _Search:
         if self.choices:  # backtracking never goes back past the first choice
             self.trail.append((choice, state))
 
-    def go_back(self, mark: int) -> None:
+    def undo_to(self, mark: int) -> None:
         while len(self.trail) > mark:
             choice, state = self.trail.pop()
             is_known, i = choice
             operation = self.operation(choice)
             self.states[operation.key] = state
-            self.lookahead.count(operation, 1)
+            self.lookahead.update_remaining(operation, 1)
             if is_known:
                 self.frontier.put_back(i)
                 self.left += 1

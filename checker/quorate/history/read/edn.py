@@ -16,8 +16,8 @@ from decimal import MAX_EMAX, Decimal
 from functools import lru_cache
 from typing import Any
 
-from quorate.history.read.times import instant
-from quorate.history.values import EdnType, EdnValue, content, immutable
+from quorate.history.read.times import parse_instant
+from quorate.history.values import EdnType, EdnValue, to_hashable, untag
 
 _TOKEN = re.compile(
     r"[\s,]+|;[^\n]*|("
@@ -28,7 +28,7 @@ _PLAIN_MAP = re.compile(r'([\s,]*+)(?:#jepsen\.history\.Op)?\{([^{}()";#^\\]*+)\
 _ESCAPES = {"n": "\n", "t": "\t", "r": "\r", "b": "\b", "f": "\f"}
 _CHARACTERS = {"newline": "\n", "tab": "\t", "return": "\r", "space": " ", "backspace": "\b", "formfeed": "\f"}
 _CLOSERS = {"[": "]", "(": ")", "{": "}", "#{": "}"}
-_DEEPEST = 100
+_MAX_DEPTH = 100
 
 
 class EdnError(ValueError):
@@ -39,25 +39,25 @@ class EdnError(ValueError):
         self.line = line
 
 
-def values(text: str) -> Iterator[tuple[Any, int]]:
+def read_values(text: str) -> Iterator[tuple[Any, int]]:
     """All values of a text, or, if it is one vector or list, the items of that; each with its first line.
 
     Raises EdnError.
     """
-    return _Reader(text).run()
+    return _Reader(text).read_all()
 
 
 @lru_cache(maxsize=4096)
-def first_pair(text: str) -> tuple[Any, Any]:
+def read_first_pair(text: str) -> tuple[Any, Any]:
     """The first two values of a text. Raises ValueError."""
     reader = _Reader(text)
-    return reader.value(1), reader.value(1)
+    return reader.read_value(1), reader.read_value(1)
 
 
-def only_value(text: str) -> Any:
+def read_only_value(text: str) -> Any:
     """The value of a text that has exactly one. Raises ValueError."""
     reader = _Reader(text)
-    value = reader.value(1)
+    value = reader.read_value(1)
     if reader.next_token() is not None:
         raise reader.error("there is text after the value")
     return value
@@ -75,27 +75,27 @@ class _Reader:
         self.token = 0  # start of the last token
         self.line, self.counted = 1, 0  # line number of the offset `counted`
 
-    def run(self) -> Iterator[tuple[Any, int]]:
+    def read_all(self) -> Iterator[tuple[Any, int]]:
         first = self.next_token()
         while first is not None and first[0] == "#" and first not in ("#_", "#{"):
             first = self.next_token()
         if first in ("[", "("):
-            yield from self.items(_CLOSERS[first])
+            yield from self.read_items(_CLOSERS[first])
             if self.next_token() is not None:
                 raise self.error("there is text after the end of the vector")
         else:
             self.at = 0
-            yield from self.items(None)
+            yield from self.read_items(None)
 
-    def items(self, closer: str | None) -> Iterator[tuple[Any, int]]:
+    def read_items(self, closer: str | None) -> Iterator[tuple[Any, int]]:
         while True:
-            yield from self.plain_maps()
-            value = self.value(0, closer, closer is None)
+            yield from self.read_plain_maps()
+            value = self.read_value(0, closer, closer is None)
             if value is _END:
                 return
-            yield {content(k): v for k, v in value.items()} if type(value) is dict else value, self.begun
+            yield {untag(k): v for k, v in value.items()} if type(value) is dict else value, self.begun
 
-    def plain_maps(self) -> Iterator[tuple[Any, int]]:
+    def read_plain_maps(self) -> Iterator[tuple[Any, int]]:
         """The next maps, as long as they have only atoms and vectors, and a comma after each entry.
 
         Jepsen writes nearly all events so, and most of their entries repeat. This is much faster than `value`.
@@ -104,7 +104,7 @@ class _Reader:
         while found := _PLAIN_MAP.match(self.text, self.at):
             space, entries = found.groups()
             try:
-                members = dict(map(_plain_entry, entries.split(",")))
+                members = dict(map(_parse_plain_entry, entries.split(",")))
             except ValueError:
                 return
             line += space.count("\n")
@@ -112,14 +112,14 @@ class _Reader:
             line += entries.count("\n")
             self.at = found.end()
 
-    def value(self, depth: int, closer: str | None = None, may_end: bool = False) -> Any:
+    def read_value(self, depth: int, closer: str | None = None, may_end: bool = False) -> Any:
         """The next value; `_END` at `closer`, and at the end of the text if `may_end`."""
-        if depth > _DEEPEST:
-            raise self.error(f"the value is nested too deeply: the limit is {_DEEPEST} levels")
+        if depth > _MAX_DEPTH:
+            raise self.error(f"the value is nested too deeply: the limit is {_MAX_DEPTH} levels")
         token = self.next_token()
         while token == "#_" or (token is not None and token[0] == "^"):
             if token in ("#_", "^"):
-                self.value(depth + 1)
+                self.read_value(depth + 1)
             token = self.next_token()
         if depth == 0:
             self.begun = self.line_of(self.token)
@@ -130,27 +130,27 @@ class _Reader:
         if token == closer:
             return _END
         if token in _CLOSERS:
-            return self.collection(token, depth)
+            return self.read_collection(token, depth)
         if token in ("]", ")", "}"):
             raise self.error(f"`{token}` has no opening bracket")
         if token[0] == "#" and token[:2] not in ("##", "#'", "#<"):
-            value = self.value(depth + 1)
-            return _tagged(token, value) if depth else value
+            value = self.read_value(depth + 1)
+            return _normalize_tagged(token, value) if depth else value
         try:
-            return _atom(token)
+            return _parse_atom(token)
         except ValueError as error:
             raise self.error(str(error)) from None
 
-    def collection(self, opener: str, depth: int) -> Any:
+    def read_collection(self, opener: str, depth: int) -> Any:
         items = []
-        while (value := self.value(depth + 1, _CLOSERS[opener])) is not _END:
+        while (value := self.read_value(depth + 1, _CLOSERS[opener])) is not _END:
             items.append(value)
         if opener == "#{":
-            return frozenset(map(immutable, items))
+            return frozenset(map(to_hashable, items))
         if opener == "{":
             if len(items) % 2:
                 raise self.error("a map has a key without a value")
-            return dict(zip(map(immutable, items[::2]), items[1::2], strict=True))
+            return dict(zip(map(to_hashable, items[::2]), items[1::2], strict=True))
         return tuple(items)
 
     def next_token(self) -> str | None:
@@ -178,7 +178,7 @@ class _Reader:
 
 
 @lru_cache(maxsize=4096)
-def _plain_entry(text: str) -> tuple[str, Any]:
+def _parse_plain_entry(text: str) -> tuple[str, Any]:
     """A key and its value, of atoms and vectors. Raises ValueError for anything else."""
     items: list[Any] = []
     outer: list[list[Any]] = []
@@ -186,8 +186,8 @@ def _plain_entry(text: str) -> tuple[str, Any]:
         if token.isdecimal():
             items.append(int(token))
         elif token not in ("[", "]"):
-            items.append(_atom(token))
-        elif token == "[" and len(outer) < _DEEPEST - 1:
+            items.append(_parse_atom(token))
+        elif token == "[" and len(outer) < _MAX_DEPTH - 1:
             outer.append(items)
             items = []
         elif token == "]" and outer:
@@ -196,13 +196,13 @@ def _plain_entry(text: str) -> tuple[str, Any]:
         else:
             raise ValueError(text)
     key, value = items
-    if outer or not isinstance(content(key), str):
+    if outer or not isinstance(untag(key), str):
         raise ValueError(text)
-    return content(key), value
+    return untag(key), value
 
 
 @lru_cache(maxsize=4096)
-def _atom(token: str) -> Any:
+def _parse_atom(token: str) -> Any:
     """The value of a token that is not a bracket. Raises ValueError for a number that is too large."""
     match token:
         case "nil":
@@ -212,12 +212,12 @@ def _atom(token: str) -> Any:
     if token[0] == ":":
         return EdnValue(EdnType.KEYWORD, token[1:])
     if token[0] == '"':
-        text = re.sub(r"\\(u[0-9a-fA-F]{4}|.)", lambda m: _escaped(m[1]), token[1:-1], flags=re.DOTALL)
+        text = re.sub(r"\\(u[0-9a-fA-F]{4}|.)", lambda m: _unescape(m[1]), token[1:-1], flags=re.DOTALL)
         return text.encode("utf-16", "surrogatepass").decode("utf-16", "surrogatepass")  # joins surrogate pairs
     if token[0] == "\\":
         name = token[1:]
         is_code = re.fullmatch(r"u[0-9a-fA-F]{4}", name)
-        return EdnValue(EdnType.CHARACTER, _escaped(name) if is_code else _CHARACTERS.get(name, name))
+        return EdnValue(EdnType.CHARACTER, _unescape(name) if is_code else _CHARACTERS.get(name, name))
     if not re.fullmatch(r"[+-]?\d+(N|(\.\d*)?([eE][+-]?\d+)?M?)", token):
         return EdnValue(EdnType.SYMBOL, token)
     try:
@@ -229,23 +229,23 @@ def _atom(token: str) -> Any:
         raise ValueError(f"a number is too large: the limits are {limits}") from None
 
 
-def _escaped(text: str) -> str:
+def _unescape(text: str) -> str:
     return chr(int(text[1:], 16)) if len(text) == 5 else _ESCAPES.get(text, text)
 
 
-def _tagged(tag: str, value: Any) -> Any:
+def _normalize_tagged(tag: str, value: Any) -> Any:
     """A value with a tag, in one form for all ways to write it."""
     match tag, value:
         case "#uuid", str():
             value = value.lower()
         case "#inst", str():
-            value = str(instant(value) or value)
+            value = str(parse_instant(value) or value)
         case _, dict() if tag.startswith("#:"):
-            return {_qualified(key, tag[2:]): item for key, item in value.items()}
-    return EdnValue(tag, immutable(value))
+            return {_qualify_key(key, tag[2:]): item for key, item in value.items()}
+    return EdnValue(tag, to_hashable(value))
 
 
-def _qualified(key: Hashable, namespace: str) -> Hashable:
+def _qualify_key(key: Hashable, namespace: str) -> Hashable:
     """A key of a map that is written as `#:namespace{…}`."""
     match key:
         case EdnValue(EdnType.KEYWORD | EdnType.SYMBOL as kind, str(name)):

@@ -12,9 +12,9 @@ from decimal import Decimal
 from typing import Any, NamedTuple
 
 from quorate.files import read_bytes, text_of
-from quorate.history.read.notations import FORMATS, Notation, error_in, notation_of, records
-from quorate.history.read.times import Instant, instant
-from quorate.history.values import content, immutable, shown
+from quorate.history.read.notations import FORMATS, Notation, error_in, notation_of, read_records
+from quorate.history.read.times import Instant, parse_instant
+from quorate.history.values import show_value, to_hashable, untag
 from quorate.source import Source, SpecError
 from quorate.support.budget import UNLIMITED, Budget
 
@@ -59,7 +59,7 @@ class Log:
     def __init__(
         self, paths: Sequence[str], merge: bool = False, budget: Budget = UNLIMITED, stage: Stage = lambda _: None
     ) -> None:
-        self.sources = [_source(path) for path in paths]
+        self.sources = [_read_source(path) for path in paths]
         self.notations = [notation_of(source) for source in self.sources]
         self.merge = merge
         self.budget = budget
@@ -71,20 +71,21 @@ class Log:
 
     def __iter__(self) -> Iterator[ClientEvent]:
         files = [
-            self._in_order(self._events(*file), file[1]) for file in zip(self.sources, self.notations, strict=True)
+            self._check_order(self._file_events(*file), file[1])
+            for file in zip(self.sources, self.notations, strict=True)
         ]
-        return self._merged(files) if self.merge else _concatenated(files)
+        return self._merge_by_time(files) if self.merge else _concatenate_files(files)
 
-    def _events(self, source: Source, notation: Notation) -> Iterator[ClientEvent]:
+    def _file_events(self, source: Source, notation: Notation) -> Iterator[ClientEvent]:
         skipped, found, is_anonymous = 0, 0, False
-        for members, line in records(source, notation):
+        for members, line in read_records(source, notation):
             if (found + skipped) % 1024 == 1023:
                 self.budget.check_time()
                 self.stage(f"reading line {line:,} of {source.name}")
             if type(members) is not dict:
                 raise error_in(source, line, "an event must be an object")
             get = members.get
-            kind, process = content(get("type")), get("process")
+            kind, process = untag(get("type")), get("process")
             if kind not in ("invoke", "ok", "fail", "info"):
                 if members.keys().isdisjoint(_MEMBERS):
                     skipped += 1
@@ -95,19 +96,19 @@ class Log:
                 if found == 1 and notation is Notation.EDN and "process" not in members:
                     is_anonymous = True
                     self.notes.append(f"no event of {source.name} has a `process`; all count as process 0")
-                process = 0 if is_anonymous and process is None else _name(process, source, line)
+                process = 0 if is_anonymous and process is None else _process_name(process, source, line)
             if is_anonymous and "process" in members:
                 raise error_in(source, line, "this event has a `process`, but the first one has none")
             if process != "nemesis":
                 self.types.add(kind)
-                f, time = content(get("f")), _time(get("time"))
+                f, time = untag(get("f")), _parse_time(get("time"))
                 yield ClientEvent(process, kind, f, get("value"), get("key", NO_KEY), time, get("index"), line, source)
         if not found and (skipped or notation is Notation.TEXT):
             raise error_in(source, 1, f"`{source.name}` is not a history in a known format", FORMATS)
         if skipped:
             self.notes.append(f"skipped {skipped:,} line{'s' * (skipped != 1)} of {source.name} without an operation")
 
-    def _in_order(self, events: Iterable[ClientEvent], notation: Notation) -> Iterator[ClientEvent]:
+    def _check_order(self, events: Iterable[ClientEvent], notation: Notation) -> Iterator[ClientEvent]:
         """The events of a file, if their indices and times do not contradict the order of the lines.
 
         A time may decrease, because threads read the clock before they write. In JSON, it must not go back past a whole
@@ -139,7 +140,7 @@ class Log:
             lines = f"line {back[0].line}" + (f" and {len(back) - 1:,} more" if len(back) > 1 else "")
             self.notes.append(f"`time` decreases in {lines} of {back[0].source.name}; the order of lines was used")
 
-    def _merged(self, files: Sequence[Iterator[ClientEvent]]) -> Iterator[ClientEvent]:
+    def _merge_by_time(self, files: Sequence[Iterator[ClientEvent]]) -> Iterator[ClientEvent]:
         """The events by `time`. Each file keeps its order. At equal times, invocations come first."""
         hint = "if each file continues the one before it, use `--concatenate`"
         owners: dict[ClientName, Source] = {}
@@ -168,25 +169,25 @@ class Log:
             )
 
 
-def _source(path: str) -> Source:
+def _read_source(path: str) -> Source:
     """The text of a file. It keeps bytes that are not UTF-8, so that values which differ only in them stay apart."""
     return Source(path, text_of(read_bytes(path), "surrogateescape"))
 
 
-def _name(process: Any, source: Source, line: int) -> str:
-    if not isinstance(name := content(process), str):
-        got = "an array or object" if isinstance(process, list | tuple | dict) else shown(immutable(process))
+def _process_name(process: Any, source: Source, line: int) -> str:
+    if not isinstance(name := untag(process), str):
+        got = "an array or object" if isinstance(process, list | tuple | dict) else show_value(to_hashable(process))
         raise error_in(source, line, f"the `process` of an event must be an integer or a name, got {got}")
     return name
 
 
-def _time(value: Any) -> Any:
+def _parse_time(value: Any) -> Any:
     """A number, an `Instant`, or None."""
-    if value is None or type(value := content(value)) in _NUMBERS:
+    if value is None or type(value := untag(value)) in _NUMBERS:
         return value
     if not isinstance(value, str):
         return None
-    return Decimal(value) if re.fullmatch(r"\d+(\.\d+)?", value) else instant(value)
+    return Decimal(value) if re.fullmatch(r"\d+(\.\d+)?", value) else parse_instant(value)
 
 
 def _is_earlier(a: Any, b: Any) -> bool:
@@ -194,7 +195,7 @@ def _is_earlier(a: Any, b: Any) -> bool:
     return (type(a) is type(b) is Instant or (type(a) in _NUMBERS and type(b) in _NUMBERS)) and bool(a < b)
 
 
-def _concatenated(files: Sequence[Iterator[ClientEvent]]) -> Iterator[ClientEvent]:
+def _concatenate_files(files: Sequence[Iterator[ClientEvent]]) -> Iterator[ClientEvent]:
     last: ClientEvent | None = None
     for file in files:
         for event in file:

@@ -12,7 +12,7 @@ from functools import lru_cache
 from typing import Any
 
 from quorate.history.read import edn
-from quorate.history.values import immutable
+from quorate.history.values import to_hashable
 from quorate.source import Diagnostic, Source, Span, SpecError
 
 FORMATS = "a history has a JSON object or an EDN map for each event, or lines such as `0 :invoke :read nil`"
@@ -34,25 +34,27 @@ def notation_of(source: Source) -> Notation:
     return Notation.JSON if source.name.endswith(("json", ".jsonl")) or _JSON.match(source.text) else Notation.TEXT
 
 
-def records(source: Source, notation: Notation) -> Iterator[tuple[Any, int]]:
+def read_records(source: Source, notation: Notation) -> Iterator[tuple[Any, int]]:
     """Each value of a file with its line. A line of a text log without an operation is `{}`. Raises SpecError."""
     match notation:
         case Notation.JSON:
             return _json_array(source) if re.match(r"\s*\[", source.text) else _json_lines(source)
         case Notation.EDN:
-            return _edn(source)
+            return _edn_records(source)
         case Notation.TEXT:
-            return _text(source)
+            return _text_records(source)
 
 
-def value_of(text: str, notation: Notation) -> Hashable:
+def parse_value(text: str, notation: Notation) -> Hashable:
     """A value from the command line, in the notation of the files or else in the other one. Raises ValueError."""
-    readers = (_DECODER.decode, edn.only_value) if notation is Notation.JSON else (edn.only_value, _DECODER.decode)
+    readers = (
+        (_DECODER.decode, edn.read_only_value) if notation is Notation.JSON else (edn.read_only_value, _DECODER.decode)
+    )
     if text == "null":  # a symbol in EDN
         return None
     for read in readers:
         with suppress(*_INVALID):
-            return immutable(read(text))
+            return to_hashable(read(text))
     raise ValueError("it is neither JSON nor EDN")
 
 
@@ -61,7 +63,7 @@ def error_in(source: Source, line: int, message: str, hint: str | None = None, c
     return SpecError([Diagnostic(code, message, Span(source, line, 1, line, len(source.line(line)) + 1), hint)])
 
 
-def _lines(text: str) -> Iterator[tuple[str, int]]:
+def _nonblank_lines(text: str) -> Iterator[tuple[str, int]]:
     """The lines that are not blank, with their numbers. A list of all lines would double the memory."""
     for number, found in enumerate(re.finditer(r".*\n?", text), start=1):
         if line := found[0].strip():
@@ -81,7 +83,7 @@ _START, _COMMA, _END = re.compile(r"\s*\[\s*"), re.compile(r"\s*,\s*"), re.compi
 
 
 def _json_lines(source: Source) -> Iterator[tuple[Any, int]]:
-    for line, number in _lines(source.text):
+    for line, number in _nonblank_lines(source.text):
         try:
             value, end = _DECODER.raw_decode(line)
         except _INVALID:
@@ -112,9 +114,9 @@ def _json_array(source: Source) -> Iterator[tuple[Any, int]]:
 # --- Jepsen ---------------------------------------------------------------------------------------
 
 
-def _edn(source: Source) -> Iterator[tuple[Any, int]]:
+def _edn_records(source: Source) -> Iterator[tuple[Any, int]]:
     try:
-        yield from edn.values(source.text)
+        yield from edn.read_values(source.text)
     except edn.EdnError as error:
         raise error_in(source, error.line, f"this is not valid EDN: {error}") from None
 
@@ -124,18 +126,18 @@ _LOGGED = re.compile(
 )
 
 
-def _text(source: Source) -> Iterator[tuple[Any, int]]:
+def _text_records(source: Source) -> Iterator[tuple[Any, int]]:
     """The operations of `jepsen.log` or `history.txt`."""
-    for line, number in _lines(source.text):
+    for line, number in _nonblank_lines(source.text):
         try:
-            members = _logged(line)
+            members = _parse_log_line(line)
         except ValueError as error:
             raise error_in(source, number, f"this operation cannot be read: {error}") from None
         yield members, number
 
 
 @lru_cache(maxsize=4096)
-def _logged(line: str) -> dict[str, Any]:
+def _parse_log_line(line: str) -> dict[str, Any]:
     """The event in a line: process, type, operation and value. Any text can follow. Raises ValueError."""
     found = _LOGGED.search(line)
     if found is None:
@@ -143,7 +145,7 @@ def _logged(line: str) -> dict[str, Any]:
     process, kind, rest = found.groups()
     if process == "nemesis":
         return {"process": process, "type": kind}
-    f, value = edn.first_pair(rest)
+    f, value = edn.read_first_pair(rest)
     return {
         "process": int(process) if re.fullmatch(r"-?\d+", process) else process,
         "type": kind,

@@ -20,7 +20,7 @@ class Instant(NamedTuple):
         return f"{self.second.replace(tzinfo=None).isoformat()}{f'{self.fraction:f}'.rstrip('0').rstrip('.')[1:]}Z"
 
 
-def instant(text: str) -> Instant | None:
+def parse_instant(text: str) -> Instant | None:
     """The time of a text in ISO 8601, or None. A time without a zone counts as UTC."""
     fraction = _FRACTION.search(text)
     try:

@@ -23,7 +23,7 @@ _EXAMPLES = 20
 """The number of cycles of a component from which the shortest is shown."""
 
 
-def moments(edge: Dependency, snapshot: bool) -> tuple[int, int]:
+def edge_moments(edge: Dependency, snapshot: bool) -> tuple[int, int]:
     """The two moments that an edge orders."""
     if edge.kind == "rw":
         return 2 * edge.source + 1 - snapshot, 2 * edge.target + 1
@@ -36,27 +36,27 @@ def graph_of(edges: Iterable[Dependency], transactions: Iterable[int], snapshot:
     for i in transactions:
         graph.update({2 * i: {}, 2 * i + 1: {2 * i: None}} if snapshot else {2 * i + 1: {}})
     for edge in edges:
-        source, target = moments(edge, snapshot)
+        source, target = edge_moments(edge, snapshot)
         graph[target].setdefault(source, edge)
     return graph
 
 
-def ranks(graph: Graph) -> dict[int, int]:
+def component_ranks(graph: Graph) -> dict[int, int]:
     """The number of the component of each moment. Without cycles, this is a topological order."""
     return {node: rank for rank, component in enumerate(components(graph)) for node in component}
 
 
 def forbidden_cycles(edges: Sequence[Dependency], snapshot: bool, budget: Budget) -> Iterator[FoundAnomaly]:
     """For each strongly connected component, a short cycle of the most severe kind. Raises Stopped."""
-    rank = ranks(_graph(edges, False))
+    rank = component_ranks(_graph(edges, False))
     inside: dict[int, list[Dependency]] = defaultdict(list)
     for edge in edges:
         if (number := rank[2 * edge.source + 1]) == rank[2 * edge.target + 1]:
             inside[number].append(edge)
     for some in inside.values():
-        for name, cycles in _kinds(some, snapshot, budget):
-            if found := [_joined(cycle) for _, cycle in zip(range(_EXAMPLES), cycles, strict=False)]:
-                yield _finding(name, min(found, key=len))
+        for name, cycles in _cycles_by_kind(some, snapshot, budget):
+            if found := [_join_transitive_edges(cycle) for _, cycle in zip(range(_EXAMPLES), cycles, strict=False)]:
+                yield _cycle_anomaly(name, min(found, key=len))
                 break
 
 
@@ -64,35 +64,35 @@ def _graph(edges: Sequence[Dependency], snapshot: bool) -> Graph:
     return graph_of(edges, sorted({e.source for e in edges} | {e.target for e in edges}), snapshot)
 
 
-def _kinds(
+def _cycles_by_kind(
     edges: Sequence[Dependency], snapshot: bool, budget: Budget
 ) -> Iterator[tuple[str, Iterator[list[Dependency]]]]:
     """Each name with its cycles, which are valid if there are none of the earlier names."""
     flow, missed = [e for e in edges if e.kind != "rw"], [e for e in edges if e.kind == "rw"]
-    yield "G0", _closed([e for e in flow if e.kind == "ww"], [e for e in flow if e.kind != "wr"], False, budget)
-    yield "G1c", _closed([e for e in flow if e.kind == "wr"], flow, False, budget)
-    rank = ranks(_graph(edges, True))
+    yield "G0", _close_cycles([e for e in flow if e.kind == "ww"], [e for e in flow if e.kind != "wr"], False, budget)
+    yield "G1c", _close_cycles([e for e in flow if e.kind == "wr"], flow, False, budget)
+    rank = component_ranks(_graph(edges, True))
     severe = [e for e in missed if rank[2 * e.source] == rank[2 * e.target + 1]]
-    yield "G-single", _closed(severe, flow, False, budget)
-    yield "G-nonadjacent", map(_simple, _closed(severe, edges, True, budget))
+    yield "G-single", _close_cycles(severe, flow, False, budget)
+    yield "G-nonadjacent", map(_simplify_cycle, _close_cycles(severe, edges, True, budget))
     if not snapshot:
-        yield "G2-item", _closed(missed, edges, False, budget)
+        yield "G2-item", _close_cycles(missed, edges, False, budget)
 
 
-def _closed(
+def _close_cycles(
     firsts: Sequence[Dependency], others: Sequence[Dependency], snapshot: bool, budget: Budget
 ) -> Iterator[list[Dependency]]:
     """For each first edge, the shortest cycle that continues with the other edges, if there is one."""
     graph = _graph(others, snapshot)
-    rank = ranks(graph)
+    rank = component_ranks(graph)
     for first in firsts:
         budget.check_time()
-        end, start = moments(first, snapshot)
-        if start in graph and end in graph and (path := _path(graph, rank, start, end)):
+        end, start = edge_moments(first, snapshot)
+        if start in graph and end in graph and (path := _shortest_path(graph, rank, start, end)):
             yield [first, *path]
 
 
-def _path(graph: Graph, rank: Mapping[int, int], start: int, end: int) -> list[Dependency]:
+def _shortest_path(graph: Graph, rank: Mapping[int, int], start: int, end: int) -> list[Dependency]:
     """A shortest path, by breadth-first search from its end. Empty if there is none."""
     following, queue = {end: end}, deque([end])
     while queue and start not in following:
@@ -108,17 +108,17 @@ def _path(graph: Graph, rank: Mapping[int, int], start: int, end: int) -> list[D
     return [edge for edge in path if edge is not None]
 
 
-def _simple(cycle: list[Dependency]) -> list[Dependency]:
+def _simplify_cycle(cycle: list[Dependency]) -> list[Dependency]:
     """A part of a cycle of moments that has each transaction once, and still no adjacent rw edges."""
     first: dict[int, int] = {}
     for j, edge in enumerate(cycle):
         if (i := first.setdefault(edge.source, j)) != j:
             adjacent = cycle[i].kind == cycle[j - 1].kind == "rw"
-            return _simple(cycle[:i] + cycle[j:] if adjacent else cycle[i:j])
+            return _simplify_cycle(cycle[:i] + cycle[j:] if adjacent else cycle[i:j])
     return cycle
 
 
-def _joined(cycle: Sequence[Dependency]) -> list[Dependency]:
+def _join_transitive_edges(cycle: Sequence[Dependency]) -> list[Dependency]:
     """The cycle with one edge for consecutive edges of a transitive order."""
     found = [cycle[0]]
     for edge in cycle[1:]:
@@ -132,7 +132,7 @@ def _joined(cycle: Sequence[Dependency]) -> list[Dependency]:
     return found
 
 
-def shortened(finding: FoundAnomaly, transactions: Sequence[Transaction]) -> FoundAnomaly:
+def shorten_cycle(finding: FoundAnomaly, transactions: Sequence[Transaction]) -> FoundAnomaly:
     """A cycle in real time, with one edge for each part whose ends are ordered in real time. It keeps its name."""
     if finding.order != "realtime":
         return finding
@@ -147,7 +147,7 @@ def shortened(finding: FoundAnomaly, transactions: Sequence[Transaction]) -> Fou
             first = transactions[cycle[i].source]
             if first.outcome == "ok" and first.end < transactions[edge.target].begin:
                 cycle[i:] = [Dependency(cycle[i].source, edge.target, "realtime")]
-    return _finding(finding.kind, cycle)
+    return _cycle_anomaly(finding.kind, cycle)
 
 
 def _is_overwritten(first: Dependency, second: Dependency) -> bool:
@@ -156,7 +156,7 @@ def _is_overwritten(first: Dependency, second: Dependency) -> bool:
     return first.kind == second.kind == "ww" and (first.key, first.new) == (second.key, second.old)
 
 
-def _finding(kind: str, cycle: Sequence[Dependency]) -> FoundAnomaly:
+def _cycle_anomaly(kind: str, cycle: Sequence[Dependency]) -> FoundAnomaly:
     kinds = {edge.kind for edge in cycle}
     order: ClientOrder | None = "realtime" if "realtime" in kinds else "process" if "process" in kinds else None
     start = min(range(len(cycle)), key=lambda i: cycle[i].source)

@@ -15,8 +15,8 @@ from typing import Any, Literal, NamedTuple
 
 from quorate.history.transactions.levels import ClientOrder, Visibility
 from quorate.history.transactions.reading import Transaction
-from quorate.history.undecided import NotDecidable
-from quorate.history.values import literal, shown, shown_key
+from quorate.history.undecided import UndecidableHistory
+from quorate.history.values import show_key, show_value, to_literal
 from quorate.support.budget import Budget
 
 
@@ -67,7 +67,7 @@ Chain = Sequence[Version]
 """Versions of a key that directly follow each other."""
 
 
-def overwrites(old: Version, new: Version) -> Iterator[Dependency]:
+def overwrite_edges(old: Version, new: Version) -> Iterator[Dependency]:
     """The dependencies that exist if one version is older than another."""
     assert new.writer is not None
     if old.writer is not None and old.writer != new.writer:
@@ -104,20 +104,22 @@ class Dependencies:
             budget.check_time()
             for is_read, name, value in transaction.accesses:
                 accesses[name][i].append((is_read, value))
-        keys = [(_List if lists else _Register)(self, name, found) for name, found in accesses.items()]
+        keys = [(_ListWrites if lists else _RegisterWrites)(self, name, found) for name, found in accesses.items()]
         for key in keys:  # only now is it known which transactions committed
-            self.add(*key.chains())
+            self.add_chains(*key.chains())
 
-    def add(self, first: Chain, others: list[Chain]) -> None:
+    def add_chains(self, first: Chain, others: list[Chain]) -> None:
         """Add the edges of chains of one key. The first one is older than the others."""
         for chain in (first, *others):
             self.budget.check_time()
             for old, new in pairwise(chain if chain is first else (first[-1], *chain)):
-                self.edges += overwrites(old if self.reads is Visibility.ONE_MOMENT else old._replace(readers=()), new)
+                self.edges += overwrite_edges(
+                    old if self.reads is Visibility.ONE_MOMENT else old._replace(readers=()), new
+                )
         if len(others) > 1:
             self.unordered.append(others)
 
-    def client_order(self, order: ClientOrder) -> Iterator[Dependency]:
+    def client_order_edges(self, order: ClientOrder) -> Iterator[Dependency]:
         """Edges whose transitive closure is the order. A transaction without a known outcome precedes nothing."""
         moments = [(self.transactions[i].begin, False, i) for i in self.committed]
         moments += [(t.end, True, i) for i, t in enumerate(self.transactions) if t.outcome == "ok"]
@@ -136,7 +138,7 @@ _Accesses = dict[int, list[tuple[bool, Any]]]
 """The accesses of each transaction to one key: whether it is a read, and the value."""
 
 
-class _Key:
+class _KeyWrites:
     """The writes of one key."""
 
     def __init__(self, whole: Dependencies, key: Hashable, accesses: _Accesses) -> None:
@@ -151,74 +153,85 @@ class _Key:
                 if whole.transactions[i].outcome == "fail":
                     self.aborted[value] = i
                 elif value in self.writer:
-                    raise self.ambiguous(f"the value {shown(value)} is written twice")
+                    raise self.ambiguity_error(f"the value {show_value(value)} is written twice")
                 else:
                     self.writer[value] = i
                     self.writes.setdefault(i, []).append(value)
 
-    def ambiguous(self, what: str) -> NotDecidable:
-        return NotDecidable(f"{what} to key {shown_key(self.key)}, so it is unknown which write a read saw")
+    def ambiguity_error(self, what: str) -> UndecidableHistory:
+        return UndecidableHistory(f"{what} to key {show_key(self.key)}, so it is unknown which write a read saw")
 
-    def report(self, name: str, text: str, *transactions: int) -> None:
-        self.whole.findings.append(FoundAnomaly(name, transactions, f"key {shown_key(self.key)}: {text}"))
+    def report_anomaly(self, name: str, text: str, *transactions: int) -> None:
+        self.whole.findings.append(FoundAnomaly(name, transactions, f"key {show_key(self.key)}: {text}"))
 
-    def observe(self, reader: int, value: Hashable) -> None:
+    def note_observed(self, reader: int, value: Hashable) -> None:
         """Record that the writer of a value committed, or report that it cannot have."""
         if value in self.writer:
             self.whole.committed.add(self.writer[value])
         elif value in self.aborted:
-            self.report("G1a", f"T1 read {shown(value)} from T2, which failed", reader, self.aborted[value])
+            self.report_anomaly(
+                "G1a", f"T1 read {show_value(value)} from T2, which failed", reader, self.aborted[value]
+            )
         else:
-            self.report("garbage-read", f"T1 read {shown(value)}, which no transaction wrote", reader)
+            self.report_anomaly("garbage-read", f"T1 read {show_value(value)}, which no transaction wrote", reader)
 
-    def read_from(self, reader: int, value: Hashable) -> bool:
+    def add_read_edge(self, reader: int, value: Hashable) -> bool:
         """Add the edge for a read of a value. Returns whether it is the last write of another transaction."""
         writer = self.writer.get(value)
         if writer == reader:
-            self.report("future-read", f"T1 read {shown(value)} before it wrote this value", reader)
+            self.report_anomaly("future-read", f"T1 read {show_value(value)} before it wrote this value", reader)
         elif writer is not None and self.whole.reads is Visibility.UNCOMMITTED:
             if reader in self.writes:  # a dirty read shows only the order of the writes
                 self.whole.edges.append(Dependency(writer, reader, "ww", self.key, value, self.writes[reader][0]))
         elif writer is not None and (last := self.writes[writer][-1]) != value:
-            self.report("G1b", f"T1 read {shown(value)} from T2, but not its later write {shown(last)}", reader, writer)
+            self.report_anomaly(
+                "G1b",
+                f"T1 read {show_value(value)} from T2, but not its later write {show_value(last)}",
+                reader,
+                writer,
+            )
         elif writer is not None:
             self.whole.edges.append(Dependency(writer, reader, "wr", self.key, value))
             return True
         return False
 
-    def updater(self, value: Hashable, readers: Sequence[int]) -> int | None:
+    def find_updater(self, value: Hashable, readers: Sequence[int]) -> int | None:
         """The transaction that read a value and then wrote the key. Two of them are an anomaly.
 
         The weak levels allow other writes between the read and the write, so they have no such transaction.
         """
         found = [i for i in readers if i in self.writes] if self.whole.reads is Visibility.ONE_MOMENT else []
         if len(found) > 1:
-            self.report("lost-update", f"T1 and T2 both read {shown(value)}, and both wrote the key", *found[:2])
+            self.report_anomaly(
+                "lost-update", f"T1 and T2 both read {show_value(value)}, and both wrote the key", *found[:2]
+            )
         return found[0] if len(found) == 1 else None
 
 
-class _Register(_Key):
+class _RegisterWrites(_KeyWrites):
     """A register. If a transaction reads a version and writes the key, its version is the next one."""
 
     def __init__(self, whole: Dependencies, key: Hashable, accesses: _Accesses) -> None:
         super().__init__(whole, key, accesses)
         if whole.initial in self.writer:
-            raise self.ambiguous(f"the initial value `{literal(whole.initial)}` is written")
+            raise self.ambiguity_error(f"the initial value `{to_literal(whole.initial)}` is written")
         self.readers: dict[Hashable, list[int]] = defaultdict(list)
         for i, mine in accesses.items():
             external = 1 if whole.reads.is_repeatable else len([*takewhile(itemgetter(0), mine)])
             for (_, before), (is_read, value) in pairwise(mine[max(0, external - 1) :]):
                 if is_read and value != before:
-                    self.report("internal", f"T1 read {shown(value)} after it had read or written {shown(before)}", i)
+                    self.report_anomaly(
+                        "internal", f"T1 read {show_value(value)} after it had read or written {show_value(before)}", i
+                    )
             for value in (value for is_read, value in mine[:external] if is_read):
                 if value != whole.initial:
-                    self.observe(i, value)
-                if value not in self.writer or self.read_from(i, value):
+                    self.note_observed(i, value)
+                if value not in self.writer or self.add_read_edge(i, value):
                     self.readers[value].append(i)
 
     def chains(self) -> tuple[Chain, list[Chain]]:
         """The chain that begins with the initial value, and the others."""
-        following = {value: self.updater(value, readers) for value, readers in self.readers.items()}
+        following = {value: self.find_updater(value, readers) for value, readers in self.readers.items()}
 
         def chain(value: Hashable) -> Chain:
             values = [value]
@@ -229,18 +242,18 @@ class _Register(_Key):
         for value in self.readers:
             # A value without a writer is already an anomaly, but there may be cycles as well.
             if value != self.whole.initial and value not in self.writer:
-                self.whole.add(chain(value), [])
+                self.whole.add_chains(chain(value), [])
         updaters = set(following.values())
         heads = [values[-1] for i, values in self.writes.items() if i in self.whole.committed and i not in updaters]
         return chain(self.whole.initial), [chain(value) for value in heads]
 
 
-class _List(_Key):
+class _ListWrites(_KeyWrites):
     """A list. The longest read shows the order of its elements, and all other appends come later."""
 
     def __init__(self, whole: Dependencies, key: Hashable, accesses: _Accesses) -> None:
         super().__init__(whole, key, accesses)
-        reads = [(i, *found) for i, mine in accesses.items() for found in self._reads(i, mine)]
+        reads = [(i, *found) for i, mine in accesses.items() for found in self._snapshots(i, mine)]
         owner, _, self.longest = max(reads, key=lambda read: len(read[2]), default=(0, (), ()))
         self.is_ordered = self._check_elements(owner, self.longest)
         self.readers: dict[int, list[int]] = defaultdict(list)  # by the length of the snapshot
@@ -248,10 +261,10 @@ class _List(_Key):
             if last != self.longest[: len(last)]:
                 self._check_elements(i, last)
                 self._report_difference(i, last, owner)
-            if (not snapshot or self.read_from(i, snapshot[-1])) and snapshot == self.longest[: len(snapshot)]:
+            if (not snapshot or self.add_read_edge(i, snapshot[-1])) and snapshot == self.longest[: len(snapshot)]:
                 self.readers[len(snapshot)].append(i)
 
-    def _reads(self, i: int, mine: Sequence[tuple[bool, Any]]) -> list[tuple[tuple[Any, ...], tuple[Any, ...]]]:
+    def _snapshots(self, i: int, mine: Sequence[tuple[bool, Any]]) -> list[tuple[tuple[Any, ...], tuple[Any, ...]]]:
         """The lists that a transaction saw before its appends, each with its last read. Empty if one is invalid."""
         own: tuple[Hashable, ...] = ()
         found: list[tuple[tuple[Any, ...], tuple[Any, ...]]] = []
@@ -262,13 +275,13 @@ class _List(_Key):
             repeats = bool(found) and self.whole.reads.is_repeatable
             snapshot: tuple[Any, ...] = found.pop()[0] if repeats else value[: len(value) - len(own)]
             if value != snapshot + own:
-                expected = shown(snapshot + own) if repeats else f"a list that ends with {shown(own)}"
-                self.report("internal", f"T1 read {shown(value)} instead of {expected}", i)
+                expected = show_value(snapshot + own) if repeats else f"a list that ends with {show_value(own)}"
+                self.report_anomaly("internal", f"T1 read {show_value(value)} instead of {expected}", i)
                 return []
             found.append((snapshot, value))
         for value in own:
             if any(value in snapshot for snapshot, _ in found):
-                self.read_from(i, value)
+                self.add_read_edge(i, value)
                 return []
         return found
 
@@ -278,27 +291,27 @@ class _List(_Key):
         seen: set[Hashable] = set()
         for value in elements:
             if value in seen:
-                self.report("duplicate-elements", f"T1 read {shown(value)} twice in one list", reader)
+                self.report_anomaly("duplicate-elements", f"T1 read {show_value(value)} twice in one list", reader)
                 return False
             seen.add(value)
-            self.observe(reader, value)
+            self.note_observed(reader, value)
             if (writer := self.writer.get(value)) is not None:
                 if (due := self.writes[writer][counts[writer]]) != value:
-                    text = f"T1 read {shown(value)} without {shown(due)} before it, which T2 appended first"
-                    self.report("incompatible-order", text, reader, writer)
+                    text = f"T1 read {show_value(value)} without {show_value(due)} before it, which T2 appended first"
+                    self.report_anomaly("incompatible-order", text, reader, writer)
                     return False
                 counts[writer] += 1
         return True
 
     def _report_difference(self, reader: int, elements: Sequence[Hashable], owner: int) -> None:
         at = next(at for at, value in enumerate(elements) if value != self.longest[at])
-        text = f"element {at + 1} is {shown(elements[at])} for T1, but {shown(self.longest[at])} for T2"
-        self.report("incompatible-order", text, reader, owner)
+        text = f"element {at + 1} is {show_value(elements[at])} for T1, but {show_value(self.longest[at])} for T2"
+        self.report_anomaly("incompatible-order", text, reader, owner)
 
     def chains(self) -> tuple[Chain, list[Chain]]:
         """The versions in the longest read, and one chain for each transaction with other appends."""
         for length, readers in self.readers.items():
-            self.updater(self.longest[:length], readers)
+            self.find_updater(self.longest[:length], readers)
         first = [Version(self.key, None, None, self.readers.get(0, ()))]
         if not self.is_ordered:
             return first, []

@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 
 from quorate.history.transactions.dependencies import Dependency, FoundAnomaly
 from quorate.history.transactions.reading import KeyAccess, Transaction
-from quorate.history.values import shown, shown_key
+from quorate.history.values import show_key, show_value
 from quorate.verdict import Anomaly
 
 MEANINGS = {
@@ -27,41 +27,41 @@ MEANINGS = {
 }
 
 
-def described(
+def describe_anomalies(
     findings: Sequence[FoundAnomaly], transactions: Sequence[Transaction], lists: bool
 ) -> tuple[Anomaly, ...]:
     """For each name, the example with the fewest transactions. The most severe anomaly comes first."""
     by_name: dict[str, list[FoundAnomaly]] = {}
     for finding in sorted(findings, key=lambda f: (list(MEANINGS).index(f.kind), len(f.transactions))):
         by_name.setdefault(finding.name, []).append(finding)
-    return tuple(_anomaly(same[0], len(same), transactions, lists) for same in by_name.values())
+    return tuple(_describe_anomaly(same[0], len(same), transactions, lists) for same in by_name.values())
 
 
-def _anomaly(finding: FoundAnomaly, count: int, transactions: Sequence[Transaction], lists: bool) -> Anomaly:
+def _describe_anomaly(finding: FoundAnomaly, count: int, transactions: Sequence[Transaction], lists: bool) -> Anomaly:
     names = {i: f"T{number}" for number, i in enumerate(finding.transactions, start=1)}
-    reasons = [_reason(edge, names, lists) for edge in finding.cycle]
+    reasons = [_describe_edge(edge, names, lists) for edge in finding.cycle]
     if any(edge.assumed for edge in finding.cycle):
         reasons.append("No read shows the assumed order of writes. Each other order also gives a forbidden cycle.")
-    texts = tuple(_transaction(transactions[i], lists) for i in finding.transactions)
+    texts = tuple(_describe_transaction(transactions[i], lists) for i in finding.transactions)
     return Anomaly(finding.name, MEANINGS[finding.kind], count, texts, tuple(reasons or [finding.text]))
 
 
-def _transaction(transaction: Transaction, lists: bool) -> str:
+def _describe_transaction(transaction: Transaction, lists: bool) -> str:
     outcome = {"ok": "", "fail": ", failed", "info": ", outcome unknown"}[transaction.outcome]
-    accesses = "; ".join(_access(access, lists) for access in transaction.accesses)
+    accesses = "; ".join(_describe_access(access, lists) for access in transaction.accesses)
     return f"{accesses} (process {transaction.process}{outcome}, {transaction.place})"
 
 
-def _access(access: KeyAccess, lists: bool) -> str:
-    key, value = shown_key(access.key), shown(access.value)
+def _describe_access(access: KeyAccess, lists: bool) -> str:
+    key, value = show_key(access.key), show_value(access.value)
     if access.is_read and lists and value.endswith("..."):  # the last elements identify the version
-        value = f"[..., {shown(access.value[-3:])[1:]}"
+        value = f"[..., {show_value(access.value[-3:])[1:]}"
     return f"read {key} gives {value}" if access.is_read else f"{'append' if lists else 'write'} {key} {value}"
 
 
-def _reason(edge: Dependency, names: Mapping[int, str], lists: bool) -> str:
+def _describe_edge(edge: Dependency, names: Mapping[int, str], lists: bool) -> str:
     first, second = names[edge.source], names[edge.target]
-    key, old, new = f"key {shown_key(edge.key)}", shown(edge.old), shown(edge.new)
+    key, old, new = f"key {show_key(edge.key)}", show_value(edge.old), show_value(edge.new)
     wrote = "appended" if lists else "wrote"
     text = {
         "ww": f"{first} {wrote} {old} to {key}, and {second} {wrote} {new} later",

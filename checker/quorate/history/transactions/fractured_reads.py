@@ -13,7 +13,7 @@ from typing import Any
 from quorate.history.transactions.cycles import forbidden_cycles
 from quorate.history.transactions.dependencies import Dependencies, Dependency, FoundAnomaly
 from quorate.history.transactions.reading import Transaction
-from quorate.history.values import shown, shown_key
+from quorate.history.values import show_key, show_value
 
 
 def fractured_reads(known: Dependencies, lists: bool) -> tuple[list[FoundAnomaly], list[Dependency]]:
@@ -30,7 +30,7 @@ def fractured_reads(known: Dependencies, lists: bool) -> tuple[list[FoundAnomaly
                 if key not in seen or value in seen[key]:
                     continue
                 if lists or known.initial in seen[key]:
-                    text = f"key {shown_key(key)}: T1 saw another write of T2, but missed {shown(value)}"
+                    text = f"key {show_key(key)}: T1 saw another write of T2, but missed {show_value(value)}"
                     findings.append(FoundAnomaly("fractured-read", (reader, other), text))
                 else:
                     (read,) = seen[key]

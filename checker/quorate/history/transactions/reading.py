@@ -7,9 +7,9 @@ from itertools import chain
 from operator import attrgetter
 from typing import Any, NamedTuple
 
-from quorate.history.operations import Exchange, exchanges, frozen_at
+from quorate.history.operations import Exchange, freeze_event_value, pair_events
 from quorate.history.read.events import ClientEvent, ClientName, error_at
-from quorate.history.values import content, shown
+from quorate.history.values import show_value, untag
 
 
 class KeyAccess(NamedTuple):
@@ -35,33 +35,33 @@ class Transaction(NamedTuple):
     place: str = ""
 
 
-def transactions_of(events: Iterable[ClientEvent], lists: bool) -> list[Transaction]:
+def parse_transactions(events: Iterable[ClientEvent], lists: bool) -> list[Transaction]:
     """The transactions in the order of their invocations. A history may have only completions. Raises SpecError."""
     found = []
-    for begin, end, invocation, completion in _exchanges(iter(events)):
+    for begin, end, invocation, completion in _pair_if_invoked(iter(events)):
         outcome = "info" if completion.type == "invoke" else completion.type
         event = completion if outcome == "ok" else invocation
-        accesses = _accesses(event, lists, reads=outcome == "ok")
+        accesses = _parse_accesses(event, lists, reads=outcome == "ok")
         found.append(Transaction(event.process, outcome, accesses, begin, end, f"{event.source.name}:{event.line}"))
     return sorted(found, key=attrgetter("begin"))
 
 
-def _exchanges(events: Iterator[ClientEvent]) -> Iterator[Exchange]:
+def _pair_if_invoked(events: Iterator[ClientEvent]) -> Iterator[Exchange]:
     first: list[ClientEvent] = []
     for event in events:
         first.append(event)
         if event.type == "invoke":
-            return exchanges(chain(first, events))
+            return pair_events(chain(first, events))
     return (Exchange(i, i, event, event) for i, event in enumerate(first))
 
 
-def _accesses(event: ClientEvent, lists: bool, reads: bool) -> tuple[KeyAccess, ...]:
-    items = frozen_at(event, event.value)
+def _parse_accesses(event: ClientEvent, lists: bool, reads: bool) -> tuple[KeyAccess, ...]:
+    items = freeze_event_value(event, event.value)
     if not isinstance(items, tuple):
         raise error_at(event, "the value of a transaction must be a list of reads and writes", code="Q1041")
     found = []
     for item in items:
-        match (content(item[0]), *item[1:]) if isinstance(item, tuple) and item else item:
+        match (untag(item[0]), *item[1:]) if isinstance(item, tuple) and item else item:
             case "r" | "read", _, _ if not reads:
                 pass
             case "r" | "read", key, value if not lists:
@@ -71,7 +71,7 @@ def _accesses(event: ClientEvent, lists: bool, reads: bool) -> tuple[KeyAccess, 
             case f, key, value if f in (("append",) if lists else ("w", "write")):
                 found.append(KeyAccess(False, key, value))
             case _:
-                message = f"`{shown(item)}` is not a read or write of a {'list' if lists else 'register'}"
+                message = f"`{show_value(item)}` is not a read or write of a {'list' if lists else 'register'}"
                 raise error_at(event, message, _FORMS, "Q1041")
     return tuple(found)
 

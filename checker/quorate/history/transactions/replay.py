@@ -13,7 +13,7 @@ from quorate.history.transactions.levels import IsolationLevel, Visibility
 from quorate.history.transactions.reading import Transaction
 
 
-def explains(
+def order_explains(
     order: Sequence[int], transactions: Sequence[Transaction], lists: bool, level: IsolationLevel, initial: Hashable
 ) -> bool:
     """Whether an order of moments (see `cycles`) is allowed, and gives each read its result."""
@@ -23,18 +23,18 @@ def explains(
     return (
         len(place) == len(order)
         and all(t.outcome == "info" or (2 * i + 1 in place) == (t.outcome == "ok") for i, t in enumerate(transactions))
-        and _executes(order, transactions, lists, () if lists else initial)
-        and all(_respects(order, transactions, by_process=each == "process") for each in level.orders)
+        and _can_execute(order, transactions, lists, () if lists else initial)
+        and all(_respects_client_order(order, transactions, by_process=each == "process") for each in level.orders)
     )
 
 
-def _executes(order: Sequence[int], transactions: Sequence[Transaction], lists: bool, initial: Hashable) -> bool:
+def _can_execute(order: Sequence[int], transactions: Sequence[Transaction], lists: bool, initial: Hashable) -> bool:
     data: dict[Hashable, Any] = defaultdict(lambda: initial)
     locked: set[Hashable] = set()  # the keys that running transactions write
     running: dict[int, dict[Hashable, Any]] = {}
     for moment in order:
         i, is_commit = divmod(moment, 2)
-        writes = running.pop(i, None) if is_commit else _writes(transactions[i], data, lists)
+        writes = running.pop(i, None) if is_commit else _run_transaction(transactions[i], data, lists)
         if writes is None:
             return False
         if is_commit:
@@ -48,7 +48,7 @@ def _executes(order: Sequence[int], transactions: Sequence[Transaction], lists: 
     return True
 
 
-def _writes(transaction: Transaction, data: Mapping[Hashable, Any], lists: bool) -> dict[Hashable, Any] | None:
+def _run_transaction(transaction: Transaction, data: Mapping[Hashable, Any], lists: bool) -> dict[Hashable, Any] | None:
     """The new values after a transaction, or None if one of its reads has another result."""
     writes: dict[Hashable, Any] = {}
     for is_read, key, value in transaction.accesses:
@@ -60,10 +60,10 @@ def _writes(transaction: Transaction, data: Mapping[Hashable, Any], lists: bool)
     return writes
 
 
-def explains_weakly(
+def order_explains_weakly(
     order: Sequence[int], transactions: Sequence[Transaction], lists: bool, reads: Visibility, initial: Hashable
 ) -> bool:
-    """Like `explains`, for read atomic and weaker levels, and an order of transactions."""
+    """Like `order_explains`, for read atomic and weaker levels, and an order of transactions."""
     if not {i for i, t in enumerate(transactions) if t.outcome == "ok"} <= set(order):
         return False
     if reads is Visibility.UNCOMMITTED:
@@ -123,7 +123,7 @@ def _reads_written_states(ordered: Sequence[Transaction], lists: bool, initial: 
     return all(has_been(key, value) for key, value in at_any_time)
 
 
-def _respects(order: Sequence[int], transactions: Sequence[Transaction], by_process: bool) -> bool:
+def _respects_client_order(order: Sequence[int], transactions: Sequence[Transaction], by_process: bool) -> bool:
     """Whether each transaction commits before the snapshots of those that were invoked after its completion."""
     latest: dict[Hashable, int] = {}
     for moment in order:

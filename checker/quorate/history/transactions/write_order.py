@@ -16,8 +16,8 @@ from collections.abc import Iterable, Iterator, Sequence
 from itertools import count, pairwise
 from typing import NamedTuple
 
-from quorate.history.transactions.cycles import Graph, moments, ranks
-from quorate.history.transactions.dependencies import Chain, Dependency, overwrites
+from quorate.history.transactions.cycles import Graph, component_ranks, edge_moments
+from quorate.history.transactions.dependencies import Chain, Dependency, overwrite_edges
 from quorate.support.budget import Budget
 
 _Decision = tuple[int, int]
@@ -39,7 +39,7 @@ class NoOrder(NamedTuple):
     chains: list[Chain]
 
 
-def schedule(
+def find_schedule(
     graph: Graph,
     unordered: Sequence[Sequence[Chain]],
     hints: Iterable[Dependency],
@@ -47,23 +47,23 @@ def schedule(
     budget: Budget,
 ) -> list[int] | NoOrder:
     """An order of the moments of an acyclic graph in which no chains of a key overlap. Raises Stopped."""
-    search = _Search(graph, unordered, snapshot, budget)
+    search = _WriteOrderSearch(graph, unordered, snapshot, budget)
     if unordered:
-        search.assume(hints)
+        search.add_hints(hints)
     return search.run()
 
 
-class _Order:
+class _DynamicTopoOrder:
     """A topological order of a graph that gains and loses edges (Marchetti-Spaccamela, Nanni and Rohnert, 1996)."""
 
     def __init__(self, graph: Graph) -> None:
         self.graph = graph
-        self.place = ranks(graph)
+        self.place = component_ranks(graph)
         self.nodes = list(self.place)
         self.added: dict[int, list[tuple[int, _Decision]]] = defaultdict(list)  # predecessors, with their reasons
         self.moved: set[int] = set()
 
-    def add(self, source: int, target: int, reason: _Decision) -> set[_Decision] | None:
+    def add_edge(self, source: int, target: int, reason: _Decision) -> set[_Decision] | None:
         """Add an edge, or return the decisions on the cycle that it would close."""
         low, high = self.place[target], self.place[source]
         if low < high:
@@ -80,7 +80,7 @@ class _Order:
         self.added[target].append((source, reason))
         return None
 
-    def remove(self, target: int, reason: _Decision) -> None:
+    def remove_edges(self, target: int, reason: _Decision) -> None:
         self.added[target] = [edge for edge in self.added[target] if edge[1] != reason]
 
     def _ancestors(self, start: int, first: int) -> dict[int, tuple[int, _Decision | None]]:
@@ -97,9 +97,9 @@ class _Order:
         return found
 
 
-class _Search:
+class _WriteOrderSearch:
     def __init__(self, graph: Graph, unordered: Sequence[Sequence[Chain]], snapshot: bool, budget: Budget) -> None:
-        self.order = _Order(graph)
+        self.order = _DynamicTopoOrder(graph)
         self.snapshot = snapshot
         self.budget = budget
         self.chains = [chain for chains in unordered for chain in chains]
@@ -115,12 +115,12 @@ class _Search:
         self.clock = count()
         self.learned: dict[_Decision, list[_Conflict]] = defaultdict(list)
 
-    def assume(self, hints: Iterable[Dependency]) -> None:
+    def add_hints(self, hints: Iterable[Dependency]) -> None:
         """Add the hints that close no cycle."""
         for hint in hints:
-            source, target = moments(hint, self.snapshot)
+            source, target = edge_moments(hint, self.snapshot)
             self.decided[_HINT, target] = -1
-            self.order.add(source, target, (_HINT, target))
+            self.order.add_edge(source, target, (_HINT, target))
         self.preferred = dict(self.order.place)
 
     def run(self) -> list[int] | NoOrder:
@@ -129,7 +129,7 @@ class _Search:
             (self.preferred[self.commits[b]], key, a, b) for key in keys for a, b in self._overlaps(key)
         ]:
             for _, _, a, b in sorted(overlaps):
-                if self._is_violated((a, b)) and self._is_violated((b, a)) and (conflict := self._decide(a, b)):
+                if self._is_violated((a, b)) and self._is_violated((b, a)) and (conflict := self._order_chains(a, b)):
                     return NoOrder([self.chains[i] for i in sorted(conflict.chains)])
             # Moments only move to earlier places, so a new overlap needs a moved begin of a chain.
             keys = {key for _, key, _, _ in overlaps}.union(*(self.written[node // 2] for node in self.order.moved))
@@ -142,21 +142,23 @@ class _Search:
 
     def _edges(self, decision: _Decision) -> list[tuple[int, int]]:
         earlier, later = decision
-        return [moments(e, self.snapshot) for e in overwrites(self.chains[earlier][-1], self.chains[later][0])]
+        return [
+            edge_moments(e, self.snapshot) for e in overwrite_edges(self.chains[earlier][-1], self.chains[later][0])
+        ]
 
     def _is_violated(self, decision: _Decision) -> bool:
         return any(self.order.place[source] > self.order.place[target] for source, target in self._edges(decision))
 
-    def _distance(self, decision: _Decision) -> int:
+    def _move_distance(self, decision: _Decision) -> int:
         """How far a decision moves a moment from the first guess. Long moves cause many new overlaps."""
         return max(self.preferred[source] - self.preferred[target] for source, target in self._edges(decision))
 
-    def _decide(self, a: int, b: int) -> _Conflict | None:
+    def _order_chains(self, a: int, b: int) -> _Conflict | None:
         """Order two chains, or reverse a decision that prevents it. Returns a conflict if it needs no decision."""
-        if self._distance((a, b)) > self._distance((b, a)):
+        if self._move_distance((a, b)) > self._move_distance((b, a)):
             a, b = b, a
         self.budget.check_time()
-        while (one := self._try((a, b))) and (other := self._try((b, a))):
+        while (one := self._try_decision((a, b))) and (other := self._try_decision((b, a))):
             self.budget.check_time()
             decisions = (one.decisions | other.decisions) - {(a, b), (b, a)}
             conflict = _Conflict(decisions, one.chains | other.chains | {a, b})
@@ -173,7 +175,7 @@ class _Search:
                 a, b = latest
         return None
 
-    def _try(self, decision: _Decision) -> _Conflict | None:
+    def _try_decision(self, decision: _Decision) -> _Conflict | None:
         """Make a decision, or return the conflict that prevents it."""
         self.decided[decision] = next(self.clock)
         for conflict in self.learned.get(decision, ()):
@@ -181,7 +183,7 @@ class _Search:
                 del self.decided[decision]
                 return conflict
         for source, target in self._edges(decision):
-            if cycle := self.order.add(source, target, decision):
+            if cycle := self.order.add_edge(source, target, decision):
                 self._undo(decision)
                 return _Conflict(frozenset(cycle))
         return None
@@ -189,4 +191,4 @@ class _Search:
     def _undo(self, decision: _Decision) -> None:
         del self.decided[decision]
         for target in {decision[1]} if decision[0] == _HINT else {target for _, target in self._edges(decision)}:
-            self.order.remove(target, decision)
+            self.order.remove_edges(target, decision)
