@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import Counter
 
 import pytest
-from quorate.hunt.features import Aspect, Reading, leaves
+from quorate.hunt.features import Aspect, LeafMode, state_leaves
 from quorate.native.compiler.lower.encoding import encoding_of
 from quorate.native.compiler.nodes import nodes_of
 
@@ -46,9 +46,9 @@ def described(node, **fields):
         value if field.name == "leader" else (value,) * 3 for field, value in zip(layout.fields, values, strict=True)
     ]
     packed, found = int.from_bytes(encoding.layout.encode(state), "little"), Counter()
-    for leaf in leaves(encoding.instance.spec, encoding.layout, nodes_of(encoding)):
+    for leaf in state_leaves(encoding.instance.spec, encoding.layout, nodes_of(encoding)):
         if leaf.node == node and (value := number_in(packed, leaf)) is not None:
-            read = {Reading.VALUE: value, Reading.EQUALS: value == leaf.operand, Reading.MEMBERS: value.bit_count()}
+            read = {LeafMode.VALUE: value, LeafMode.EQUALS: value == leaf.operand, LeafMode.MEMBERS: value.bit_count()}
             found[leaf.aspect, leaf.path, read[leaf.reading]] += 1
     return found
 
@@ -91,14 +91,14 @@ instance i
 def test_terms_count_by_rank_within_nested_values_and_positions_do_not(write, terms):
     encoding = encoding_of(interpreter_of(LOGS).instance, 8)
     packed = int.from_bytes(encoding.layout.encode([write]), "little")
-    found = leaves(encoding.instance.spec, encoding.layout, nodes_of(encoding), ranks=True)
-    assert [number_in(packed, leaf) for leaf in found if leaf.reading is Reading.RANK] == terms
+    found = state_leaves(encoding.instance.spec, encoding.layout, nodes_of(encoding), ranks=True)
+    assert [number_in(packed, leaf) for leaf in found if leaf.reading is LeafMode.RANK] == terms
 
 
 def test_a_sequence_can_count_only_by_the_rank_of_its_length():
     text = LOGS.replace("order Index", "order Index from zero").replace("Map[Index, Entry?]", "Seq[Index, Entry]")
     encoding = encoding_of(interpreter_of(text.replace("Index = 2", "Index = 4")).instance, 8)
     packed = int.from_bytes(encoding.layout.encode([(((5, True), (4, False)), 3)]), "little")
-    found = leaves(encoding.instance.spec, encoding.layout, nodes_of(encoding), ranks=True, lengths=True)
-    assert [number_in(packed, leaf) for leaf in found if leaf.reading is Reading.RANK] == [2, 3]
+    found = state_leaves(encoding.instance.spec, encoding.layout, nodes_of(encoding), ranks=True, lengths=True)
+    assert [number_in(packed, leaf) for leaf in found if leaf.reading is LeafMode.RANK] == [2, 3]
     assert not any("sure" in leaf.path for leaf in found)

@@ -8,8 +8,8 @@ from dataclasses import replace
 import pytest
 import quorate
 from quorate.hunt import rounds, shortening
-from quorate.hunt.hunt import hunt, question_of
-from quorate.hunt.rounds import PORTFOLIO, Hunt, search
+from quorate.hunt.hunt import hunt, instance_problem
+from quorate.hunt.rounds import PORTFOLIO, Hunt, run_rounds
 from quorate.native import build
 from quorate.search.answer import End
 from quorate.search.problem import Options
@@ -81,9 +81,9 @@ instance i
 
 
 def test_shortening_ends_if_the_shortest_run_is_not_the_cheapest(monkeypatch):
-    shrunk, attempts = shortening._shrunk, iter(range(10))
+    shrunk, attempts = shortening._shrink_run, iter(range(10))
     monkeypatch.setattr(shortening, "SHRINK_STEPS", 10_000)
-    monkeypatch.setattr(shortening, "_shrunk", lambda *arguments: (next(attempts), shrunk(*arguments))[1])
+    monkeypatch.setattr(shortening, "_shrink_run", lambda *arguments: (next(attempts), shrunk(*arguments))[1])
     assert steps(hunted(DETOUR, threads=1), "Away") == 1
 
 
@@ -104,7 +104,7 @@ def test_shortening_shows_progress_and_gives_what_it_has_when_it_is_stopped(stop
 
 
 def test_the_work_of_shortening_has_a_limit(monkeypatch):
-    monkeypatch.setattr(shortening, "MOST_OFFERS", 4)
+    monkeypatch.setattr(shortening, "MAX_OFFERS", 4)
     assert steps(hunted(), "Closed") > 30
 
 
@@ -120,7 +120,7 @@ def test_a_seed_repeats_a_hunt_on_any_number_of_threads():
 @pytest.mark.slow
 def test_a_seed_takes_the_same_steps_with_optimised_code(monkeypatch):
     plan, models = replace(WALKS, seed=5, rounds=6, steps=1_500), []
-    before, poll = hunted(plan=plan), rounds._Hunter.maintain_walker
+    before, poll = hunted(plan=plan), rounds._ProblemHunter.maintain_walker
 
     def at_once(self):
         models.append(self.walker.model._name)
@@ -128,9 +128,9 @@ def test_a_seed_takes_the_same_steps_with_optimised_code(monkeypatch):
         while self.optimiser._compilation is not None:
             poll(self)
 
-    monkeypatch.setattr(rounds._Hunter, "maintain_walker", at_once)
-    monkeypatch.setattr(rounds, "LEAST_PATIENCE", 0)
-    monkeypatch.setattr(rounds, "PATIENCE", 0)
+    monkeypatch.setattr(rounds._ProblemHunter, "maintain_walker", at_once)
+    monkeypatch.setattr(rounds, "MIN_OPTIMISER_DELAY", 0)
+    monkeypatch.setattr(rounds, "OPTIMISER_DELAY_FACTOR", 0)
     assert replace(hunted(plan=plan, threads=1), seconds=0) == replace(before, seconds=0)
     assert len(set(models)) == 2
 
@@ -183,8 +183,8 @@ def test_witnesses_alone_pass_unless_liveness_is_left_open():
 
 def test_a_hunt_begins_in_the_start_states_of_its_problem():
     spec = spec_of(replaced(LOCK, ("{line}", ALL)))
-    question, start = question_of(spec, first(spec), Options()), (28, (True,) * 3, 0)
-    answer = search(replace(question, starts=(start,)), WALKS, Options())
+    question, start = instance_problem(spec, first(spec), Options()), (28, (True,) * 3, 0)
+    answer = run_rounds(replace(question, starts=(start,)), WALKS, Options())
     assert answer.end is End.FOUND
     assert [state[0] for state in answer.found[0].run] == [28, 29, 30]
 

@@ -8,10 +8,10 @@ from dataclasses import replace
 import pytest
 from quorate.check.instance import check_instance
 from quorate.hunt import fair_walker
-from quorate.hunt.hunt import as_expected, hunt
+from quorate.hunt.hunt import hunt, run_expected_hunt
 from quorate.hunt.liveness import LivenessHunt
 from quorate.hunt.rounds import Hunt
-from quorate.hunt.sampled import sample
+from quorate.hunt.sampled import run_sample_hunt
 from quorate.native import build
 from quorate.search.liveness import replay
 from quorate.search.problem import Options
@@ -264,7 +264,7 @@ def test_an_instance_can_expect_a_fair_run():
 def test_an_instance_that_expects_no_fair_run_is_not_hunted_for_one():
     text = replaced(WEAK, ("instance i", "invariant Free\n    holder == none\ninstance i"))
     spec = spec_of(text + "    expect violated Free by hunt\n")
-    verdict = as_expected(spec, first(spec), Options())
+    verdict = run_expected_hunt(spec, first(spec), Options())
     assert (violated(verdict), result(verdict, "Served").message) == ({"Free"}, "not checked")
     assert violated(check_instance(spec, first(spec), Options())) == {"Free", "Served", "Settles"}  # by the follow-up
 
@@ -306,7 +306,7 @@ instance one
 )
 def test_a_sample_passes_only_if_its_liveness_formulas_are_defined(goal, outcome):
     spec = spec_of(STAIRS.format(goal=goal))
-    assert sample(spec, first(spec), 1, Options()).outcome is outcome
+    assert run_sample_hunt(spec, first(spec), 1, Options()).outcome is outcome
 
 
 LONG = """\
@@ -328,12 +328,12 @@ instance i
 def test_a_sample_goes_on_after_an_expected_violation(checked, expected):
     lines = "".join(f"    expect violated {name}\n" for name in dict.fromkeys(("Early", expected)))
     spec = spec_of(f"{LONG}    check Late, {checked}\n{lines}")
-    assert [p.name for p in sample(spec, first(spec), 1, Options()).failures] == ["Late"]
+    assert [p.name for p in run_sample_hunt(spec, first(spec), 1, Options()).failures] == ["Late"]
 
 
 def test_a_sample_has_its_rounds_for_each_property():
     spec = spec_of(replaced(STAIRS.format(goal="eventually x == 1"), ("eventually x == 2", "always eventually x == 0")))
-    assert violated(sample(spec, first(spec), 1, Options())) == {"Second"}
+    assert violated(run_sample_hunt(spec, first(spec), 1, Options())) == {"Second"}
 
 
 @pytest.mark.slow

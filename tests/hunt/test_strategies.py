@@ -5,9 +5,9 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from quorate.hunt.hunt import question_of
+from quorate.hunt.hunt import instance_problem
 from quorate.hunt.novelty import NoveltyWalker
-from quorate.hunt.shortening import shortened
+from quorate.hunt.shortening import shorten_run
 from quorate.hunt.strategies import FeatureView, Strategy, ViewScope
 from quorate.native.walks.walker import WalkTask
 from quorate.search.problem import Options
@@ -49,7 +49,7 @@ DEPTH, BALLOT = 0, 2
 def walks(invariant, field, **changes):
     """A walker, the task of a round, and a plain strategy that sees one field of each node."""
     spec = spec_of(replaced(LOCKS, ("{invariant}", f"Safe\n    {invariant}")))
-    question = question_of(spec, first(spec), Options())
+    question = instance_problem(spec, first(spec), Options())
     starts = question.interpreter.few_initial(1)
     views = (FeatureView(ViewScope.SINGLES, frozenset({field})),)
     plain = Strategy(views, (), (10,) * 5, length=8, step_penalty=0, ranks=False, candidates=4, imitation=0, trimming=0)
@@ -58,8 +58,8 @@ def walks(invariant, field, **changes):
 
 def test_a_walk_repeats_for_another_node_what_one_has_done():
     walker, task, plain = walks("size({n in Node | n.depth == 10}) < 2", DEPTH)
-    assert not walker.novelty(task, plain).run().found
-    assert walker.novelty(task, replace(plain, imitation=90)).run().found
+    assert not walker.novelty_search(task, plain).run().found
+    assert walker.novelty_search(task, replace(plain, imitation=90)).run().found
 
 
 def test_kept_states_lose_the_effects_of_needless_steps():
@@ -67,22 +67,22 @@ def test_kept_states_lose_the_effects_of_needless_steps():
     brief = replace(task, steps=3_000)
 
     def hits(strategy):
-        return sum(bool(walker.novelty(replace(brief, seed=seed), strategy).run().found) for seed in range(40))
+        return sum(bool(walker.novelty_search(replace(brief, seed=seed), strategy).run().found) for seed in range(40))
 
     assert hits(replace(plain, trimming=4)) > 2 * hits(plain)
 
 
 def test_with_ranks_all_later_ballots_look_alike():
     walker, task, plain = walks("true", BALLOT, weights=(0, 0, 0, 0, 10))
-    assert walker.novelty(task, plain).run().states >= 16
+    assert walker.novelty_search(task, plain).run().states >= 16
     assert (
-        walker.novelty(task, replace(plain, ranks=True)).run().states <= 4
+        walker.novelty_search(task, replace(plain, ranks=True)).run().states <= 4
     )  # the start, and a first ballot for each node
 
 
 def test_a_second_hunt_finds_a_shorter_run_that_no_edit_reaches():
     walker, task, plain = walks("forall n in Node: n.depth < 10 and exists b in Ballot: n.ballot < b", DEPTH, length=16)
     bidding = replace(plain, weights=(0, 0, 0, 0, 10), length=50)
-    ((subject, labelled),) = walker.novelty(task, bidding).run().found.items()
-    assert len(shortened(walker, subject, labelled, None, task, pytest.fail)) - 1 == 15
-    assert len(shortened(walker, subject, labelled, plain, task, pytest.fail)) - 1 == 10
+    ((subject, labelled),) = walker.novelty_search(task, bidding).run().found.items()
+    assert len(shorten_run(walker, subject, labelled, None, task, pytest.fail)) - 1 == 15
+    assert len(shorten_run(walker, subject, labelled, plain, task, pytest.fail)) - 1 == 10

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 from quorate.check.instance import Invocation, check_instance
 from quorate.hunt.hunt import hunt
-from quorate.hunt.sampled import sample
+from quorate.hunt.sampled import run_sample_hunt
 from quorate.interpret.watching import Watcher
 from quorate.language.passes.claims import without_liveness
 from quorate.search.agenda import instance_agenda, open_results
@@ -95,7 +95,9 @@ class TranslatedCheck:
         return self._search_spec(options, lambda spec, decl, options: hunt(spec, decl, plan, options, progress))
 
     def sample(self, rounds: int, options: Options, progress: OnProgress = None) -> Verdict:
-        return self._search_spec(options, lambda spec, decl, options: sample(spec, decl, rounds, options, progress))
+        return self._search_spec(
+            options, lambda spec, decl, options: run_sample_hunt(spec, decl, rounds, options, progress)
+        )
 
     def simulate(self, walks: Walks, options: Options, progress: OnProgress = None) -> Verdict:
         return self._search_spec(options, lambda spec, decl, options: simulate(spec, decl, walks, options, progress))

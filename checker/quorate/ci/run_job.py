@@ -113,9 +113,9 @@ def _check_or_prove_spec(
     known_names = _known_violations((p.name for p in spec.claims), job)
     options = Options(depth, Budget(limits.timeout, limits.memory), known=known_names, threads=threads)
     if limits.hunt:
-        from quorate.hunt.sampled import sample
+        from quorate.hunt.sampled import run_sample_hunt
 
-        return sample(spec, decl, limits.hunt, replace(options, depth=None), progress)
+        return run_sample_hunt(spec, decl, limits.hunt, replace(options, depth=None), progress)
     options = replace(options, denies_warnings=job.denies_warnings)
     check = partial(check_instance, spec, decl, progress=progress)
     return check_and_look_beyond(spec, decl, options, progress, check) if limits.look else check(options)

@@ -54,7 +54,7 @@ class ShortSearches:
 
     def __post_init__(self) -> None:
         self._sizes = AllowedSizes(self.spec, self.listing_work)
-        self.grow_instance = self._sizes.grown
+        self.grow_instance = self._sizes.grow_instance
 
     def usable_instances(self, names: Collection[str]) -> list[ir.InstanceDecl]:
         """Return the usable instances of the spec, changed to check only these properties."""

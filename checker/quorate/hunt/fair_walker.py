@@ -31,7 +31,7 @@ class FairWalker(NoveltyWalker):
         return Stop.IGNORED
 
 
-class FairWalking(Walking):
+class FairRound(Walking):
     """One round for one property, which must have a choice of its names. It finds up to `most` runs."""
 
     def __init__(
@@ -47,10 +47,15 @@ class FairWalking(Walking):
     ) -> None:
         self._choices = [(clause, each) for clause in property_.clauses for each in goals.choices[id(clause)]]
         self._lassos = (CLasso * most)()
-        self._leads = (CLasso * LEADS)() if with_leads else None
+        self._truncated = (CLasso * LEADS)() if with_leads else None
         self._undefined, self._program = c_uint32(), walker.program
         targets = (
-            CTarget(_finding(each.premise), _finding(each.goal), c.premise is None, c.form == "eventually always")
+            CTarget(
+                _first_goal_index(each.premise),
+                _first_goal_index(each.goal),
+                c.premise is None,
+                c.form == "eventually always",
+            )
             for c, each in self._choices
         )
         actions, assumed = goals.interpreter.spec.actions, goals.assumed[property_.name]
@@ -66,10 +71,10 @@ class FairWalking(Walking):
             faults=bytes(action.kind in ("crash", "stop", "partition") for action in actions),
             undefined=pointer(self._undefined),
             target_count=len(self._choices),
-            first_assumed=_finding(assumed) if assumed else 0,
+            first_assumed=_first_goal_index(assumed) if assumed else 0,
             assumed_count=assumed.bit_count(),
         )
-        arguments = byref(walker.for_c(strategy)), byref(hunted), self._lassos, most, self._leads
+        arguments = byref(walker.to_c_strategy(strategy)), byref(hunted), self._lassos, most, self._truncated
         super().__init__(walker, task, walker.searches.fair_lassos, *arguments)
 
     @property
@@ -80,14 +85,16 @@ class FairWalking(Walking):
     def runs(self) -> list[tuple[ir.LeadsTo, FoundRun]]:
         """The runs that the search has found, each with the clause that it violates. Call it once, after `run`."""
         found = ((each, self._choices[each.target]) for each in self._lassos if each.states)
-        return [(c, FoundRun(tuple(self._states(each)), each.loop_from, choice.names)) for each, (c, choice) in found]
+        return [
+            (c, FoundRun(tuple(self._take_states(each)), each.loop_from, choice.names)) for each, (c, choice) in found
+        ]
 
-    def leads(self) -> list[Lead]:
-        """The leads that the search has found. Call it once, after `run`."""
-        found = ((each, self._choices[each.target]) for each in self._leads or () if each.states)
-        return [Lead(clause, choice.names, each.passes, self._states(each)) for each, (clause, choice) in found]
+    def truncated_runs(self) -> list[Lead]:
+        """The truncated runs that the search has found. Call it once, after `run`."""
+        found = ((each, self._choices[each.target]) for each in self._truncated or () if each.states)
+        return [Lead(clause, choice.names, each.passes, self._take_states(each)) for each, (clause, choice) in found]
 
-    def _states(self, lasso: CLasso) -> Iterator[State]:
+    def _take_states(self, lasso: CLasso) -> Iterator[State]:
         """The states of a lasso, whose memory is freed at once."""
         program = self._program
         size = 8 * program.layout.state_words
@@ -96,6 +103,6 @@ class FairWalking(Walking):
         return (state_of(program, packed[at : at + size]) for at in range(0, len(packed), size))
 
 
-def _finding(goals: int) -> int:
+def _first_goal_index(goals: int) -> int:
     """The number of the first of some goals, which are given as bits."""
     return (goals & -goals).bit_length() - 1

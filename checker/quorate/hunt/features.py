@@ -45,7 +45,7 @@ class Aspect(IntFlag):
     MESSAGES = 16
 
 
-class Reading(IntEnum):
+class LeafMode(IntEnum):
     """The contribution of a leaf: its value, whether that is the `operand`, or the number of its bits that are set.
 
     For a `RANK`, the `operand` is the place of the first element of its order among the elements of all orders.
@@ -82,9 +82,9 @@ class StateLeaf:
     width: int
     """The number of its bits."""
     digits: tuple[Digit, ...] = ()
-    reading: Reading = Reading.VALUE
+    reading: LeafMode = LeafMode.VALUE
     operand: int = 0
-    """See `Reading`."""
+    """See `LeafMode`."""
 
     @property
     def salt(self) -> int:
@@ -102,13 +102,15 @@ class StateLeaf:
 
     def equals(self, code: int, name: str) -> StateLeaf:
         """The leaf for whether this one has a value."""
-        return replace(self, path=f"{self.path}.{name}", reading=Reading.EQUALS, operand=code)
+        return replace(self, path=f"{self.path}.{name}", reading=LeafMode.EQUALS, operand=code)
 
 
-def leaves(spec: ir.Spec, layout: Layout, nodes: Nodes, ranks: bool = False, lengths: bool = False) -> list[StateLeaf]:
+def state_leaves(
+    spec: ir.Spec, layout: Layout, nodes: Nodes, ranks: bool = False, lengths: bool = False
+) -> list[StateLeaf]:
     """The leaves of all variables but the counters of limits."""
     variables = {variable.name: variable for variable in spec.variables}
-    parts = _Parts(nodes, _ranked_orders(spec, layout, nodes, lengths) if ranks else {}, lengths)
+    parts = _LeafSplitter(nodes, _ranked_orders(spec, layout, nodes, lengths) if ranks else {}, lengths)
     found: list[StateLeaf] = []
     for number, field in enumerate(layout.fields):
         variable = variables.get(field.name)
@@ -116,7 +118,7 @@ def leaves(spec: ir.Spec, layout: Layout, nodes: Nodes, ranks: bool = False, len
             whole = StateLeaf(
                 nodes.count, number % _FIELDS, _aspect(variable), field.name, field.at, sh.bits(field.shape)
             )
-            found += parts.of_variable(field.shape, whole)
+            found += parts.split_variable(field.shape, whole)
     return [leaf for leaf in found if leaf.width]
 
 
@@ -147,7 +149,7 @@ def _aspect(variable: ir.VariableDecl | None) -> Aspect:
 
 
 @frozen
-class _Parts:
+class _LeafSplitter:
     """Divides values into leaves. `own`: the type and the code of the node to which they belong."""
 
     nodes: Nodes
@@ -155,78 +157,80 @@ class _Parts:
     lengths: bool
     own: tuple[ty.Type, int] | None = None
 
-    def of_variable(self, shape: sh.Shape, whole: StateLeaf) -> Iterator[StateLeaf]:
+    def split_variable(self, shape: sh.Shape, whole: StateLeaf) -> Iterator[StateLeaf]:
         match shape:
             case sh.Mapping(sh.Finite(type_), value) if type_ in self.nodes.of:
                 if whole.aspect in Aspect.DURABLE | Aspect.VOLATILE and self._is_about_peers(value):
                     whole = replace(whole, aspect=Aspect.PEERS)
                 for code, node in enumerate(self.nodes.of[type_]):
-                    field = replace(whole, node=node).bits(code * sh.bits(value), sh.bits(value), _name(type_, code))
-                    yield from replace(self, own=(type_, code)).of(value, field)
+                    field = replace(whole, node=node).bits(
+                        code * sh.bits(value), sh.bits(value), _node_label(type_, code)
+                    )
+                    yield from replace(self, own=(type_, code)).split_value(value, field)
             case sh.Collection(sh.Finite(type_), None) if type_ in self.nodes.of:
                 for code, node in enumerate(self.nodes.of[type_]):
-                    yield replace(whole, node=node).bits(code, 1, _name(type_, code))
+                    yield replace(whole, node=node).bits(code, 1, _node_label(type_, code))
             case sh.Optional(sh.Finite(type_)) if type_ in self.nodes.of:
                 for code, node in enumerate(self.nodes.of[type_]):
-                    yield replace(whole, node=node).equals(code + 1, _name(type_, code))
+                    yield replace(whole, node=node).equals(code + 1, _node_label(type_, code))
             case _:
-                yield from self.of(shape, whole)
+                yield from self.split_value(shape, whole)
 
-    def of(self, shape: sh.Shape, leaf: StateLeaf) -> Iterator[StateLeaf]:
+    def split_value(self, shape: sh.Shape, leaf: StateLeaf) -> Iterator[StateLeaf]:
         match shape:
             case sh.Multiset() | sh.Line() | sh.Collection(_, int()):
                 yield leaf.bits(0, sh.length_bits(shape), "length")
-            case sh.Collection(item) if leaf.aspect is Aspect.MESSAGES or self._has_names(item):
-                yield from (replace(piece, reading=Reading.MEMBERS) for piece in _pieces(shape, leaf))
-                if (own := self._own(item)) is not None:
+            case sh.Collection(item) if leaf.aspect is Aspect.MESSAGES or self._names_nodes(item):
+                yield from (replace(piece, reading=LeafMode.MEMBERS) for piece in _raw_leaves(shape, leaf))
+                if (own := self._own_code(item)) is not None:
                     yield leaf.bits(own, 1, "own")
             case sh.Finite(type_) if type_ in self.ranked:
-                yield replace(leaf, reading=Reading.RANK, operand=self.ranked[type_])
+                yield replace(leaf, reading=LeafMode.RANK, operand=self.ranked[type_])
             case sh.Sequence(index, item, longest) if self.lengths:
                 length = leaf.bits(longest * sh.bits(item), sh.length_bits(shape), "length")
-                yield from self.of(index, length) if self._has_ranks(index) else [length]
-            case _ if not self._has_names(shape) and not self._has_ranks(shape):
-                yield from _pieces(shape, leaf)
+                yield from self.split_value(index, length) if self._has_ranks(index) else [length]
+            case _ if not self._names_nodes(shape) and not self._has_ranks(shape):
+                yield from _raw_leaves(shape, leaf)
             case sh.Finite():
-                if (own := self._own(shape)) is not None:
+                if (own := self._own_code(shape)) is not None:
                     yield leaf.equals(own, "own")
             case sh.Optional(item):
-                yield from self._of_option(shape, item, leaf)
+                yield from self._split_option(shape, item, leaf)
             case sh.Tuple(_, fields):
                 for i, (name, part) in enumerate(fields):
                     if sh.is_wide(shape):
                         inner = leaf.bits(sum(sh.bits(s) for _, s in fields[:i]), sh.bits(part), name)
                     else:
                         inner = leaf.digit(prod(sh.size(s) for _, s in fields[i + 1 :]), sh.size(part), name)
-                    yield from self.of(part, inner)
+                    yield from self.split_value(part, inner)
             case sh.Mapping(key, value):
                 for code in range(sh.size(key)):
-                    name = str(code == self._own(key) if self._has_names(key) else code)
-                    yield from self.of(value, leaf.bits(code * sh.bits(value), sh.bits(value), name))
+                    name = str(code == self._own_code(key) if self._names_nodes(key) else code)
+                    yield from self.split_value(value, leaf.bits(code * sh.bits(value), sh.bits(value), name))
             case sh.Sequence(_, item, longest):
                 yield leaf.bits(longest * sh.bits(item), sh.length_bits(shape), "length")
                 for i in range(longest):
-                    yield from self.of(item, leaf.bits(i * sh.bits(item), sh.bits(item), i))
+                    yield from self.split_value(item, leaf.bits(i * sh.bits(item), sh.bits(item), i))
             case _:
-                yield from _pieces(shape, leaf)
+                yield from _raw_leaves(shape, leaf)
 
-    def _of_option(self, shape: sh.Shape, item: sh.Shape, leaf: StateLeaf) -> Iterator[StateLeaf]:
+    def _split_option(self, shape: sh.Shape, item: sh.Shape, leaf: StateLeaf) -> Iterator[StateLeaf]:
         if sh.is_wide(shape):
             yield leaf.bits(0, 1, "some")
-            yield from self.of(item, leaf.bits(1, sh.bits(item), "the"))
-        elif isinstance(item, sh.Finite) and self._has_names(item):
+            yield from self.split_value(item, leaf.bits(1, sh.bits(item), "the"))
+        elif isinstance(item, sh.Finite) and self._names_nodes(item):
             yield leaf.equals(0, "none")
-            if (own := self._own(item)) is not None:
+            if (own := self._own_code(item)) is not None:
                 yield leaf.equals(own + 1, "own")
         else:
             yield leaf.equals(0, "none")
-            yield from self.of(item, leaf.digit(1, sh.size(item), "the", skip=1))
+            yield from self.split_value(item, leaf.digit(1, sh.size(item), "the", skip=1))
 
-    def _own(self, shape: sh.Shape) -> int | None:
+    def _own_code(self, shape: sh.Shape) -> int | None:
         """The code of the node itself among the values of a shape."""
         return self.own[1] if self.own and isinstance(shape, sh.Finite) and shape.type == self.own[0] else None
 
-    def _has_names(self, shape: sh.Shape) -> bool:
+    def _names_nodes(self, shape: sh.Shape) -> bool:
         """Whether values of the shape can name nodes."""
         types = (part.type for part in sh.parts(shape) if isinstance(part, sh.Finite))
         return any(isinstance(t, ty.Quorum) or t in self.nodes.of for t in types)
@@ -251,12 +255,12 @@ class _Parts:
                 return False
 
 
-def _name(type_: ty.Type, code: int) -> str:
+def _node_label(type_: ty.Type, code: int) -> str:
     """The name of a node in the paths of leaves. Only ordered nodes have different ones."""
     return str(code) if isinstance(type_, ty.Order) else "node"
 
 
-def _pieces(shape: sh.Shape, leaf: StateLeaf) -> Iterator[StateLeaf]:
+def _raw_leaves(shape: sh.Shape, leaf: StateLeaf) -> Iterator[StateLeaf]:
     """Leaves with all bits of a value."""
     if not sh.is_wide(shape):
         yield leaf

@@ -26,9 +26,12 @@ class AllowedSizes:
     """The most work to list the values of the constants for new sizes. No time limit interrupts this list."""
     _too_large: list[dict[str, int]] = field(default_factory=list, init=False)
 
-    def grown(self, decl: ir.InstanceDecl, more: Mapping[str, int] | None = None) -> ir.InstanceDecl:
-        """The instance with `more` elements where the assumptions allow it. The default is one more of each kind."""
-        for name, size in sorted(all_sizes(self.spec, decl).items(), key=lambda each: each[1]):
+    def grow_instance(self, decl: ir.InstanceDecl, more: Mapping[str, int] | None = None) -> ir.InstanceDecl:
+        """Return the instance with `more` elements where the assumptions allow it.
+
+        The default is one more of each kind.
+        """
+        for name, size in sorted(all_sizes(self.spec, decl).items(), key=lambda name_and_size: name_and_size[1]):
             added = 1 if more is None else more.get(name, 0)
             larger = resized(decl, {name: size + added})
             decl = larger if added and self.is_allowed(larger) else decl
@@ -38,9 +41,11 @@ class AllowedSizes:
         """Whether the instance satisfies the assumptions, and has no other error. See also `listing_work`."""
         sizes = all_sizes(self.spec, decl)
         with suppress(SpecError):
-            if any(sizes == all_sizes(self.spec, own) for own in self.spec.instances):
+            if any(sizes == all_sizes(self.spec, declared) for declared in self.spec.instances):
                 return bool(instantiate(self.spec, decl))
-            if not any(all(sizes.get(name, 0) >= n for name, n in each.items()) for each in self._too_large):
+            if not any(
+                all(sizes.get(name, 0) >= n for name, n in large_sizes.items()) for large_sizes in self._too_large
+            ):
                 with suppress(TooCostly):
                     return bool(first_worlds(self.spec, decl, {}, Meter(self.listing_work), self.listing_work))
                 self._too_large.append(sizes)

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Collection
 from dataclasses import replace
 
-from quorate.hunt.rounds import Hunt, search
+from quorate.hunt.rounds import Hunt, run_rounds
 from quorate.interpret.evaluation_errors import shallow
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter
@@ -46,14 +46,14 @@ def hunt(
     progress: OnProgress = None,
     witnesses: Collection[str] = (),
 ) -> Verdict:
-    """Hunt in one instance, until there is a violation or a limit is reached; see `question_for` for other ends.
+    """Hunt in one instance, until there is a violation or a limit is reached; see `hunt_problem` for other ends.
 
     Raises SpecError if the instance cannot be made finite or cannot be compiled (Q0714).
     """
-    return hunted(spec, decl, plan, options or Options(), progress, witnesses, liveness_names(spec, decl))[0]
+    return run_hunt(spec, decl, plan, options or Options(), progress, witnesses, liveness_names(spec, decl))[0]
 
 
-def as_expected(spec: ir.Spec, decl: ir.InstanceDecl, options: Options, progress: OnProgress = None) -> Verdict:
+def run_expected_hunt(spec: ir.Spec, decl: ir.InstanceDecl, options: Options, progress: OnProgress = None) -> Verdict:
     """The hunt for an instance with `expect violated P by hunt`. It always has the same seed.
 
     It looks for fair runs only if the instance expects one.
@@ -61,14 +61,14 @@ def as_expected(spec: ir.Spec, decl: ir.InstanceDecl, options: Options, progress
     budget = options.budget if options.budget.seconds else Budget(EXPECTED_TIMEOUT, options.budget.memory)
     liveness = liveness_names(spec, decl)
     liveness = liveness if liveness & decl.expected_violations else frozenset()
-    return hunted(spec, decl, Hunt(), replace(options, budget=budget), progress, (), liveness)[0]
+    return run_hunt(spec, decl, Hunt(), replace(options, budget=budget), progress, (), liveness)[0]
 
 
 def liveness_names(spec: ir.Spec, decl: ir.InstanceDecl) -> frozenset[str]:
     return frozenset(p.name for p in checked_liveness(spec, decl))
 
 
-def hunted(
+def run_hunt(
     spec: ir.Spec,
     decl: ir.InstanceDecl,
     plan: Hunt,
@@ -79,22 +79,22 @@ def hunted(
 ) -> tuple[Verdict, LivenessResults]:
     """The verdict, and its part about fair runs. `liveness` has all liveness properties of the instance, or none."""
     with shallow(spec):
-        question = question_of(spec, decl, options, witnesses, liveness)
+        problem = instance_problem(spec, decl, options, witnesses, liveness)
         try:
             if liveness:
-                from quorate.hunt.alternation import with_liveness  # most specs have no liveness properties
+                from quorate.hunt.alternation import hunt_with_liveness  # most specs have no liveness properties
 
-                asked = _asked(question, options, witnesses, liveness)
-                answer, results = with_liveness(spec, question, asked, plan, options, progress)
+                asked = _requested_names(problem, options, witnesses, liveness)
+                answer, results = hunt_with_liveness(spec, problem, asked, plan, options, progress)
             else:
-                answer = with_left_out(question, options, lambda: search(question, plan, options, progress))
+                answer = with_left_out(problem, options, lambda: run_rounds(problem, plan, options, progress))
                 results = LivenessResults(())
         except Unavailable as reason:
-            raise uncompiled(reason) from None
-        verdict = verdict_of(question, answer, plan, options, results)
+            raise needs_compiler_error(reason) from None
+        verdict = verdict_of(problem, answer, plan, options, results)
         replay_declared(spec, (*verdict.properties, *verdict.open_runs))
-    notes = (*answer.notes, *results.notes, *unchecked_history(spec, decl, question.interpreter.spec))
-    verdict = replace(verdict, notes=(*notes, *terminal_advice(question.interpreter, answer, verdict)))
+    notes = (*answer.notes, *results.notes, *unchecked_history(spec, decl, problem.interpreter.spec))
+    verdict = replace(verdict, notes=(*notes, *terminal_advice(problem.interpreter, answer, verdict)))
     if verdict.doubts and answer.end is End.FOUND and verdict.assurance is Assurance.INCONCLUSIVE:
         verdict = replace(verdict, reason=doubt_reason([p.name for p in verdict.doubts]))
     if liveness:
@@ -105,13 +105,13 @@ def hunted(
     return with_unchecked_liveness(verdict, checked), results
 
 
-def uncompiled(reason: Unavailable) -> SpecError:
+def needs_compiler_error(reason: Unavailable) -> SpecError:
     """The error for a hunt without compiled code."""
     hint = "`quorate check` also works without it, but is much slower"
     return SpecError([Diagnostic("Q0714", f"a hunt needs compiled code, but {reason}", hint=hint)])
 
 
-def question_of(
+def instance_problem(
     spec: ir.Spec,
     decl: ir.InstanceDecl,
     options: Options,
@@ -120,10 +120,10 @@ def question_of(
 ) -> Problem:
     """The problem for a hunt in an instance, without its liveness properties."""
     interpreter = Interpreter(instantiate(for_safety(spec, decl), decl))
-    return question_for(interpreter, options, witnesses, liveness)
+    return hunt_problem(interpreter, options, witnesses, liveness)
 
 
-def question_for(
+def hunt_problem(
     interpreter: Interpreter, options: Options, witnesses: Collection[str] = (), liveness: Collection[str] = ()
 ) -> Problem:
     """The problem for a hunt. Since it cannot cover an instance, it ends when it has found what was asked for:
@@ -134,22 +134,24 @@ def question_for(
     """
     plain = problem(interpreter, options)
     plain = replace(plain, goals=tuple(goal for goal in plain.goals if goal.kind != "probe"))  # these are the last
-    subjects = _subjects(plain)
-    asked = _asked(plain, options, witnesses, liveness) & subjects.keys()
+    subjects = _subject_numbers(plain)
+    asked = _requested_names(plain, options, witnesses, liveness) & subjects.keys()
     enough = frozenset(subjects[name] for name in asked or subjects if options.ends_early)
     return replace(plain, enough=enough, exact=False)
 
 
-def _subjects(question: Problem) -> dict[str, int]:
-    deadlock = {"Deadlock": DEADLOCK} if question.deadlock else {}
-    return {goal.name: i for i, goal in enumerate(question.goals)} | deadlock
+def _subject_numbers(problem: Problem) -> dict[str, int]:
+    deadlock = {"Deadlock": DEADLOCK} if problem.deadlock else {}
+    return {goal.name: i for i, goal in enumerate(problem.goals)} | deadlock
 
 
-def _asked(question: Problem, options: Options, witnesses: Collection[str], liveness: Collection[str]) -> set[str]:
-    """The names of what was asked for; see `question_for`."""
-    decl = question.interpreter.instance.decl
-    reachable = {goal.name for goal in question.goals if not goal.is_violation}
-    violations = (_subjects(question).keys() - reachable).union(liveness)
+def _requested_names(
+    problem: Problem, options: Options, witnesses: Collection[str], liveness: Collection[str]
+) -> set[str]:
+    """The names of what was asked for; see `hunt_problem`."""
+    decl = problem.interpreter.instance.decl
+    reachable = {goal.name for goal in problem.goals if not goal.is_violation}
+    violations = (_subject_numbers(problem).keys() - reachable).union(liveness)
     asked = violations & decl.expected_violations
     if asked:
         unreachable = {e.name for e in decl.expected if isinstance(e, ir.ExpectUnreachable)}
@@ -158,12 +160,12 @@ def _asked(question: Problem, options: Options, witnesses: Collection[str], live
         asked |= violations
     asked |= reachable.intersection(witnesses)
     if asked:
-        asked |= violations & requested_invariants(question.interpreter.spec)
+        asked |= violations & requested_invariants(problem.interpreter.spec)
     return asked
 
 
 def verdict_of(
-    question: Problem,
+    problem: Problem,
     answer: Answer,
     plan: Hunt,
     options: Options | None = None,
@@ -171,11 +173,11 @@ def verdict_of(
 ) -> Verdict:
     """The verdict for the answer of a hunt. Raises NotARun if the interpreter cannot replay one of its runs."""
     reach = replace(extent_of_hunt(answer, options or Options()), seed=plan.seed)
-    interpreter = question.interpreter
-    return concluded(to_verdict(question, answer, reach, liveness), interpreter.spec, interpreter.instance.decl)
+    interpreter = problem.interpreter
+    return conclude_hunt(to_verdict(problem, answer, reach, liveness), interpreter.spec, interpreter.instance.decl)
 
 
-def concluded(verdict: Verdict, spec: ir.Spec, decl: ir.InstanceDecl) -> Verdict:
+def conclude_hunt(verdict: Verdict, spec: ir.Spec, decl: ir.InstanceDecl) -> Verdict:
     """The verdict without the expectations that a hunt cannot decide. It passes if it has found what was asked for."""
     expected = decl.expected_violations
     checked = {p.name for p in verdict.properties}

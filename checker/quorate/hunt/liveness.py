@@ -15,17 +15,17 @@ from functools import cached_property, partial
 from random import Random
 from typing import TypeAlias
 
-from quorate.hunt.fair_walker import FairWalker, FairWalking
+from quorate.hunt.fair_walker import FairRound, FairWalker
 from quorate.hunt.rounds import (
     GROWTH_ROUNDS,
-    MOST_STARTS,
+    MAX_STARTS,
     ROUND_MEMORY,
     SAMPLED_STARTS,
     STEPS_PER_DROPPED,
     WAIT_FACTOR,
     Hunt,
 )
-from quorate.hunt.strategies import draw_strategy, of_each_field, usual_strategy
+from quorate.hunt.strategies import draw_strategy, single_field_views, usual_strategy
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.interpret.witness import bindings
@@ -54,7 +54,7 @@ from quorate.support import machine
 from quorate.support.budget import STOPS, Stopwatch
 from quorate.verdict import PropertyResult, Status
 
-TURN = 4
+ROUNDS_PER_TURN = 4
 """The rounds of a turn. They can run at the same time."""
 
 SHORT_ROUNDS = 5
@@ -67,12 +67,12 @@ BEYOND_ROUNDS = 12
 """After so many rounds, the interpreter looks once near the initial states for a run that the bounds hide."""
 
 MORE_ELEMENTS = 8
-"""Those of each endless order in a round that only looks for leads."""
+"""Those of each unbounded order in a round that only looks for truncated runs."""
 
-LONGER_WORTH = 8
-"""The leads of such a round are longer and more often real, so they get this multiple of the work."""
+LONGER_WORK_FACTOR = 8
+"""The truncated runs of such a round are longer and more often real, so they get this multiple of the work."""
 
-MOST_RUNS = 16
+MAX_RUNS = 16
 """The runs of a round, after one was not confirmed. They keep such runs from hiding the others."""
 
 _UNDEFINED = "not checked in all states: a liveness formula is undefined in one. `quorate check` shows the run to it"
@@ -80,24 +80,24 @@ _UNDEFINED = "not checked in all states: a liveness formula is undefined in one.
 _Outcome: TypeAlias = tuple[WalkResult, list[tuple[ir.LeadsTo, FoundRun]], list[Lead]]
 
 
-class _Graph:
+class _FairGraph:
     """A spec of `graphs_of`, which is compiled when a round first needs it. Its methods may raise Unavailable."""
 
     def __init__(self, confirmation: Confirmation, interpreter: Interpreter, capacity: int) -> None:
         self.confirmation, self.interpreter = confirmation, interpreter
         self._walker: FairWalker | None = None
         self._starts: dict[str, list[State]] = {}
-        self._capacity, self._rounds, self._may_grow_from = capacity, 0, TURN
+        self._capacity, self._rounds, self._may_grow_from = capacity, 0, ROUNDS_PER_TURN
 
     @cached_property
-    def longer(self) -> _Graph:
-        """The graph with longer orders, which only gives leads. Raises SpecError and EvaluationError.
+    def longer_graph(self) -> _FairGraph:
+        """The graph with longer orders, which only gives truncated runs. Raises SpecError and EvaluationError.
 
         In a short order, a run that recovers can last longer than one that needs some elements to get stuck.
         """
         spec, orders = self.interpreter.spec, self.confirmation.bounds.orders
         interpreter = larger(self.interpreter.instance, spec, {name: n + MORE_ELEMENTS for name, n in orders.items()})
-        return _Graph(self.confirmation, interpreter, min(2 * self._capacity, MOST_CAPACITY))
+        return _FairGraph(self.confirmation, interpreter, min(2 * self._capacity, MOST_CAPACITY))
 
     @cached_property
     def goals(self) -> FairGoals:
@@ -106,18 +106,18 @@ class _Graph:
 
     @cached_property
     def _all_starts(self) -> list[State] | None:
-        return self.interpreter.few_initial(MOST_STARTS)
+        return self.interpreter.few_initial(MAX_STARTS)
 
     def starts(self, property_: ir.Liveness, chance: Random) -> Sequence[State]:
         """Initial states. If possible, only those from which a run can violate the property."""
         if self._all_starts is None:
-            return self._relevant(property_, self.interpreter.some_initial(SAMPLED_STARTS, chance))
+            return self._relevant_starts(property_, self.interpreter.some_initial(SAMPLED_STARTS, chance))
         if property_.name not in self._starts:
-            self._starts[property_.name] = self._relevant(property_, self._all_starts)
+            self._starts[property_.name] = self._relevant_starts(property_, self._all_starts)
         return self._starts[property_.name]
 
-    def _relevant(self, property_: ir.Liveness, states: list[State]) -> list[State]:
-        tests = [_may_be_violated(self.interpreter, clause) for clause in property_.clauses]
+    def _relevant_starts(self, property_: ir.Liveness, states: list[State]) -> list[State]:
+        tests = [_violable_start_test(self.interpreter, clause) for clause in property_.clauses]
         with suppress(EvaluationError):  # a round reports it
             return [state for state in states if any(test(state) for test in tests)] or states
         return states
@@ -128,20 +128,20 @@ class _Graph:
             self._walker = FairWalker.compiled(problem, self._capacity, self._all_starts or starts)
         return self._walker
 
-    def count(self, result: WalkResult) -> None:
+    def record_round(self, result: WalkResult) -> None:
         """Lists grow ever later if they are often full, as in `rounds`."""
         self._rounds += 1
         is_full = STEPS_PER_DROPPED * result.dropped > result.steps
         if is_full and self._rounds >= self._may_grow_from and self._walker is not None:
             self._capacity = min(2 * self._walker.program.capacity, MOST_CAPACITY)
-            self._may_grow_from = WAIT_FACTOR * self._rounds + TURN
+            self._may_grow_from = WAIT_FACTOR * self._rounds + ROUNDS_PER_TURN
 
 
 @dataclass
 class _HuntedProperty:
     """The clauses of a property that one graph has. `result`: a violation, or why there is none so far."""
 
-    graph: _Graph
+    graph: _FairGraph
     property_: ir.Liveness
     result: PropertyResult | None = None
     is_hunted: bool = True
@@ -149,17 +149,17 @@ class _HuntedProperty:
     """Those that have begun."""
     idle: int = 0
     """The last rounds that have run out of new states."""
-    has_doubts: bool = False
+    has_unconfirmed: bool = False
     has_looked_beyond: bool = False
-    leads: list[Lead] = field(default_factory=list)
+    truncated: list[Lead] = field(default_factory=list)
     """Those of this turn."""
     can_lengthen: bool = True
-    doubt: Open | None = None
+    suspected_run: Open | None = None
     """The first run of the instance that is open."""
 
     @property
     def open_run(self) -> PropertyResult | None:
-        found = self.doubt or self.graph.confirmation.endless.open_run(self.property_)
+        found = self.suspected_run or self.graph.confirmation.endless.open_run(self.property_)
         return None if found is None else self.graph.confirmation.result(found)
 
     @property
@@ -200,7 +200,7 @@ class LivenessHunt:
     @property
     def is_over(self) -> bool:
         """Whether no further turn has a round."""
-        return self._hunted is not None and (not self._open() or self._rounds_left <= 0)
+        return self._hunted is not None and (not self._open_properties() or self._rounds_left <= 0)
 
     @property
     def _rounds_left(self) -> int:
@@ -208,17 +208,17 @@ class LivenessHunt:
         if self.offers >= self.plan.offers:
             return 0
         most = None if self.plan.rounds is None else self.plan.rounds * len(self._hunted or ())
-        return TURN if most is None else min(TURN, most - self.rounds)
+        return ROUNDS_PER_TURN if most is None else min(ROUNDS_PER_TURN, most - self.rounds)
 
     @property
-    def suspected(self) -> set[str]:
+    def suspected_names(self) -> set[str]:
         """The properties with a run that may violate them."""
-        return {each.property_.name for each in self._open() if each.is_suspected}
+        return {each.property_.name for each in self._open_properties() if each.is_suspected}
 
     @property
     def is_idle(self) -> bool:
         """Whether the rounds have long found no new states."""
-        return self._hunted is not None and all(each.idle >= IDLE_ROUNDS for each in self._open())
+        return self._hunted is not None and all(each.idle >= IDLE_ROUNDS for each in self._open_properties())
 
     def take_turn(self) -> None:
         """Run and count some rounds, up to the first violation. Raises one of `STOPS`, but keeps what it has found.
@@ -226,28 +226,30 @@ class LivenessHunt:
         Raises NotARun if the interpreter finds a run that compiled code reports not to be a fair run.
         """
         if self._hunted is None:
-            self._hunted = self._prepared()
+            self._hunted = self._prepare_properties()
         self.options.budget.check_time()
         free = self.options.budget.memory_left // 2  # rounds for safety may still be running
-        threads = max(1, min(TURN, self.options.threads or machine.cores(), free // ROUND_MEMORY))
+        threads = max(1, min(ROUNDS_PER_TURN, self.options.threads or machine.cores(), free // ROUND_MEMORY))
         memory = min(ROUND_MEMORY, free // threads)
-        rounds = [each for number in range(self._rounds_left) if (each := self._round(self.rounds + number, memory))]
+        rounds = [
+            each for number in range(self._rounds_left) if (each := self._make_round(self.rounds + number, memory))
+        ]
         with ThreadPoolExecutor(threads) as pool:
             try:
-                futures = [pool.submit(_outcome, walking) for _, walking in rounds]
+                futures = [pool.submit(_run_round, walking) for _, walking in rounds]
                 for (hunted, walking), future in zip(rounds, futures, strict=True):
-                    if self._finds(hunted, walking, future):
+                    if self._finish_round(hunted, walking, future):
                         return
                     self.offers += walking.counts.offers
                     if self.offers >= self.plan.offers:
                         return
-                    self._show()
+                    self._report_progress()
             finally:
                 pool.shutdown(wait=False, cancel_futures=True)
                 for _, walking in rounds:
                     walking.stop()
-        for hunted in self._open() if self.plan.follows_leads else ():
-            if run := self._endless_run(hunted, memory):
+        for hunted in self._open_properties() if self.plan.follows_leads else ():
+            if run := self._find_unbounded_run(hunted, memory):
                 hunted.result = hunted.graph.confirmation.result(run)
                 if hunted.result.status is Status.VIOLATED:
                     self.violated[hunted.result.name] = hunted.result
@@ -260,31 +262,33 @@ class LivenessHunt:
         open_runs = {run.name: run for each in self._hunted or () if (run := each.open_run)}
         found = tuple(each if each.trace else replace(each, open_run=open_runs.get(each.name)) for each in found)
         results = LivenessResults(found, states=self.states, unseen=frozenset(p.name for p in found).difference(known))
-        hunted = dict.fromkeys(each.property_.name for each in self._open() if each.rounds and not each.is_suspected)
+        hunted = dict.fromkeys(
+            each.property_.name for each in self._open_properties() if each.rounds and not each.is_suspected
+        )
         if self.violated or not hunted:
             return results
         note = f"the hunt found no fair run that violates {', '.join(hunted)}, which proves nothing"
         return replace(results, notes=(note,))
 
-    def _prepared(self) -> list[_HuntedProperty]:
+    def _prepare_properties(self) -> list[_HuntedProperty]:
         if refused := unsupported(self.spec, self.decl):
             self._refused = refused
             return []
         _, specs, self._refused = graphs_of(self.spec, self.decl)
-        judges = (Confirmation.of(each, self.spec, self.decl, self.options, self._show_work) for each in specs)
-        graphs = (_Graph(j, j.steps.interpreter, first_capacity(j.steps.interpreter.spec)) for j in judges)
+        judges = (Confirmation.of(each, self.spec, self.decl, self.options, self._forward_progress) for each in specs)
+        graphs = (_FairGraph(j, j.steps.interpreter, first_capacity(j.steps.interpreter.spec)) for j in judges)
         return [_HuntedProperty(graph, property_) for graph in graphs for property_ in graph.interpreter.spec.liveness]
 
-    def _open(self) -> list[_HuntedProperty]:
+    def _open_properties(self) -> list[_HuntedProperty]:
         return [each for each in self._hunted or () if each.is_hunted and each.property_.name not in self.violated]
 
-    def _round(self, number: int, memory: int) -> tuple[_HuntedProperty, FairWalking] | None:
+    def _make_round(self, number: int, memory: int) -> tuple[_HuntedProperty, FairRound] | None:
         """The round with this number. The properties take turns, as far as they can be hunted."""
         chance = Random(f"liveness {self.plan.seed} {number}")
-        while open_ := self._open():
+        while open_ := self._open_properties():
             hunted = min(open_, key=lambda each: each.rounds)
             try:
-                if (walking := self._walking(hunted, chance, memory)) is not None:
+                if (walking := self._plan_walks(hunted, chance, memory)) is not None:
                     hunted.rounds += 1
                     return hunted, walking
             except Unavailable as reason:
@@ -292,7 +296,7 @@ class LivenessHunt:
             hunted.is_hunted = False
         return None
 
-    def _walking(self, hunted: _HuntedProperty, chance: Random, memory: int) -> FairWalking | None:
+    def _plan_walks(self, hunted: _HuntedProperty, chance: Random, memory: int) -> FairRound | None:
         """None if the clauses are about no initial state, or have no choice of their names."""
         graph, property_, number = hunted.graph, hunted.property_, hunted.rounds
         starts = graph.starts(property_, chance)
@@ -304,43 +308,45 @@ class LivenessHunt:
         facts = walker.facts
         strategy = draw_strategy(choose_views, facts, chance) if choose_views else usual_strategy(facts, chance)
         task = WalkTask(starts, chance.getrandbits(64), steps, memory)
-        is_last = number % TURN == TURN - 1
-        with_leads = self.plan.follows_leads and is_last and graph.confirmation.endless.can_search(property_)
-        most = MOST_RUNS if hunted.has_doubts else 1
-        return FairWalking(walker, graph.goals, property_, task, strategy, most, with_leads=with_leads)
+        is_last = number % ROUNDS_PER_TURN == ROUNDS_PER_TURN - 1
+        with_truncated = self.plan.follows_leads and is_last and graph.confirmation.endless.can_search(property_)
+        most = MAX_RUNS if hunted.has_unconfirmed else 1
+        return FairRound(walker, graph.goals, property_, task, strategy, most, with_leads=with_truncated)
 
-    def _finds(self, hunted: _HuntedProperty, walking: FairWalking, future: Future[_Outcome]) -> bool:
+    def _finish_round(self, hunted: _HuntedProperty, walking: FairRound, future: Future[_Outcome]) -> bool:
         """Wait for a round, and count it. The result is whether it has a violation."""
         try:
-            result, runs, leads = self._awaited(walking, future)
+            result, runs, truncated = self._await_round(walking, future)
         except STOPS:
-            self._count(hunted, *future.result()[:2])
+            self._record_round(hunted, *future.result()[:2])
             raise
         if walking.is_undefined:
             hunted.result = hunted.result or unknown(hunted.property_, _UNDEFINED)
-        hunted.leads += leads
-        return self._count(hunted, result, runs)
+        hunted.truncated += truncated
+        return self._record_round(hunted, result, runs)
 
-    def _awaited(self, walking: FairWalking, future: Future[_Outcome]) -> _Outcome:
+    def _await_round(self, walking: FairRound, future: Future[_Outcome]) -> _Outcome:
         try:
             while not wait([future], EVERY).done:
                 self.options.budget.check_time()
-                self._show(walking.counts.states, walking.counts.steps)
+                self._report_progress(walking.counts.states, walking.counts.steps)
         finally:
             walking.stop()
         return future.result()
 
-    def _show_work(self, now: Progress) -> None:
+    def _forward_progress(self, now: Progress) -> None:
         if self.report is not None:
             self.report(replace(now, seconds=self.clock.seconds, is_confirming=self._is_confirming))
 
-    def _show(self, states: int = 0, steps: int = 0, *, is_confirming: bool = False) -> None:
+    def _report_progress(self, states: int = 0, steps: int = 0, *, is_confirming: bool = False) -> None:
         self._is_confirming = is_confirming
         if self.report is not None:
             counts = max(self.states, states), self.steps + steps, self.depth
             self.report(WalkProgress(*counts, 0, self.clock.seconds, stage="fair runs", is_confirming=is_confirming))
 
-    def _count(self, hunted: _HuntedProperty, result: WalkResult, runs: Sequence[tuple[ir.LeadsTo, FoundRun]]) -> bool:
+    def _record_round(
+        self, hunted: _HuntedProperty, result: WalkResult, runs: Sequence[tuple[ir.LeadsTo, FoundRun]]
+    ) -> bool:
         if result.ending is SearchEnd.MEMORY and not result.steps:
             raise MemoryError
         self.rounds += 1
@@ -348,7 +354,7 @@ class LivenessHunt:
         self.depth = max(self.depth, result.depth)
         for action, taken in zip(hunted.graph.interpreter.spec.actions, result.taken, strict=True):
             self.taken[action.qualified] += taken
-        hunted.graph.count(result)
+        hunted.graph.record_round(result)
         hunted.idle = hunted.idle + 1 if result.ending is SearchEnd.COMPLETE else 0
         confirmation = hunted.graph.confirmation
         for clause, run in runs:
@@ -357,49 +363,57 @@ class LivenessHunt:
                     case Confirmed(found):
                         self.violated[found.name] = found
                         return True
-                    case Open() as doubt:  # a search of all states may still refute it, so it does not end a check
-                        hunted.doubt = hunted.doubt or doubt
+                    case Open() as suspected:  # a search of all states may still refute it, so it does not end a check
+                        hunted.suspected_run = hunted.suspected_run or suspected
                 hunted.result = hunted.result or unknown(hunted.property_, doubt_about_ends(confirmation.bounds))
-            hunted.has_doubts = True
+            hunted.has_unconfirmed = True
         return False
 
-    def _endless_run(self, hunted: _HuntedProperty, memory: int) -> Confirmed | Open | None:
-        """A run that the bounds hide. If the leads of the turn have none, a round with longer orders gives others."""
-        graph, endless, leads, hunted.leads = hunted.graph, hunted.graph.confirmation.endless, hunted.leads, []
-        self._show()
+    def _find_unbounded_run(self, hunted: _HuntedProperty, memory: int) -> Confirmed | Open | None:
+        """A run that the bounds hide.
+
+        If no truncated run of the turn gives one, a round with longer orders is tried.
+        """
+        graph, unbounded, truncated, hunted.truncated = (
+            hunted.graph,
+            hunted.graph.confirmation.endless,
+            hunted.truncated,
+            [],
+        )
+        self._report_progress()
         if not hunted.has_looked_beyond and (hunted.rounds >= BEYOND_ROUNDS or hunted.idle >= IDLE_ROUNDS):
             hunted.has_looked_beyond = True
-            if run := endless.find(hunted.property_):
+            if run := unbounded.find(hunted.property_):
                 return run
-        if not leads or hunted.is_suspected:
+        if not truncated or hunted.is_suspected:
             return None
-        on_loop = partial(self._show, is_confirming=True)
-        run = endless.follow(hunted.property_, leads, graph.interpreter, self.states, on_loop)
-        if run is None and endless.bounds.orders and hunted.can_lengthen and not hunted.idle:
+        on_loop = partial(self._report_progress, is_confirming=True)
+        run = unbounded.follow(hunted.property_, truncated, graph.interpreter, self.states, on_loop)
+        if run is None and unbounded.bounds.orders and hunted.can_lengthen and not hunted.idle:
             try:
-                leads = self._longer_leads(hunted, memory)
+                truncated = self._longer_truncated_runs(hunted, memory)
             except (Unavailable, SpecError, EvaluationError):  # a domain is too large, or a constant is undefined
                 hunted.can_lengthen = False
             else:
-                worth = LONGER_WORTH * self.states
-                run = endless.follow(hunted.property_, leads, graph.longer.interpreter, worth, on_loop)
+                worth = LONGER_WORK_FACTOR * self.states
+                run = unbounded.follow(hunted.property_, truncated, graph.longer_graph.interpreter, worth, on_loop)
         return run
 
-    def _longer_leads(self, hunted: _HuntedProperty, memory: int) -> list[Lead]:
-        graph, property_ = hunted.graph.longer, hunted.property_
+    def _longer_truncated_runs(self, hunted: _HuntedProperty, memory: int) -> list[Lead]:
+        graph, property_ = hunted.graph.longer_graph, hunted.property_
         chance = Random(f"leads {self.plan.seed} {hunted.rounds}")
         if not (starts := graph.starts(property_, chance)):
             return []
         walker, task = graph.walker(starts), WalkTask(starts, chance.getrandbits(64), self.plan.steps // 2, memory)
-        strategy = draw_strategy(of_each_field, walker.facts, chance)
-        walking = FairWalking(walker, graph.goals, property_, task, strategy, 0, with_leads=True)
+        strategy = draw_strategy(single_field_views, walker.facts, chance)
+        walking = FairRound(walker, graph.goals, property_, task, strategy, 0, with_leads=True)
         with ThreadPoolExecutor(1) as pool:
-            result, _, leads = self._awaited(walking, pool.submit(_outcome, walking))
-        graph.count(result)
-        return leads
+            result, _, truncated = self._await_round(walking, pool.submit(_run_round, walking))
+        graph.record_round(result)
+        return truncated
 
 
-def _may_be_violated(interpreter: Interpreter, clause: ir.LeadsTo) -> Callable[[State], bool]:
+def _violable_start_test(interpreter: Interpreter, clause: ir.LeadsTo) -> Callable[[State], bool]:
     """A test of initial states. It fails if the goal is reached at once, or if the constants exclude the premise."""
     if clause.premise is None:
         needed = [build.not_(clause.goal)] * (clause.form == "eventually")
@@ -413,5 +427,5 @@ def _may_be_violated(interpreter: Interpreter, clause: ir.LeadsTo) -> Callable[[
     )
 
 
-def _outcome(walking: FairWalking) -> _Outcome:
-    return walking.run(), walking.runs(), walking.leads()
+def _run_round(walking: FairRound) -> _Outcome:
+    return walking.run(), walking.runs(), walking.truncated_runs()

@@ -9,7 +9,7 @@ from ctypes import byref, c_uint32
 from functools import cached_property
 from pathlib import Path
 
-from quorate.hunt.features import StateLeaf, leaves
+from quorate.hunt.features import StateLeaf, state_leaves
 from quorate.hunt.strategies import ModelFacts, Strategy, facts_of
 from quorate.hunt.structures import CDigit, CLeaf, CStrategy, CView
 from quorate.native.walks.walker import LabelledRun, Walker, Walking, Walks, WalkTask
@@ -28,11 +28,11 @@ class NoveltyWalks(Walks):
     def leaves(self, ranks: bool = False, lengths: bool = False) -> list[StateLeaf]:
         """The leaves of a packed state; see features.py."""
 
-    def novelty(self, task: WalkTask, strategy: Strategy, best_run: LabelledRun | None = None) -> Walking:
+    def novelty_search(self, task: WalkTask, strategy: Strategy, best_run: LabelledRun | None = None) -> Walking:
         """A novelty search. Its runs have fewer costly steps than a `best_run` from the first start state."""
-        return Walking(self, task, self.searches.novelty, byref(self.for_c(strategy, best_run)))
+        return Walking(self, task, self.searches.novelty, byref(self.to_c_strategy(strategy, best_run)))
 
-    def for_c(self, strategy: Strategy, best_run: LabelledRun | None = None) -> CStrategy:
+    def to_c_strategy(self, strategy: Strategy, best_run: LabelledRun | None = None) -> CStrategy:
         views = [
             CView(sum(1 << field for field in view.fields), view.scope) for view in (*strategy.views, *strategy.finer)
         ]
@@ -67,7 +67,7 @@ class NoveltyWalker(Walker, NoveltyWalks):
         return facts_of(self.problem, self.program.layout, self.leaves())
 
     def leaves(self, ranks: bool = False, lengths: bool = False) -> list[StateLeaf]:
-        return leaves(self.problem.interpreter.spec, self.program.layout, self.nodes, ranks, lengths)
+        return state_leaves(self.problem.interpreter.spec, self.program.layout, self.nodes, ranks, lengths)
 
 
 def _leaf_array(parts: Sequence[StateLeaf]) -> ctypes.Array[CLeaf]:

@@ -19,7 +19,7 @@ from math import inf
 
 from quorate.bounds import Bound
 from quorate.hunt.novelty import NoveltyWalker, NoveltyWalks
-from quorate.hunt.shortening import shortened, tidied
+from quorate.hunt.shortening import shorten_run, tidy_run
 from quorate.hunt.strategies import PORTFOLIO, Strategy, ViewChoice, draw_strategy
 from quorate.interpret.interpreter import State
 from quorate.native.build import Optimiser, compiler_notes
@@ -42,9 +42,9 @@ ENGINE = "hunt"
 GROWTH_ROUNDS = 10
 """After this number of rounds, a round is longer by the steps of the first one."""
 
-MOST_STARTS = 2_000
+MAX_STARTS = 2_000
 """If there are more initial states, each round starts from a sample of them. The interpreter lists them slowly."""
-SAMPLED_STARTS = MOST_STARTS // 4
+SAMPLED_STARTS = MAX_STARTS // 4
 """The size of that sample. It is smaller, because each round draws its own."""
 STEPS_PER_DROPPED = 100
 """Lists grow if more than one in so many steps is left out. Longer lists allow more runs, but slow down each step."""
@@ -56,12 +56,12 @@ ROUND_MEMORY = 128 << 20
 
 If a round would get fewer, fewer threads are used, so that their number does not change where it ends."""
 
-LEAST_SHORTENING = 1.0
+MIN_SHORTENING_SECONDS = 1.0
 """The seconds for making runs shorter, if the budget has fewer left."""
 
-PATIENCE = 15
+OPTIMISER_DELAY_FACTOR = 15
 """The processor time before the optimiser starts, as a multiple of its own. It saves only 10 to 25 % of a step."""
-LEAST_PATIENCE = 15.0
+MIN_OPTIMISER_DELAY = 15.0
 """The same in seconds for a small model, for which the compiler still needs about a second."""
 
 
@@ -82,8 +82,8 @@ class Hunt:
     """Whether the hunt for fair runs also looks for those that the bounds hide, which is slow."""
 
 
-def search(
-    question: Problem,
+def run_rounds(
+    problem: Problem,
     plan: Hunt,
     options: Options,
     progress: OnProgress = None,
@@ -97,9 +97,9 @@ def search(
 
     `after_round` gets the number of rounds so far, and can do other work. If it returns True, the hunt ends as FOUND.
     """
-    hunter = _Hunter(question, plan, options, progress, after_round)
+    hunter = _ProblemHunter(problem, plan, options, progress, after_round)
     with hunter.compilers:
-        return hunter.answer(hunter.run())
+        return hunter.build_answer(hunter.run())
 
 
 @frozen
@@ -136,7 +136,7 @@ class Hunter(ABC):
         """Make the `walker`, and `share_memory`."""
 
     @abstractmethod
-    def some_starts(self, chance: random.Random) -> Sequence[State]:
+    def sample_starts(self, chance: random.Random) -> Sequence[State]:
         """`SAMPLED_STARTS` of many initial states."""
 
     @abstractmethod
@@ -157,7 +157,7 @@ class Hunter(ABC):
         for each in self.pending:
             each.walking.stop()
 
-    def witnessed(self) -> frozenset[str]:
+    def witnessed_names(self) -> frozenset[str]:
         """The `reachable` properties that are found."""
         return frozenset()
 
@@ -184,35 +184,35 @@ class Hunter(ABC):
                 self.stop_rounds()
         if end in (End.TIME, End.INTERRUPTED):
             for each in self.pending:
-                self._count(each)
+                self._record_round(each)
         return End.FOUND if self.has_enough() and end is not End.INTERRUPTED else end
 
     def _advance(self) -> End | None:
         """Count the next round, or else start rounds and wait a little. The result is why the hunt ends, if it does."""
         if self.pending and self.pending[0].future.done():
-            end = self._after(self._count(self.pending.popleft()))
+            end = self._end_after_round(self._record_round(self.pending.popleft()))
             return End.FOUND if end is None and self.after_round(self.number) else end
         if self.number == self.plan.rounds or self.offers >= self.plan.offers:
             return End.STATES
         if self.options.budget.is_late:
             return End.TIME
-        wait(self._running(), EVERY, FIRST_COMPLETED)
+        wait(self._start_rounds(), EVERY, FIRST_COMPLETED)
         self.maintain_walker()
         if self.report is not None:
             counts = [each.walking.counts for each in self.pending]
             states = max([self.states, *(each.states for each in counts)])
             depth = max([self.depth, *(each.depth for each in counts)])
             steps = self.steps + sum(each.steps for each in counts)
-            self.report(WalkProgress(states, steps, depth, 0, self.clock.seconds, witnessed=self.witnessed()))
+            self.report(WalkProgress(states, steps, depth, 0, self.clock.seconds, witnessed=self.witnessed_names()))
         return None
 
-    def _running(self) -> list[Future[WalkResult]]:
+    def _start_rounds(self) -> list[Future[WalkResult]]:
         """Give each idle thread a round, unless an earlier round will end the hunt."""
         running = [each.future for each in self.pending if not each.future.done()]
         decided = any(each.future.done() and each.future.result().ending is SearchEnd.FOUND for each in self.pending)
         may_begin = not decided and self.may_begin_round()
         while len(running) < self.threads and may_begin and self.number + len(self.pending) != self.plan.rounds:
-            walking, used = self._round(self.number + len(self.pending))
+            walking, used = self._make_round(self.number + len(self.pending))
             try:
                 self.pending.append(_Round(self.walker, walking, used, self.pool.submit(walking.run)))
             except BaseException:
@@ -221,7 +221,7 @@ class Hunter(ABC):
             running.append(self.pending[-1].future)
         return running
 
-    def _round(self, number: int) -> tuple[Walking, Strategy | None]:
+    def _make_round(self, number: int) -> tuple[Walking, Strategy | None]:
         chance = random.Random(f"{self.plan.seed} {number}")
         seed = chance.getrandbits(64)
         task = WalkTask(
@@ -231,12 +231,12 @@ class Hunter(ABC):
         if choose_views is None:
             return self.walker.sweep(task), None
         drawn = draw_strategy(choose_views, self.walker.facts, chance)
-        return self.walker.novelty(task, drawn), drawn
+        return self.walker.novelty_search(task, drawn), drawn
 
     def _starts(self, seed: int) -> Sequence[State]:
-        return self.starts or self.some_starts(random.Random(seed))
+        return self.starts or self.sample_starts(random.Random(seed))
 
-    def _count(self, done: _Round) -> WalkResult:
+    def _record_round(self, done: _Round) -> WalkResult:
         result = done.future.result()
         self.number += 1
         self.steps += result.steps
@@ -251,7 +251,7 @@ class Hunter(ABC):
             self.found.setdefault(subject, (done.walker, done.strategy, labelled))
         return result
 
-    def _after(self, result: WalkResult) -> End | None:
+    def _end_after_round(self, result: WalkResult) -> End | None:
         if self.has_enough():
             return End.FOUND
         if result.ending is SearchEnd.COMPLETE and self.starts:
@@ -260,11 +260,11 @@ class Hunter(ABC):
             return End.MEMORY
         return self.adapt_walker(result)
 
-    def answer(self, end: End) -> Answer:
+    def build_answer(self, end: End) -> Answer:
         stops: list[Cause] = []
         left = self.options.budget.seconds_left
-        budget = Budget(None if left is None else max(left, LEAST_SHORTENING))
-        found = [Found(subject, self._shrunk(subject, budget, stops)) for subject in self.found]
+        budget = Budget(None if left is None else max(left, MIN_SHORTENING_SECONDS))
+        found = [Found(subject, self._shorten_run(subject, budget, stops)) for subject in self.found]
         end = End.INTERRUPTED if "interrupted" in stops else end
         notes = ["the time ran out while the run was made shorter"] * ("time" in stops and end is End.FOUND)
         return Answer(
@@ -283,10 +283,10 @@ class Hunter(ABC):
             preserves=Preserves.DEADLOCKS,
         )
 
-    def _shrunk(self, subject: int, budget: Budget, stops: list[Cause]) -> tuple[State, ...]:
+    def _shorten_run(self, subject: int, budget: Budget, stops: list[Cause]) -> tuple[State, ...]:
         """The run to a subject. After one of the `stops`, it is made no shorter."""
 
-        def watch(length: int) -> None:
+        def on_progress(length: int) -> None:
             if stops:
                 raise stop_for(stops[0])
             budget.check_time()
@@ -299,12 +299,12 @@ class Hunter(ABC):
         walker, used, labelled = self.found[subject]
         seed = self.seed_for(subject)
         if not self.is_worth_shortening(subject):
-            return tidied(walker, subject, labelled, seed, stops.append, watch)
+            return tidy_run(walker, subject, labelled, seed, stops.append, on_progress)
         task = WalkTask((labelled.start,), seed, self.plan.steps, self.memory)
-        return shortened(walker, subject, labelled, used, task, stops.append, watch)
+        return shorten_run(walker, subject, labelled, used, task, stops.append, on_progress)
 
 
-class _Hunter(Hunter):
+class _ProblemHunter(Hunter):
     """For a problem, whose model is compiled again with longer lists or with the optimiser."""
 
     walker: NoveltyWalker
@@ -313,18 +313,18 @@ class _Hunter(Hunter):
         self, question: Problem, plan: Hunt, options: Options, report: OnProgress, after_round: Callable[[int], bool]
     ) -> None:
         super().__init__(plan, options, report, after_round)
-        self.question, self.compilers = question, ExitStack()
-        self.starts = question.starts or question.interpreter.few_initial(MOST_STARTS)
+        self.problem, self.compilers = question, ExitStack()
+        self.starts = question.starts or question.interpreter.few_initial(MAX_STARTS)
         self.taken = self.discovered = (0,) * len(question.interpreter.spec.actions)
 
     def prepare(self) -> None:
-        self._compile(first_capacity(self.question.interpreter.spec))
+        self._compile(first_capacity(self.problem.interpreter.spec))
 
-    def some_starts(self, chance: random.Random) -> Sequence[State]:
-        return self.question.interpreter.some_initial(SAMPLED_STARTS, chance)
+    def sample_starts(self, chance: random.Random) -> Sequence[State]:
+        return self.problem.interpreter.some_initial(SAMPLED_STARTS, chance)
 
     def has_enough(self) -> bool:
-        return self.question.last_level(dict.fromkeys(self.found, ())) is not None
+        return self.problem.last_level(dict.fromkeys(self.found, ())) is not None
 
     def adapt_walker(self, result: WalkResult) -> None:
         capacity = self.walker.program.capacity
@@ -336,18 +336,18 @@ class _Hunter(Hunter):
         model = self.optimiser.poll(lambda _: self.clock.processor_seconds >= self.optimise_at)
         self.walker.model = model or self.walker.model
 
-    def witnessed(self) -> frozenset[str]:
-        goals = (goal for i, goal in enumerate(self.question.goals) if i in self.found)
+    def witnessed_names(self) -> frozenset[str]:
+        goals = (goal for i, goal in enumerate(self.problem.goals) if i in self.found)
         return frozenset(goal.name for goal in goals if goal.kind == "reachable")
 
     def is_worth_shortening(self, subject: int) -> bool:
-        return subject < 0 or self.question.goals[subject].is_violation or bool(self.walker.stop_on(subject))
+        return subject < 0 or self.problem.goals[subject].is_violation or bool(self.walker.stop_on(subject))
 
     def seed_for(self, subject: int) -> int:
-        return self.plan.seed if subject == self.question.target else 0  # each hunt ends in another state of a waypoint
+        return self.plan.seed if subject == self.problem.target else 0  # each hunt ends in another state of a waypoint
 
-    def answer(self, end: End) -> Answer:
-        found = super().answer(end)
+    def build_answer(self, end: End) -> Answer:
+        found = super().build_answer(end)
         if not self.dropped or found.end in (End.FOUND, End.COMPLETE):
             return found
         dropped = f"{self.dropped:,} steps were left out, because a collection or a queue was too large"
@@ -358,10 +358,12 @@ class _Hunter(Hunter):
         """Go on with lists of this capacity. Rounds that are not counted yet start again."""
         self.stop_rounds()
         self.pending.clear()
-        self.walker = NoveltyWalker.compiled(self.question, capacity, self._starts(0))
+        self.walker = NoveltyWalker.compiled(self.problem, capacity, self._starts(0))
         self.compilers.close()
         self.optimiser = self.compilers.enter_context(closing(Optimiser(self.walker.optimised)))
-        patience = max(LEAST_PATIENCE, PATIENCE * SECONDS_PER_CHARACTER * len(self.walker.program.text))
+        patience = max(
+            MIN_OPTIMISER_DELAY, OPTIMISER_DELAY_FACTOR * SECONDS_PER_CHARACTER * len(self.walker.program.text)
+        )
         self.optimise_at = self.clock.processor_seconds + patience
         self.unchanged_since = self.number, self.steps, self.dropped
         self.share_memory(self.options.budget.memory_left)

@@ -27,44 +27,44 @@ TIDY_STEPS = 10_000
 REHUNT_FACTOR = 150
 """The most steps of a new hunt, in units of the square of the length of the run: a short run has few alternatives."""
 
-MOST_OFFERS = 20_000_000
+MAX_OFFERS = 20_000_000
 """The limit on the work for one run, in enabled steps that the model lists. Its time follows these more than the steps
 that are taken, and unlike time, they are the same whenever a seed is repeated."""
 
 OnStop: TypeAlias = Callable[[Cause], None]
 """Called when the work is stopped. The result is then the shortest run so far."""
 
-Watch: TypeAlias = Callable[[int], None]
+OnLength: TypeAlias = Callable[[int], None]
 """Called from time to time with the steps of the shortest run so far. It can end the work with one of `STOPS`."""
 
 _T = TypeVar("_T")
 
 
-def tidied(
+def tidy_run(
     walker: NoveltyWalks,
     subject: int,
     labelled: LabelledRun,
     seed: int,
     on_stop: OnStop,
-    watch: Watch = lambda _: None,
+    on_length: OnLength = lambda _: None,
 ) -> tuple[State, ...]:
     """The states of a run to the subject, without the steps that are easy to delete."""
-    work = _Work(on_stop, watch, labelled.length, MOST_OFFERS // 4)
-    return _shrunk(walker, subject, labelled, TIDY_STEPS, seed, work)[1]
+    work = _ShorteningWork(on_stop, on_length, labelled.length, MAX_OFFERS // 4)
+    return _shrink_run(walker, subject, labelled, TIDY_STEPS, seed, work)[1]
 
 
-def shortened(
+def shorten_run(
     walker: NoveltyWalks,
     subject: int,
     labelled: LabelledRun,
     successful: Strategy | None,
     task: WalkTask,
     on_stop: OnStop,
-    watch: Watch = lambda _: None,
+    on_length: OnLength = lambda _: None,
 ) -> tuple[State, ...]:
     """The states of a short run to the subject. Without the strategy that found the run, there are no new hunts."""
-    work = _Work(on_stop, watch, labelled.length, MOST_OFFERS)
-    labelled, states = _shrunk(walker, subject, labelled, SHRINK_STEPS, task.seed, work)
+    work = _ShorteningWork(on_stop, on_length, labelled.length, MAX_OFFERS)
+    labelled, states = _shrink_run(walker, subject, labelled, SHRINK_STEPS, task.seed, work)
     if successful is None:
         return states
     chance = Random(task.seed)
@@ -76,11 +76,11 @@ def shortened(
                 beaten.add(labelled)
                 steps = min(task.steps, REHUNT_FACTOR * labelled.length**2)
                 again = replace(task, seed=chance.getrandbits(64), steps=steps, only=subject)
-                walking = walker.novelty(again, each, best_run=labelled)
-                found = work.done(walking, walking.run).found
+                walking = walker.novelty_search(again, each, best_run=labelled)
+                found = work.run_search(walking, walking.run).found
                 if subject not in found:
                     break
-                labelled, others = _shrunk(walker, subject, found[subject], SHRINK_STEPS, task.seed, work)
+                labelled, others = _shrink_run(walker, subject, found[subject], SHRINK_STEPS, task.seed, work)
                 states = min(states, others, key=len)
     except STOPS as stop:
         on_stop(cause_of(stop))
@@ -88,31 +88,31 @@ def shortened(
 
 
 @dataclass
-class _Work:
+class _ShorteningWork:
     """The work on one run, whose shortest form so far has `length` steps. A stop leaves no offers."""
 
     on_stop: OnStop
-    watch: Watch
+    on_length: OnLength
     length: int
     offers_left: int
 
-    def done(self, walking: Walking, function: Callable[[], _T]) -> _T:
+    def run_search(self, walking: Walking, function: Callable[[], _T]) -> _T:
         """The result of the function that runs this search."""
         try:
-            self.watch(self.length)
+            self.on_length(self.length)
         except STOPS as stop:
             walking.stop(cause_of(stop))
-        result = in_thread(function, lambda: self.watch(self.length), EVERY, walking.stop)
+        result = in_thread(function, lambda: self.on_length(self.length), EVERY, walking.stop)
         self.offers_left = 0 if walking.stopped else max(0, self.offers_left - walking.counts.offers)
         if walking.stopped:
             self.on_stop(walking.stopped)
         return result
 
 
-def _shrunk(
-    walker: NoveltyWalks, subject: int, labelled: LabelledRun, effort: int, seed: int, work: _Work
+def _shrink_run(
+    walker: NoveltyWalks, subject: int, labelled: LabelledRun, effort: int, seed: int, work: _ShorteningWork
 ) -> tuple[LabelledRun, tuple[State, ...]]:
     shrinking = walker.shrinking(subject, labelled, effort, seed, work.offers_left)
-    states = work.done(shrinking, shrinking.states)
+    states = work.run_search(shrinking, shrinking.states)
     work.length = min(work.length, len(states) - 1)
     return shrinking.labelled, states

@@ -91,7 +91,7 @@ class ModelFacts:
 
     aspects: Mapping[int, Aspect]
     """The aspect of each field."""
-    watched: frozenset[int]
+    goal_fields: frozenset[int]
     """The fields that goals read."""
     are_rare: Sequence[bool]
     """For each action, whether walks should seldom take it."""
@@ -99,7 +99,7 @@ class ModelFacts:
     def fields(self, aspects: Aspect) -> frozenset[int]:
         return frozenset(field for field, aspect in self.aspects.items() if aspect in aspects)
 
-    def some(self, count: int, aspects: Aspect, chance: Random) -> frozenset[int]:
+    def sample_fields(self, count: int, aspects: Aspect, chance: Random) -> frozenset[int]:
         """A few random fields."""
         fields = sorted(self.fields(aspects))
         return frozenset(chance.sample(fields, min(count, len(fields))))
@@ -110,67 +110,67 @@ def facts_of(problem: Problem, layout: Layout, leaves: Iterable[StateLeaf]) -> M
     spec = problem.interpreter.spec
     analysis, aspects = Analysis(spec), {leaf.field: leaf.aspect for leaf in leaves}
     read = {name for goal in problem.goals for clause in goal.clauses for name in analysis.reads(clause)}
-    watched = {number for number, field in enumerate(layout.fields) if field.name in read}
+    goal_fields = {number for number, field in enumerate(layout.fields) if field.name in read}
     are_rare = [is_disruptive(action) or action.kind == "lose" for action in spec.actions]
-    return ModelFacts(aspects, frozenset(watched & aspects.keys()), are_rare)
+    return ModelFacts(aspects, frozenset(goal_fields & aspects.keys()), are_rare)
 
 
 ViewChoice: TypeAlias = Callable[[ModelFacts, Random], tuple[FeatureView, ...]]
 
 
 # A view of few fields has few features, so walks get far. One of more fields distinguishes more situations.
-def _singles(fields: frozenset[int]) -> FeatureView:
+def _node_view(fields: frozenset[int]) -> FeatureView:
     return FeatureView(ViewScope.SINGLES, fields)
 
 
-def _pairs(fields: frozenset[int]) -> FeatureView:
+def _pair_view(fields: frozenset[int]) -> FeatureView:
     return FeatureView(ViewScope.PAIRS, fields)
 
 
-def _of_nodes(facts: ModelFacts, _: Random) -> tuple[FeatureView, ...]:
-    return (_singles(facts.fields(_CORE)),)
+def _node_views(facts: ModelFacts, _: Random) -> tuple[FeatureView, ...]:
+    return (_node_view(facts.fields(_CORE)),)
 
 
-def _of_pairs(facts: ModelFacts, _: Random) -> tuple[FeatureView, ...]:
-    return (_pairs(facts.fields(_CORE)),)
+def _pair_views(facts: ModelFacts, _: Random) -> tuple[FeatureView, ...]:
+    return (_pair_view(facts.fields(_CORE)),)
 
 
-def _of_details(facts: ModelFacts, _: Random) -> tuple[FeatureView, ...]:
-    return _singles(facts.fields(_DETAIL)), _pairs(facts.fields(Aspect.DURABLE))
+def _detail_views(facts: ModelFacts, _: Random) -> tuple[FeatureView, ...]:
+    return _node_view(facts.fields(_DETAIL)), _pair_view(facts.fields(Aspect.DURABLE))
 
 
-def _of_disks(facts: ModelFacts, _: Random) -> tuple[FeatureView, ...]:
-    return _singles(facts.fields(_CORE)), _pairs(facts.fields(Aspect.DURABLE))
+def _disk_views(facts: ModelFacts, _: Random) -> tuple[FeatureView, ...]:
+    return _node_view(facts.fields(_CORE)), _pair_view(facts.fields(Aspect.DURABLE))
 
 
-def _of_goals(facts: ModelFacts, chance: Random) -> tuple[FeatureView, ...]:
+def _goal_views(facts: ModelFacts, chance: Random) -> tuple[FeatureView, ...]:
     return (
-        _pairs(facts.watched | facts.some(1, _CORE, chance)),
-        _singles(facts.watched | facts.some(4, _CORE, chance)),
-        _pairs(facts.some(2, _CORE, chance)),
-        _singles(facts.some(3, _DETAIL, chance)),
+        _pair_view(facts.goal_fields | facts.sample_fields(1, _CORE, chance)),
+        _node_view(facts.goal_fields | facts.sample_fields(4, _CORE, chance)),
+        _pair_view(facts.sample_fields(2, _CORE, chance)),
+        _node_view(facts.sample_fields(3, _DETAIL, chance)),
     )
 
 
-def _near_goals(facts: ModelFacts, chance: Random) -> tuple[FeatureView, ...]:
-    return _singles(facts.watched | facts.some(4, _CORE, chance)), _pairs(facts.watched)
+def _near_goal_views(facts: ModelFacts, chance: Random) -> tuple[FeatureView, ...]:
+    return _node_view(facts.goal_fields | facts.sample_fields(4, _CORE, chance)), _pair_view(facts.goal_fields)
 
 
-def _of_few_fields(facts: ModelFacts, chance: Random) -> tuple[FeatureView, ...]:
-    singles = (_singles(facts.some(4, _DETAIL, chance)) for _ in range(3))
-    return *singles, *(_pairs(facts.some(3, _CORE, chance)) for _ in range(2))
+def _few_field_views(facts: ModelFacts, chance: Random) -> tuple[FeatureView, ...]:
+    singles = (_node_view(facts.sample_fields(4, _DETAIL, chance)) for _ in range(3))
+    return *singles, *(_pair_view(facts.sample_fields(3, _CORE, chance)) for _ in range(2))
 
 
-def of_each_field(facts: ModelFacts, chance: Random) -> tuple[FeatureView, ...]:
+def single_field_views(facts: ModelFacts, chance: Random) -> tuple[FeatureView, ...]:
     """The ways in which two nodes can differ in one field. A livelock often keeps such a disagreement."""
-    return tuple(_pairs(frozenset([field])) for field in sorted(facts.some(8, _CORE, chance))) or _of_pairs(
-        facts, chance
-    )
+    return tuple(
+        _pair_view(frozenset([field])) for field in sorted(facts.sample_fields(8, _CORE, chance))
+    ) or _pair_views(facts, chance)
 
 
 PORTFOLIO: tuple[ViewChoice | None, ...] = (
-    *(None, _of_goals, _near_goals, _of_nodes, _of_goals, _of_few_fields, _near_goals),
-    *(_of_pairs, _of_goals, _of_nodes, _of_few_fields, _near_goals, _of_details, _of_disks),
+    *(None, _goal_views, _near_goal_views, _node_views, _goal_views, _few_field_views, _near_goal_views),
+    *(_pair_views, _goal_views, _node_views, _few_field_views, _near_goal_views, _detail_views, _disk_views),
 )
 """How the rounds choose their views, in turn. None stands for a breadth-first search."""
 
@@ -179,11 +179,11 @@ def draw_strategy(choose_views: ViewChoice, facts: ModelFacts, chance: Random) -
     """A strategy with such views, and with random other settings."""
     views, everything = choose_views(facts, chance), facts.fields(~Aspect(0))
     ladder = (
-        _singles(facts.fields(_CORE)),
-        _singles(facts.fields(_DETAIL)),
-        _pairs(facts.fields(_DETAIL)),
-        _pairs(facts.fields(_DETAIL | Aspect.GHOST)),
-        _pairs(everything),
+        _node_view(facts.fields(_CORE)),
+        _node_view(facts.fields(_DETAIL)),
+        _pair_view(facts.fields(_DETAIL)),
+        _pair_view(facts.fields(_DETAIL | Aspect.GHOST)),
+        _pair_view(everything),
         FeatureView(ViewScope.WHOLE, everything),
     )
     finer = tuple(view for view in dict.fromkeys(ladder) if view not in views)
@@ -204,4 +204,4 @@ def draw_strategy(choose_views: ViewChoice, facts: ModelFacts, chance: Random) -
 
 def usual_strategy(facts: ModelFacts, chance: Random) -> Strategy:
     """A strategy with the views that find the most bugs."""
-    return draw_strategy(_of_goals, facts, chance)
+    return draw_strategy(_goal_views, facts, chance)

@@ -118,7 +118,7 @@ def _short_hunt(question: Problem, options: Options, progress: OnProgress) -> An
     """The answer of a short hunt. It can confirm a finding, but never shows that there is none."""
     from quorate.hunt import rounds  # few searches need it
 
-    hunted = rounds.search(question, rounds.Hunt(rounds=MOST_ROUNDS), options, progress)
+    hunted = rounds.run_rounds(question, rounds.Hunt(rounds=MOST_ROUNDS), options, progress)
     return replace(hunted, end=End.STATES) if hunted.end is End.COMPLETE else hunted
 
 

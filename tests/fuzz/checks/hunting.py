@@ -6,8 +6,8 @@ from dataclasses import replace
 from unittest.mock import patch
 
 from quorate.hunt import shortening
-from quorate.hunt.hunt import question_of, verdict_of
-from quorate.hunt.rounds import PORTFOLIO, Hunt, search
+from quorate.hunt.hunt import instance_problem, verdict_of
+from quorate.hunt.rounds import PORTFOLIO, Hunt, run_rounds
 from quorate.interpret.replay import NotARun
 from quorate.native.walks.sampling import sample
 from quorate.search.answer import End
@@ -29,12 +29,12 @@ def hunts_agree(case: Case) -> Finding | None:
     """Each run of a hunt or a simulation replays, and the exhaustive search has the same finding, with a run that is
     not longer. A hunt that has seen all states has all its findings."""
     options = replace(ALL_FINDINGS, threads=1)
-    question = replace(question_of(case.spec, case.decl, options), enough=frozenset())
+    question = replace(instance_problem(case.spec, case.decl, options), enough=frozenset())
     reference = interpreted(question, options, states=MANY_STATES)
     shortest = {found.subject: len(found.run) for found in reference.found}
     answers = {
-        "walks": search(question, WALKS, options),
-        "sweep": search(question, SWEEP, options),
+        "walks": run_rounds(question, WALKS, options),
+        "sweep": run_rounds(question, SWEEP, options),
         "simulate": sample(question, Walks(20, 20), options, None).answer,
     }
     for name, answer in answers.items():

@@ -104,7 +104,9 @@ class LargerSettings:
 
     def _grow_sizes(self, settings: Settings, more: Mapping[str, int]) -> Settings:
         before = self.instance(settings)
-        after = self.allowed.grown(before, {name: n for name, n in more.items() if name not in self.spec.fixed_sizes})
+        after = self.allowed.grow_instance(
+            before, {name: n for name, n in more.items() if name not in self.spec.fixed_sizes}
+        )
         sizes = all_sizes(self.spec, before)
         return {**settings, **{name: n for name, n in all_sizes(self.spec, after).items() if n != sizes[name]}}
 

@@ -10,7 +10,7 @@ from quorate.check.beyond.dependence import observed_types, pools
 from quorate.check.beyond.instances import BOUND_INCREMENT, LargerSettings, Settings, setting_words
 from quorate.check.steering.saved_runs import SavedRun, replay_run, run_from_trace
 from quorate.hunt.growing import second_element_advice
-from quorate.hunt.hunt import question_of
+from quorate.hunt.hunt import instance_problem
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import CutStep, Taken
@@ -104,7 +104,7 @@ def _last_actions(larger: LargerSettings, settings: Settings, trace: Trace, opti
     """The actions that have a step at the end of a run with these settings, or None if they do not have the run."""
     saved = run_from_trace(trace).without_fair_steps(larger.spec)
     with suppress(SpecError, EvaluationError):
-        interpreter = question_of(larger.spec, larger.instance(settings), options).interpreter
+        interpreter = instance_problem(larger.spec, larger.instance(settings), options).interpreter
         run = replay_run(interpreter, saved)
         if len(run.steps) == len(saved.steps):
             steps = (each for each in interpreter.steps(run.states[-1]) if isinstance(each, Taken | CutStep))
@@ -132,7 +132,7 @@ def _replay_with_settings(
     assert violation.trace is not None
     spec, saved = larger.spec, _unroll_loop(violation.trace).without_fair_steps(larger.spec)
     with suppress(SpecError, EvaluationError):
-        question = question_of(spec, larger.instance(settings), options)
+        question = instance_problem(spec, larger.instance(settings), options)
         run = replay_run(question.interpreter, saved)
         if len(run.steps) < len(saved.steps):
             return None

@@ -10,8 +10,8 @@ from random import Random
 
 from quorate.check.steering.route import Route, follow_route
 from quorate.check.steering.searches import Solve
-from quorate.hunt.hunt import concluded, question_for, uncompiled
-from quorate.hunt.rounds import Hunt, search
+from quorate.hunt.hunt import conclude_hunt, hunt_problem, needs_compiler_error
+from quorate.hunt.rounds import Hunt, run_rounds
 from quorate.language import ir
 from quorate.search.answer import Answer
 from quorate.search.engine import Unavailable
@@ -33,12 +33,12 @@ def hunt_along(
     attempts = _hunt_attempts(plan) if route.waypoints else [partial(_run_hunt, plan)]
     try:
         verdict = follow_route(
-            spec, decl, route, attempts, options, progress, partial(question_for, witnesses=witnesses)
+            spec, decl, route, attempts, options, progress, partial(hunt_problem, witnesses=witnesses)
         )
     except Unavailable as reason:
-        raise uncompiled(reason) from None
+        raise needs_compiler_error(reason) from None
     verdict = replace(verdict, seed=plan.seed)
-    return concluded(verdict, spec, decl) if verdict.violations else verdict
+    return conclude_hunt(verdict, spec, decl) if verdict.violations else verdict
 
 
 def _hunt_attempts(plan: Hunt) -> Iterator[Solve]:
@@ -50,4 +50,4 @@ def _hunt_attempts(plan: Hunt) -> Iterator[Solve]:
 
 
 def _run_hunt(plan: Hunt, problem: Problem, options: Options, progress: OnProgress) -> Answer:
-    return search(problem, plan, options, progress)
+    return run_rounds(problem, plan, options, progress)

@@ -136,12 +136,12 @@ class DirectCheck:
     def sample(self, rounds: int, options: Options, progress: OnProgress = None) -> Verdict:
         """Hunt for so many rounds, and pass as a sample if that finds nothing new. Raises as `check`."""
         from quorate.hunt.rounds import Hunt
-        from quorate.hunt.sampled import as_sample
+        from quorate.hunt.sampled import accept_as_sample
 
         if self._system is not None and self._system.liveness:
             raise Unavailable("it has a liveness property")
         verdict = self.hunt(Hunt(rounds=rounds), replace(options, ends_early=False), progress)
-        return as_sample(verdict, rounds, options.known)
+        return accept_as_sample(verdict, rounds, options.known)
 
     def simulate(self, walks: Walks, options: Options, progress: OnProgress = None) -> Verdict:
         """Raises as `check`."""

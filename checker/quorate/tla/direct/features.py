@@ -13,7 +13,7 @@ from dataclasses import replace
 from itertools import islice
 from typing import NamedTuple
 
-from quorate.hunt.features import Aspect, Reading, StateLeaf
+from quorate.hunt.features import Aspect, LeafMode, StateLeaf
 from quorate.tla.values import Function, Order, Value, entries
 
 MOST_KEYS, _LENGTH_BITS = 3, 6  # as in outlines.h
@@ -75,7 +75,7 @@ class Features:
             node = len(self.nodes) if part.own is None else self.nodes.index(part.own)
             leaf = StateLeaf(node, field, self._aspect(part), str(field), 32 * (_FIRST_WORD + number), 32)
             if ranks and type(part.initial) is int:
-                yield replace(leaf, width=_LENGTH_BITS, reading=Reading.RANK)
+                yield replace(leaf, width=_LENGTH_BITS, reading=LeafMode.RANK)
             else:
                 yield replace(leaf, width=_LENGTH_BITS) if lengths and part.initial in ((), frozenset()) else leaf
 

@@ -14,7 +14,7 @@ from random import Random
 from quorate.bounds import Constraint
 from quorate.hunt.features import StateLeaf
 from quorate.hunt.novelty import SOURCE, NoveltyWalks
-from quorate.hunt.rounds import MOST_STARTS, SAMPLED_STARTS, Hunt, Hunter
+from quorate.hunt.rounds import MAX_STARTS, SAMPLED_STARTS, Hunt, Hunter
 from quorate.hunt.strategies import ModelFacts
 from quorate.native import kernels
 from quorate.native.build import build
@@ -34,7 +34,7 @@ from quorate.tla.direct.system import Occasion, System
 HEAP_BYTES = 256 << 20
 """The growth of the heap after which it is emptied. Less would make the memos start again more often."""
 
-_KEPT_STARTS = 5 * MOST_STARTS
+_KEPT_STARTS = 5 * MAX_STARTS
 
 
 def sampled_states(runtime: Runtime, search: Search, seed: int) -> list[Row]:
@@ -124,7 +124,7 @@ class ModuleHunter(Hunter):
 
     def __init__(self, walker: ModuleWalks, plan: Hunt, options: Options, progress: OnProgress) -> None:
         super().__init__(plan, options, progress)
-        self.walker, self.starts = walker, walker.starts if len(walker.starts) <= MOST_STARTS else None
+        self.walker, self.starts = walker, walker.starts if len(walker.starts) <= MAX_STARTS else None
         self.taken = self.discovered = (0,) * walker.actions
         self._has_ended = False
 
@@ -137,7 +137,7 @@ class ModuleHunter(Hunter):
         self.share_memory(free // 2)
         self._growth = min(HEAP_BYTES, free // 8)
 
-    def some_starts(self, chance: Random) -> Sequence[Row]:
+    def sample_starts(self, chance: Random) -> Sequence[Row]:
         return chance.sample(self.walker.starts, SAMPLED_STARTS)
 
     def has_enough(self) -> bool:
@@ -163,11 +163,11 @@ class ModuleHunter(Hunter):
         self._has_ended = True
         self.walker.runtime.set_stopped(True)
 
-    def answer(self, end: End) -> Answer:
+    def build_answer(self, end: End) -> Answer:
         self.walker.runtime.set_stopped(False)
         if self.found:
             self._empty_heap()
-        return super().answer(end)
+        return super().build_answer(end)
 
     def _empty_heap(self) -> None:
         self.walker.runtime.reopen()
