@@ -14,7 +14,7 @@ from shutil import copytree
 from tempfile import TemporaryDirectory
 
 import click
-from quorate.infer.text.patch import Premises, patched
+from quorate.infer.text.patch import Premises, make_patch
 from quorate.language import ir
 from quorate.language.load import load
 
@@ -58,7 +58,7 @@ class Deletion:
         spec = _loaded(self.spec)
         gone = [self.lemma] if self.lemma else _lemmas(spec)
         lines = [] if self.lemma else [p for p in (*spec.proofs, *spec.step_proofs) if p.name not in gone]
-        return _without_comments(patched(spec, [], [Premises(p.name, (), p.action) for p in lines], gone).text)
+        return _without_comments(make_patch(spec, [], [Premises(p.name, (), p.action) for p in lines], gone).text)
 
 
 def _without_comments(text: str) -> str:

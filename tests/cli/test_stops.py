@@ -246,7 +246,7 @@ def test_an_interrupt_does_not_compile_the_search_for_lemmas_again(monkeypatch):
         raise KeyboardInterrupt
 
     calls = []
-    monkeypatch.setattr("quorate.infer.clauses.search.core", core)
+    monkeypatch.setattr("quorate.infer.clauses.search.core_library", core)
     Path("lights.spec").write_text(LIGHTS)
     assert run(["infer", "lights.spec", "--no-cache", "--jobs=1"]) == 130
     gc.collect()

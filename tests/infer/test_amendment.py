@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from quorate.infer.text.patch import Patch, Premises, patched
+from quorate.infer.text.patch import Patch, Premises, make_patch
 from quorate.language import ir
 from quorate.language.load import expressions_about, load_source
 from quorate.source import Source, SpecError
@@ -42,7 +42,7 @@ def spec_of(text: str, base: str = "") -> ir.Spec:
 
 def amend(text: str, *proofs: Premises, removed: tuple[str, ...] = (), base: str = "") -> Patch:
     spec = spec_of(text, base)
-    return patched(spec, [expressions_about(spec, {})("not green", None)], proofs, removed)
+    return make_patch(spec, [expressions_about(spec, {})("not green", None)], proofs, removed)
 
 
 def test_the_first_lemma_stands_before_the_instances_and_their_comments() -> None:
@@ -92,7 +92,7 @@ def test_the_declarations_of_a_base_are_replaced() -> None:
         f"spec More extends base\n\nreplace lemma Dark\n    true\n{NEW}\n"
         "replace proof Other by go from Dark, NeverGreen\n"
     )
-    again = patched(found.spec, [], [Premises("Other", ("Safe",), "go")])
+    again = make_patch(found.spec, [], [Premises("Other", ("Safe",), "go")])
     assert again.text == found.text.rstrip() + ", Safe\n"
 
 

@@ -69,7 +69,7 @@ def loaded(text: str):
 )
 def test_a_relation_of_the_sample_is_a_candidate(text: str, clause: str) -> None:
     spec = for_proof(loaded(text))
-    assert clause in clause_texts(spec, [each.formula for each in ClauseSource(spec).derived])
+    assert clause in clause_texts(spec, [each.formula for each in ClauseSource(spec).derived_candidates])
 
 
 @pytest.mark.parametrize("text", [POOL, QUEUE], ids=["pool", "queue"])

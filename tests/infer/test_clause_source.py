@@ -9,15 +9,15 @@ from functools import cache
 
 import pytest
 from quorate.infer.clauses import sampling
-from quorate.infer.clauses.blocks import LoadedCircuit, StateBlock, packed_state
+from quorate.infer.clauses.blocks import LoadedCircuit, StateBlock, pack_states
 from quorate.infer.clauses.conjectures import Conjecture
-from quorate.infer.clauses.emptiness import plainly
+from quorate.infer.clauses.emptiness import split_into_emptiness
 from quorate.infer.clauses.gates import GateList
 from quorate.infer.clauses.grammar.vocabulary import ClauseGrammar, CubeLiteral
 from quorate.infer.clauses.instances import small_instances
 from quorate.infer.clauses.source import ClauseSource, ObservedState
 from quorate.infer.clauses.tables import Tables
-from quorate.infer.clauses.wiring import Wiring
+from quorate.infer.clauses.wiring import CircuitTranslator
 from quorate.infer.text.formulas import clause_text
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter
@@ -120,11 +120,11 @@ def changed(source: ClauseSource, **values: object) -> ObservedState:
     instance = instantiate(source.spec, source.spec.instances[0])
     first = next(Interpreter(instance).initial())
     state = [values.get(v.name.replace(" ", "_"), old) for v, old in zip(source.spec.variables, first, strict=False)]
-    return source.observe(instance, (*state, first[-1]))
+    return source.prepare_state(instance, (*state, first[-1]))
 
 
 def texts(source: ClauseSource, *states: ObservedState, **options) -> list[str]:
-    found = source.excluding(states[0], states[1:], **options).found
+    found = source.search_exclusions(states[0], states[1:], **options).found
     return [clause_text(source.spec, each.conjecture.formula) for each in found]
 
 
@@ -140,7 +140,7 @@ def test_no_clause_excludes_a_reachable_state():
 
 def test_a_formula_survives_if_it_is_true_in_all_sampled_states():
     true, false = (Conjecture(p.name, p.clauses[0], 0) for p in lock().spec.properties)
-    assert lock().survives(true) and not lock().survives(false)
+    assert lock().survives_sample(true) and not lock().survives_sample(false)
 
 
 def test_the_same_seed_gives_the_same_clauses():
@@ -152,17 +152,17 @@ def test_the_same_seed_gives_the_same_clauses():
 def test_clauses_that_are_known_or_false_in_an_accepted_state_are_not_returned():
     source = ClauseSource(spec_of(LOCK))
     state = changed(source, holds=(True, True), free=False)
-    found = [each.conjecture for each in source.excluding(state).found]
+    found = [each.conjecture for each in source.search_exclusions(state).found]
     assert found and not any(source.holds(each, state) for each in found)
-    assert found[0] not in [each.conjecture for each in source.excluding(state, without={found[0]}).found]
-    source.accept(state)
-    assert not source.excluding(state).found and not any(map(source.survives, found))
+    assert found[0] not in [each.conjecture for each in source.search_exclusions(state, without={found[0]}).found]
+    source.mark_reachable(state)
+    assert not source.search_exclusions(state).found and not any(map(source.survives_sample, found))
 
 
 def test_the_other_states_that_a_clause_excludes_are_listed():
     held = {"owner": 0, "sent_Grant": frozenset({(0,)})}
     states = changed(lock(), holds=(True, False), **held), changed(lock()), changed(lock(), holds=(False, True))
-    assert lock().excluding(states[0], states[1:]).found[0].also == {1}
+    assert lock().search_exclusions(states[0], states[1:]).found[0].also == {1}
 
 
 def test_clauses_about_the_cause_of_a_failure_come_before_cheaper_ones():
@@ -184,16 +184,19 @@ def test_the_states_in_the_world_of_a_counterexample_refute_clauses():
     spec = spec_of(text + "instance five\n    Key = 5\n")
     source, five = ClauseSource(spec), instantiate(spec, spec.instances[0])
     clauses = [Conjecture(f"copy {i}", spec.properties[0].clauses[0], 0) for i in range(3)]
-    assert all(map(source.survives, clauses))
-    source.visit(replace(five, worlds=tuple(w for w in five.worlds if len(w.constants["keys"]) == 5)))
-    assert not any(map(source.survives, clauses)) and texts(source, changed(source)) == []
+    assert all(map(source.survives_sample, clauses))
+    source.sample_instance(replace(five, worlds=tuple(w for w in five.worlds if len(w.constants["keys"]) == 5)))
+    assert not any(map(source.survives_sample, clauses)) and texts(source, changed(source)) == []
 
 
 def test_sets_that_are_equal_only_if_empty_are_called_empty():
     spec = spec_of("spec S\nsort N\nstate a: Set[N] = {}\nstate b: Set[N] = {}\ninvariant I\n    a == b\n")
     clause = Conjecture("equal", spec.properties[0].clauses[0], 0)
-    assert [clause_text(spec, each.formula) for each in plainly(clause, lambda _: True)] == ["a == {}", "b == {}"]
-    assert plainly(clause, lambda _: False) == [clause]
+    assert [clause_text(spec, each.formula) for each in split_into_emptiness(clause, lambda _: True)] == [
+        "a == {}",
+        "b == {}",
+    ]
+    assert split_into_emptiness(clause, lambda _: False) == [clause]
 
 
 def test_definitions_that_clauses_cannot_call_are_named():
@@ -231,13 +234,13 @@ def test_each_atom_is_defined_and_has_the_value_that_the_interpreter_gives_it(te
     states = list(interpreter.initial())
     for _ in range(12):
         states += chance.sample([after for _, after in interpreter.expand(chance.choice(states)).steps] or states, 1)
-    packed = [packed_state(circuit.tables, interpreter.instance, state) for state in states]
+    packed = [pack_states(circuit.tables, interpreter.instance, state) for state in states]
     blocks = [[StateBlock(circuit, packing, count * state) for count in (1, 2)] for packing, state in packed]
     truths = set()
     for number in chance.sample(range(len(grammar.families)), min(300, len(grammar.families))):
         holes = grammar.families[number].pattern.phrase.holes
         formula = grammar.formula(holes, [CubeLiteral(number, tuple(range(len(holes))), chance.random() < 0.5)])
-        gate = Wiring(circuit.gates, {}).of(formula)
+        gate = CircuitTranslator(circuit.gates, {}).wire(formula)
         for state, (single, double) in zip(states, blocks, strict=True):
             truths.add(truth := interpreter.holds([formula], state))
             assert (single.violations(gate)[0], double.violations(gate)[0]) == ((0, 0) if truth else (1, 3))
@@ -270,7 +273,7 @@ def test_an_action_with_very_many_choices_gets_limited_work(monkeypatch):
     monkeypatch.setattr(sampling, "WORK", attempts * 4**8)
     circuit = LoadedCircuit(GateList(Tables(spec)))
     sample = sampling.InstanceSample(circuit, instantiate(spec, spec.instances[0]), random.Random(0))
-    sample.more(1000)
+    sample.sample_more(1000)
     assert 2 < sample.count <= 2 * (1 + attempts)
 
 
@@ -299,7 +302,12 @@ instance two
 def test_sparse_maps_are_sampled_and_those_with_a_union_of_keys_are_read():
     source = ClauseSource(as_written(spec_of(MIXED)))
     clauses = [clause for p in source.spec.properties for clause in p.clauses]
-    assert [source.survives(Conjecture(str(i), x, 0)) for i, x in enumerate(clauses)] == [True, True, False, False]
+    assert [source.survives_sample(Conjecture(str(i), x, 0)) for i, x in enumerate(clauses)] == [
+        True,
+        True,
+        False,
+        False,
+    ]
     assert "candidates cannot mention `asked`" in source.notes
 
 
@@ -330,7 +338,7 @@ instance two
 def test_a_map_with_records_as_keys_is_read():
     source = ClauseSource(as_written(spec_of(LINKS)))
     clauses = [clause for p in source.spec.properties for clause in p.clauses]
-    assert [source.survives(Conjecture(str(i), x, 0)) for i, x in enumerate(clauses)] == [True, False]
+    assert [source.survives_sample(Conjecture(str(i), x, 0)) for i, x in enumerate(clauses)] == [True, False]
 
 
 def test_a_world_without_initial_states_has_no_sample():

@@ -5,7 +5,7 @@ from functools import cache
 import pytest
 from quorate.infer.clauses.source import ClauseSource
 from quorate.infer.text.formulas import clause_texts
-from quorate.infer.text.patch import patched
+from quorate.infer.text.patch import make_patch
 from quorate.language.load import load, load_source
 from quorate.prove.prove import for_proof
 from quorate.source import Source
@@ -71,7 +71,7 @@ action save
 @cache
 def derived(text):
     spec = for_proof(load_source(Source("test.spec", text)).spec)
-    lines = clause_texts(spec, [clause.formula for clause in ClauseSource(spec).derived])
+    lines = clause_texts(spec, [clause.formula for clause in ClauseSource(spec).derived_candidates])
     return [line.partition(": ")[2] or line for line in lines]
 
 
@@ -118,6 +118,6 @@ def test_a_fact_about_a_log_covers_its_prefix(clause):
 @pytest.mark.parametrize("name", ["refinement/paxos_consensus", "chain_replication", "floodset"])
 def test_all_derived_clauses_can_be_written_as_lemmas(name):
     spec = load(SPECS / f"{name}.spec").spec
-    clauses = [clause.formula for clause in ClauseSource(for_proof(spec)).derived]
-    patch = patched(spec, clauses)
+    clauses = [clause.formula for clause in ClauseSource(for_proof(spec)).derived_candidates]
+    patch = make_patch(spec, clauses)
     assert clauses and set(patch.names) <= {p.name for p in patch.spec.properties}

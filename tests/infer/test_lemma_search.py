@@ -200,7 +200,7 @@ def test_a_proof_that_fails_with_another_seed_has_a_note(monkeypatch):
 
 @pytest.mark.slow
 def test_a_search_that_stalls_starts_again(monkeypatch):
-    monkeypatch.setattr(repairing, "_ATTEMPTS", (repairing.Attempt(0, 1, 0), *repairing._ATTEMPTS))
+    monkeypatch.setattr(repairing, "_ATTEMPTS", (repairing.AttemptLimits(0, 1, 0), *repairing._ATTEMPTS))
     assert "lemma" in proved_text(repaired((PROTOCOLS / "sharded_kv.spec").read_text()))
 
 

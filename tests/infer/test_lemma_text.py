@@ -10,7 +10,7 @@ import pytest
 from quorate.formatting.formatter import format_source
 from quorate.infer.text.formulas import clause_text, clause_texts
 from quorate.infer.text.naming_style import NamingStyle
-from quorate.infer.text.patch import patched
+from quorate.infer.text.patch import make_patch
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter
@@ -37,7 +37,7 @@ def read(spec: ir.Spec, *lines: str, network: str = "declared") -> tuple[ir.Expr
 
 def printed(spec: ir.Spec, formulas: tuple[ir.Expr, ...]) -> list[str]:
     style = NamingStyle(spec)
-    names = (style.names(b for part in subterms(formula) for b in binders(part)) for formula in formulas)
+    names = (style.choose_names(b for part in subterms(formula) for b in binders(part)) for formula in formulas)
     return [FormulaPrinter(spec, each).text(formula) for each, formula in zip(names, formulas, strict=True)]
 
 
@@ -73,7 +73,7 @@ def test_clauses_are_written_in_the_style_of_the_spec() -> None:
 
 def test_lemmas_are_named_after_their_content_and_share_equal_premises() -> None:
     lines = [*list(STYLE)[:3], "forall x in Acceptor, y in Ballot: sent Prepare(y) or not sent Promise(y, _) from x"]
-    found = patched(paxos(), read(paxos(), *lines))
+    found = make_patch(paxos(), read(paxos(), *lines))
     both = "PromiseMeansAtMostPromisedAndPrepare"
     assert found.names == (both, "OneValuePerAccept", "AcceptedMeansAccept", both)
     assert found.lemmas[0].text == (
@@ -82,7 +82,7 @@ def test_lemmas_are_named_after_their_content_and_share_equal_premises() -> None
         "        sent Promise(b, _) from a => b <= a.promised and sent Prepare(b)"
     )
     assert format_source(found.spec.source) == found.text
-    again = patched(found.spec, read(found.spec, lines[1]))
+    again = make_patch(found.spec, read(found.spec, lines[1]))
     assert again.names == ("OneValuePerAccept2",)
 
 
@@ -151,7 +151,7 @@ def test_a_clause_about_sets_is_written_as_an_implication(body: str, expected: s
 
 @pytest.mark.parametrize(("body", "name"), NAMES.items())
 def test_a_name_has_the_relations_and_negations_of_its_lemma(body: str, name: str) -> None:
-    assert patched(store(), read(store(), f"forall x, y in Node: {body}")).names == (name,)
+    assert make_patch(store(), read(store(), f"forall x, y in Node: {body}")).names == (name,)
 
 
 @pytest.mark.parametrize(
@@ -168,7 +168,7 @@ def test_a_name_has_the_relations_and_negations_of_its_lemma(body: str, name: st
 )
 def test_a_name_has_the_number_that_its_lemma_compares_with(body: str, name: str) -> None:
     spec = load_source(Source("shop.spec", "spec Shop\nstate stock: -3..3 = 1\nstate busy: Bool = false\n")).spec
-    assert patched(spec, read(spec, body)).names == (name,)
+    assert make_patch(spec, read(spec, body)).names == (name,)
 
 
 CACHE = """spec Cache
@@ -191,7 +191,7 @@ state busy: Bool = false
 )
 def test_a_name_does_not_repeat_the_optional_value_that_its_lemma_is_about(body: str, name: str) -> None:
     spec = load_source(Source("cache.spec", CACHE)).spec
-    assert patched(spec, read(spec, body)).names == (name,)
+    assert make_patch(spec, read(spec, body)).names == (name,)
 
 
 ANY_STATE = """

@@ -117,7 +117,9 @@ def test_assumed_quorums_are_chosen_and_not_listed(tmp_path):
 
 def test_a_reported_vote_bounds_the_votes_before_the_report(tmp_path):
     source = ClauseSource(proof_spec(tmp_path, BALLOTS))
-    texts = clause_texts(source.spec, [each.formula for each in source.derived if source.survives(each)])
+    texts = clause_texts(
+        source.spec, [each.formula for each in source.derived_candidates if source.survives_sample(each)]
+    )
     assert any(re.search(r"(\S+\.ballot) < (\S+)\.ballot => \1 <= \2\.last$", text) for text in texts)
 
 

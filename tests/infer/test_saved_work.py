@@ -77,8 +77,8 @@ def obligations(text, **options):
 @pytest.mark.compiler
 def test_turns_on_a_link_need_no_spurious_run_and_no_search_in_the_grammar(monkeypatch):
     monkeypatch.setattr(Verifier, "change_network", lambda *_: False)
-    monkeypatch.setattr(Verifier, "fragile", lambda _: [])
-    monkeypatch.delattr(ClauseSource, "excluding")
+    monkeypatch.setattr(Verifier, "fragile_obligations", lambda _: [])
+    monkeypatch.delattr(ClauseSource, "search_exclusions")
     found = repair(spec(replaced(CALLS, ("order Peer", "sort Peer"))), OPTIONS)
     assert found.proved and "not ahead(" in found.patch.text
     mutant = replaced(found.patch.text, ("        require p not in awaited\n", ""))
@@ -86,7 +86,7 @@ def test_turns_on_a_link_need_no_spurious_run_and_no_search_in_the_grammar(monke
 
 
 def test_ordered_nodes_and_other_orders_grow_separately_and_queues_stay_short():
-    scopes = ScopeSizes(planned(spec(CALLS + "order Time\n"), in_transit=True)).first()
+    scopes = ScopeSizes(planned(spec(CALLS + "order Time\n"), in_transit=True)).first_scopes()
     assert [(s.sizes[ty.Order("Peer")], s.sizes[ty.Order("Time")]) for s in scopes] == [(2, 4), (3, 3)]
     assert {max(s.integers) for s in scopes} == {2}
 
@@ -122,7 +122,7 @@ def test_an_undecided_invariant_is_derived_only_from_properties_that_imply_it():
     for text, derived in ((METERS, ["Total"]), (replaced(METERS, ("billed[m] <= used[m]", "billed[m] <= 2")), [])):
         with search_for(text) as search:
             fallbacks = Fallbacks(search)
-            fallbacks.conclude([undecided])
+            fallbacks.derive_invariants([undecided])
             assert [each.name for each in fallbacks.additions().proofs] == derived
 
 

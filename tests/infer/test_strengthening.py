@@ -7,7 +7,7 @@ from quorate.infer.clauses.conjectures import Conjecture
 from quorate.infer.search import scopes
 from quorate.infer.search.fallbacks import Fallbacks
 from quorate.infer.search.goals import Goals
-from quorate.infer.search.strengthening import Attempt, Strengthening
+from quorate.infer.search.strengthening import AttemptLimits, StrengtheningSearch
 from quorate.prove.prove import planned
 from quorate.prove.solver.finite_scope import scope
 
@@ -32,7 +32,7 @@ step Silent
 
 
 def search_for(text):
-    return closing(Strengthening(Goals(planned(spec(text))), mock.Mock, lambda _: None))
+    return closing(StrengtheningSearch(Goals(planned(spec(text))), mock.Mock, lambda _: None))
 
 
 def test_clauses_that_only_need_each_other_are_removed_together():
@@ -42,7 +42,7 @@ def test_clauses_that_only_need_each_other_are_removed_together():
         search.require(o for o in search.goals.plan.obligations if not o.decided)
         search.offer(Conjecture(name, formulas[cost], cost) for cost, name in enumerate("abc"))
         search._dropped = set()  # otherwise the attempt itself reduces the clauses
-        assert search.attempt(Attempt(0, 1, 1)) is None and len(search.needed()) == 3
+        assert search.attempt(AttemptLimits(0, 1, 1)) is None and len(search.needed()) == 3
         search.reduce()
         assert [each.key for each in search.needed()] == ["c"] and search.is_closed
 
@@ -63,14 +63,14 @@ def test_a_clause_is_bypassed_only_if_later_ones_replace_it():
         search.require(o for o in search.goals.plan.obligations if not o.decided)
         search.offer(pool)
         search._dropped = set()  # otherwise the attempt itself reduces the clauses
-        assert search.attempt(Attempt(0, 1, 1)) is None and search.needed() == pool
-        assert not search._bypass(c) and search._bypass(a) and search.needed() == [c]
+        assert search.attempt(AttemptLimits(0, 1, 1)) is None and search.needed() == pool
+        assert not search._try_bypass(c) and search._try_bypass(a) and search.needed() == [c]
 
 
 def test_a_time_limit_can_end_the_grounding_of_a_goal(monkeypatch):
-    monkeypatch.setattr(scopes, "_SLICE", 1e-6)
+    monkeypatch.setattr(scopes, "_SLICE_SECONDS", 1e-6)
     goals, calls = Goals(plan := planned(spec(ALARM))), []
-    (goal,) = (goals.of_obligation(o) for o in plan.obligations if o.action == "ring")
+    (goal,) = (goals.obligation_goal(o) for o in plan.obligations if o.action == "ring")
     with closing(scopes.ScopeSolver(goals, scope(plan, 2), calls.append)) as solver:
         assert solver.follows(goal, []) is False
     assert set(calls) == {goal}

@@ -251,9 +251,9 @@ class Spec:
             timeout, total=Budget(total), seed=seed, jobs=jobs or cores(), only=patterns, engine=engine("auto")
         )
         if suggest:
-            from quorate.infer.suggest import suggesting, with_suggestions
+            from quorate.infer.suggest import with_suggestion_time, with_suggestions
 
-            options = suggesting(options)
+            options = with_suggestion_time(options)
 
         def prover(spec: ir.Spec, options: ProofOptions) -> Verdict:
             verdict = prove(spec, options)

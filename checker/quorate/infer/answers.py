@@ -26,7 +26,7 @@ from quorate.support.budget import Budget
 from quorate.verdict import Assurance, ProofGraph, PropertyResult, Status, Verdict, cut_text
 from quorate.verdict.repair import Guesses, ProofRepair, TextChange
 
-_SCREENING = 30.0  # the most seconds for the searches for runs against guesses
+_SCREENING_SECONDS = 30.0  # the most seconds for the searches for runs against guesses
 
 
 def find_lemmas(
@@ -43,16 +43,16 @@ def find_lemmas(
 
     An interrupt ends the search with what it has found. For `hunt`, see `RepairOptions`. Raises SpecError like `prove`.
     """
-    known, in_transit = _formulas(spec, candidates)
+    known, in_transit = _parse_candidates(spec, candidates)
     budget, left_out = Budget(total), Guesses()
     if guesses is not None:
         file, tick = GuessFile(spec, guesses), partial(progress, RepairProgress("guessing"))
-        whole, clauses = file.clauses(file.screened(options.seed, budget.turn(_SCREENING), tick))
-        known, left_out = (*known, *_available(spec, whole, clauses)), file.found
+        whole, clauses = file.clauses(file.screen_guesses(options.seed, budget.turn(_SCREENING_SECONDS), tick))
+        known, left_out = (*known, *_clauses_without_new_state(spec, whole, clauses)), file.found
         in_transit |= bool(stores(whole))
     search = RepairOptions(replace(options, in_transit=in_transit), budget.seconds_left, known, hunt)
     found = repair(spec, search, progress)
-    verdict = _with_false(_as_it_is(spec, found), found.false)
+    verdict = _with_false_lemmas(_verdict_without_patch(spec, found), found.false)
     result = ProofRepair(
         verdict if found.patch else with_intersections(spec, verdict),
         spec.source.text,
@@ -81,7 +81,7 @@ def find_lemmas(
     )
 
 
-def _formulas(spec: ir.Spec, texts: Sequence[str]) -> tuple[tuple[ir.Expr, ...], bool]:
+def _parse_candidates(spec: ir.Spec, texts: Sequence[str]) -> tuple[tuple[ir.Expr, ...], bool]:
     """The formulas as a proof sees them, and whether it has messages in transit. Unfit texts are left out."""
     if not texts:
         return (), False
@@ -93,17 +93,19 @@ def _formulas(spec: ir.Spec, texts: Sequence[str]) -> tuple[tuple[ir.Expr, ...],
     name = "Candidates" + "_" * max(len(p.name) for p in (spec, *spec.claims))
     with suppress(SpecError, StopIteration):
         whole = for_every_size(reload(spec, "declared", f"{spec.source.text}\nlemma {name}\n{''.join(lines)}"))[0]
-        return _available(spec, whole, next(p.clauses for p in whole.properties if p.name == name)), bool(stores(whole))
+        return _clauses_without_new_state(
+            spec, whole, next(p.clauses for p in whole.properties if p.name == name)
+        ), bool(stores(whole))
     return (), False
 
 
-def _available(spec: ir.Spec, whole: ir.Spec, clauses: Sequence[ir.Expr]) -> tuple[ir.Expr, ...]:
+def _clauses_without_new_state(spec: ir.Spec, whole: ir.Spec, clauses: Sequence[ir.Expr]) -> tuple[ir.Expr, ...]:
     """The clauses that read only what a proof of the spec has. The `whole` one may also record sent messages."""
     missing = {v.name for v in whole.variables if stores(whole)} - {v.name for v in spec.variables}
     return tuple(c for c in clauses if missing.isdisjoint(Analysis(whole).reads(c)))
 
 
-def _as_it_is(spec: ir.Spec, found: Repair) -> Verdict:
+def _verdict_without_patch(spec: ir.Spec, found: Repair) -> Verdict:
     """The verdict about the spec without the change. The search has one only if it failed after a first proof."""
     verdict, change = replace(found.verdict, cut=found.cut or found.verdict.cut), found.patch
     if change is None and (verdict.properties or verdict.obligations):
@@ -129,7 +131,7 @@ def _as_it_is(spec: ir.Spec, found: Repair) -> Verdict:
     )
 
 
-def _with_false(verdict: Verdict, false: Sequence[PropertyResult]) -> Verdict:
+def _with_false_lemmas(verdict: Verdict, false: Sequence[PropertyResult]) -> Verdict:
     if not false:
         return verdict
     names = {lemma.name for lemma in false}

@@ -53,20 +53,20 @@ class GuessFile:
 
     def __init__(self, spec: ir.Spec, file: Source) -> None:
         self.spec, self.file, self.found = spec, file, Guesses()
-        self.entries = _named([*_entries(file)], spec)
+        self.entries = _assign_unique_names([*_parse_entries(file)], spec)
 
-    def screened(self, seed: int, budget: Budget, tick: Callable[[], None]) -> ir.Spec:
+    def screen_guesses(self, seed: int, budget: Budget, tick: Callable[[], None]) -> ir.Spec:
         """The spec with a lemma for each guess that can be read and proved about, and that no short search refutes."""
         called = {name for source in (self.spec.source, *self.spec.bases) for name in _CALL.findall(source.text)}
         for entry in [each for each in self.entries if each.is_definition and each.name in called]:
             self._drop(entry, f"the spec already uses `{entry.name}`; choose another name")
         try:
-            whole = self._with(self.entries)
+            whole = self._load_with_entries(self.entries)
         except SpecError:
-            whole = self._readable(tick)
+            whole = self._drop_unreadable(tick)
         for name, why in planned(whole).refused.items() if self.names else ():
-            self._leave_out(name, why)
-        whole = self._with(self.entries)
+            self._drop_by_name(name, why)
+        whole = self._load_with_entries(self.entries)
         searches, entries = ShortSearches(whole, seed, 1, lambda _: tick(), BRIEF_LISTING), self.entries
         for decl in [
             each
@@ -76,10 +76,10 @@ class GuessFile:
             while self.names and (found := searches.find_violation(replace(decl, only=self.names), budget)):
                 before = self.names
                 for result in found.violations:
-                    self._refute(result, entries)
+                    self._record_violation(result, entries)
                 if self.names == before:
                     break  # the protocol has an error, which the search for lemmas reports
-        return self._with(self.entries)
+        return self._load_with_entries(self.entries)
 
     @property
     def names(self) -> tuple[str, ...]:
@@ -96,23 +96,23 @@ class GuessFile:
         own = (clause for p in whole.properties if p.name in self.names for clause in p.clauses)
         return whole, tuple(bottom_up(clause, unfolded) for clause in own)
 
-    def _with(self, entries: Sequence[_Entry]) -> ir.Spec:
+    def _load_with_entries(self, entries: Sequence[_Entry]) -> ir.Spec:
         return reload(self.spec, "declared", "\n".join([self.spec.source.text, *(each.text for each in entries), ""]))
 
-    def _readable(self, tick: Callable[[], None]) -> ir.Spec:
+    def _drop_unreadable(self, tick: Callable[[], None]) -> ir.Spec:
         """Leave out each entry with an error. A definition can only use earlier ones."""
         definitions = list[_Entry]()
         for entry in sorted(self.entries, key=lambda each: not each.is_definition):
             tick()
             try:
-                self._with([*definitions, entry])
+                self._load_with_entries([*definitions, entry])
                 definitions += [entry] * entry.is_definition
             except SpecError as error:
                 first = error.diagnostics[0]
                 self._drop(entry, "; ".join(filter(None, [first.message, first.hint])))
-        return self._with(self.entries)
+        return self._load_with_entries(self.entries)
 
-    def _leave_out(self, name: str, why: str) -> None:
+    def _drop_by_name(self, name: str, why: str) -> None:
         for entry in [each for each in self.entries if each.name == name]:
             self._drop(entry, re.sub(r" \(line \d+\)$", "", why))
 
@@ -120,7 +120,7 @@ class GuessFile:
         self.entries = [each for each in self.entries if each is not entry]
         self.found = replace(self.found, unused=(*self.found.unused, UnusedGuess(self._place(entry.lines[0][0]), why)))
 
-    def _refute(self, result: PropertyResult, loaded: Sequence[_Entry]) -> None:
+    def _record_violation(self, result: PropertyResult, loaded: Sequence[_Entry]) -> None:
         """Take note of a run in which a guess is false or undefined. The searched spec had the `loaded` entries."""
         numbers = count(self.spec.source.text.count("\n") + 2)
         rows = ((each, n) for each in loaded for n, _ in (*each.lines[:1] * (not each.is_definition), *each.lines))
@@ -155,26 +155,26 @@ def _mentions(entry: _Entry, name: str) -> bool:
     return name in re.findall(r"\w+", entry.text)
 
 
-def _entries(file: Source) -> Iterator[_Entry]:
+def _parse_entries(file: Source) -> Iterator[_Entry]:
     lines = [(n, line.expandtabs(4)) for n, line in enumerate(file.lines, 1) if not _IGNORED.match(line)]
-    for (number, first), *rest in _blocks(lines):
+    for (number, first), *rest in _group_lines(lines):
         if definition := re.match(r"\s*define\s+(\w*)", first):
             yield _Entry(((number, first), *rest), definition[1], is_definition=True)
         elif header := _HEADER.match(first.strip()):
             if not _IGNORED.match(header[2]):  # the formula begins beside the name
                 yield _Entry(((number, header[2].strip()), *rest), header[1])
             else:
-                yield from (_Entry((*clause,), header[1]) for clause in _blocks(rest))
+                yield from (_Entry((*clause,), header[1]) for clause in _group_lines(rest))
         elif not first.lstrip().startswith("proof "):
             yield _Entry(((number, first), *rest))
 
 
-def _blocks(lines: Sequence[_Line]) -> list[list[_Line]]:
+def _group_lines(lines: Sequence[_Line]) -> list[list[_Line]]:
     """The lines in groups. A group includes lines that are indented further, or are joined by an operator."""
     found: list[list[_Line]] = []
     for number, line in lines:
-        if found and (_depth(line) > _depth(found[-1][0][1]) or _CONTINUES.match(line)):
-            found[-1].append((number, line if _depth(line) > _depth(found[-1][0][1]) else INDENT + line))
+        if found and (_indent_width(line) > _indent_width(found[-1][0][1]) or _CONTINUES.match(line)):
+            found[-1].append((number, line if _indent_width(line) > _indent_width(found[-1][0][1]) else INDENT + line))
         elif found and found[-1][-1][0] == number - 1 and _GOES_ON.match(found[-1][-1][1]) and not _BEGINS.match(line):
             found[-1].append((number, INDENT + line))
         else:
@@ -182,11 +182,11 @@ def _blocks(lines: Sequence[_Line]) -> list[list[_Line]]:
     return found
 
 
-def _depth(line: str) -> int:
+def _indent_width(line: str) -> int:
     return len(line) - len(line.lstrip())
 
 
-def _named(entries: Sequence[_Entry], spec: ir.Spec) -> list[_Entry]:
+def _assign_unique_names(entries: Sequence[_Entry], spec: ir.Spec) -> list[_Entry]:
     """The entries, each clause with a name of its own."""
     taken = {word for source in (spec.source, *spec.bases) for word in re.findall(r"\w+", source.text)}
     taken |= {each.name for each in entries if each.is_definition}

@@ -22,7 +22,7 @@ class HuntInTurns:
         self.searches, self.names, self.has_false_lemma = searches, names, has_false_lemma
         self.is_done = False
 
-    def violation(self, budget: Budget) -> Verdict | None:
+    def find_violation(self, budget: Budget) -> Verdict | None:
         """Continue with the instance in which the last turn has ended."""
         found = find_refutation(self.searches, self.names, budget, has_false_lemma=self.has_false_lemma)
         self.is_done = not budget.is_late

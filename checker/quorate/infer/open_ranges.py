@@ -18,12 +18,12 @@ class OpenRanges:
     was_resumed: bool = False
 
     @property
-    def aside(self) -> set[str]:
+    def set_aside_subjects(self) -> set[str]:
         return self.false | self.postponed
 
-    def without(self, failing: Sequence[ObligationResult]) -> list[ObligationResult]:
+    def remaining_obligations(self, failing: Sequence[ObligationResult]) -> list[ObligationResult]:
         """The obligations to work on. No lemma helps an initial value. Too long a sequence is also undefined."""
-        left = [o for o in failing if o.kind == "range" and (o.property in self.aside or not o.action)]
+        left = [o for o in failing if o.kind == "range" and (o.property in self.set_aside_subjects or not o.action)]
         lines = {o.place.line for o in left if o.place}
         left += [o for o in failing if o.property == DEFINEDNESS_IN_VERDICTS and o.place and o.place.line in lines]
         return [o for o in failing if o not in left]
@@ -32,7 +32,7 @@ class OpenRanges:
         """Set aside the failed ranges of each step that has one in this line. False if there is none."""
         ranges = [o for o in failing if o.kind == "range" and (for_good or not self.was_resumed)]
         actions = {o.action for o in ranges if o.place and o.place.line == line}
-        found = {o.property for o in ranges if o.action in actions} - self.aside
+        found = {o.property for o in ranges if o.action in actions} - self.set_aside_subjects
         (self.false if for_good else self.postponed).update(found)
         return bool(found)
 

@@ -19,7 +19,7 @@ from quorate.infer.hunting import HEAD_START
 from quorate.infer.results import Repair, RepairOptions, RepairProgress, Stage
 from quorate.infer.search.fallbacks import Additions, Fallbacks
 from quorate.infer.search.goals import Goals, InductionGoal
-from quorate.infer.search.strengthening import Attempt, Strengthening
+from quorate.infer.search.strengthening import AttemptLimits, StrengtheningSearch
 from quorate.infer.text.formulas import clause_text
 from quorate.infer.text.patch import Patch
 from quorate.infer.verifier import ObligationsChanged, ProofEffort, Verifier, WrongProtocol
@@ -31,15 +31,15 @@ from quorate.support.budget import STOPS, Stopwatch, cause_of
 from quorate.verdict import Assurance, Cut, ObligationResult, Status
 
 _ATTEMPTS = (
-    Attempt(effort=0, counterexamples=60, most_failures=7),
-    Attempt(effort=1, counterexamples=150, most_failures=12),
-    Attempt(effort=1, counterexamples=400, most_failures=20),
-    Attempt(effort=2, counterexamples=600, most_failures=32),
+    AttemptLimits(effort=0, counterexamples=60, max_failures=7),
+    AttemptLimits(effort=1, counterexamples=150, max_failures=12),
+    AttemptLimits(effort=1, counterexamples=400, max_failures=20),
+    AttemptLimits(effort=2, counterexamples=600, max_failures=32),
 )
 """The limits of each attempt. They grow, so that wrong clauses are given up early, and hard proofs get their work."""
 _STATES_BEFORE, _STATES_AFTER = 20_000, 1_000_000
 """The states searched for a violation: few before the search for lemmas, and more once its first attempt has failed."""
-_MOST_PROVER_ROUNDS = 30
+_MAX_PROVER_ROUNDS = 30
 """How often the prover is asked. It ends a search in which each patch fails in a new way."""
 _AVOIDING_ROUNDS = 5  # the rounds in which an undecided obligation makes the search look for other lemmas
 _KNOWN_COST = 1.0  # the cost of a clause that an earlier search needed, or that a false lemma has beside the false one
@@ -63,7 +63,7 @@ def repair(
     return session.result("")
 
 
-class _Stuck(Exception):
+class _AttemptsExhausted(Exception):
     """All attempts have failed."""
 
 
@@ -93,53 +93,55 @@ class _Session:
         found = replace(found, verdict=verdict, unproved=unproved, stuck=self.stuck, cut=cut, last_obligation=last)
         return replace(found, undecided=self.undecided) if unproved else found
 
-    def enter(self, stage: Stage) -> None:
+    def enter_stage(self, stage: Stage) -> None:
         self.now = replace(self.now, stage=stage, subject="")
         self.verifier.tick()
 
-    def note_goal(self, search: Strengthening, goal: InductionGoal) -> None:
-        if (needed := search.needed() or self.known) != self.known:
+    def report_goal(self, search: StrengtheningSearch, goal: InductionGoal) -> None:
+        if (needed := search.needed_clauses() or self.known) != self.known:
             self.known, self.undecided = needed, ()
         stage: Stage = "reducing" if self.now.stage == "reducing" else "searching"
         if stage == "searching":
-            self.obligation = search.purpose(goal) or self.obligation
+            self.obligation = search.obligation_served(goal) or self.obligation
         self.now = RepairProgress(stage, search.counterexamples, len(self.known), self.obligation)
         self.verifier.tick()
         if stage == "searching" and (self.has_failed or self.clock.seconds > HEAD_START):
             self.verifier.hunt()
 
-    def of_proof(self) -> ir.Spec:
+    def proof_spec(self) -> ir.Spec:
         return for_every_size(self.spec, in_transit=self.verifier.options.in_transit)[0]
 
-    def source(self) -> ClauseSource:
+    def clause_source(self) -> ClauseSource:
         """The source of clauses. It is made on demand, because a `proof` often lacks only a premise of the spec."""
         if self.clauses is None:
-            self.enter("exploring")
+            self.enter_stage("exploring")
             try:
-                self.clauses = self.sampled(self.of_proof())
+                self.clauses = self.new_clause_source(self.proof_spec())
             except Unavailable as reason:
                 message, hint = f"the search for lemmas needs compiled code: {reason}", "`quorate prove` needs none"
                 raise SpecError([Diagnostic("Q0714", message, hint=hint)]) from None
-            if not self.clauses.keeps_stated:
+            if not self.clauses.stated_properties_hold:
                 self.try_declared_network()
-                self.explore(self.failing, 0, ROUNDS)
+                self.look_for_violations(self.failing, 0, ROUNDS)
         return self.clauses
 
-    def sampled(self, spec: ir.Spec) -> ClauseSource:
+    def new_clause_source(self, spec: ir.Spec) -> ClauseSource:
         return ClauseSource(spec, self.options.seed, lambda _: self.verifier.tick())
 
     def try_declared_network(self) -> None:
         """Give up the abstract network if the properties are true in a sample without it. Raises ObligationsChanged."""
-        if self.spec.has_transit and self.of_proof().has_abstract_network:
+        if self.spec.has_transit and self.proof_spec().has_abstract_network:
             with suppress(Unavailable):
-                if (clauses := self.sampled(for_every_size(self.spec, in_transit=True)[0])).keeps_stated:
+                if (
+                    clauses := self.new_clause_source(for_every_size(self.spec, in_transit=True)[0])
+                ).stated_properties_hold:
                     self.verifier.use_declared_network()
                     self.clauses, self.known = clauses, []
                     raise ObligationsChanged
 
-    def explore(self, failing: _Failing, states: int, rounds: int) -> None:
-        self.enter("exploring")
-        self.verifier.explore(failing, states)
+    def look_for_violations(self, failing: _Failing, states: int, rounds: int) -> None:
+        self.enter_stage("exploring")
+        self.verifier.look_for_violations(failing, states)
         if self.verifier.change_network(failing, rounds):
             self.clauses, self.known = None, []
             raise ObligationsChanged
@@ -150,36 +152,38 @@ class _Session:
                 self.strengthen()
                 self.verifier.resume_ranges()
                 if self.verifier.verdict.assurance is not Assurance.PROVED and self.verifier.patch is None:
-                    self.enter("proving")
-                    self.verifier.explain()
+                    self.enter_stage("proving")
+                    self.verifier.prove_unpatched()
                 return
 
     def strengthen(self) -> None:
         """Search until the prover has nothing to object, or nothing is left to try."""
-        self.enter("checking")
-        base = self.verifier.patched(Additions())
-        self.failing = failing = self.verifier.failing(base, ProofEffort.QUICK)
+        self.enter_stage("checking")
+        base = self.verifier.build_patch(Additions())
+        self.failing = failing = self.verifier.failing_obligations(base, ProofEffort.QUICK)
         if {o.property for o in failing} <= {p.name for p in self.verifier.spec.liveness}:
             self.verifier.check_liveness()  # only now, because the lemmas for safety are useful either way
         if not failing:
             return
-        self.explore(failing, _STATES_BEFORE, 0)
+        self.look_for_violations(failing, _STATES_BEFORE, 0)
         goals = Goals(self.verifier.plan(base))
         if not goals.plan.constraints.assumed:
             self.verifier.find_false_ranges(failing, _STATES_BEFORE)
         self.verifier.start_hunt(failing)
-        search: Strengthening = Strengthening(goals, self.source, lambda goal: self.note_goal(search, goal))
+        search: StrengtheningSearch = StrengtheningSearch(
+            goals, self.clause_source, lambda goal: self.report_goal(search, goal)
+        )
         with closing(search):
             fallbacks = Fallbacks(search, [str(line.name) for line in self.verifier.dropped])
-            search.offer([*self.known, *self.rest_of_false()])
+            search.offer([*self.known, *self.false_lemma_clauses()])
             self.run_rounds(fallbacks, base, failing)
         if not self.verifier.is_safe:
-            self.enter("exploring")
+            self.enter_stage("exploring")
             self.verifier.hunt(at_end=True)
 
-    def rest_of_false(self) -> Iterator[Conjecture]:
+    def false_lemma_clauses(self) -> Iterator[Conjecture]:
         """The clauses of false lemmas, some of which may be true."""
-        for p in self.of_proof().properties if self.verifier.false else ():
+        for p in self.proof_spec().properties if self.verifier.false else ():
             if p.name in self.verifier.false and len(p.clauses) > 1:
                 yield from (Conjecture(f"{p.name}.{i}", clause, _KNOWN_COST) for i, clause in enumerate(p.clauses))
 
@@ -187,44 +191,56 @@ class _Session:
         """In each round, take the first fallback that changes the patch. At the end, give the prover its full time."""
         undecided: list[tuple[int, Patch | None]] = []
         earlier = set[tuple[str, str]]()
-        with suppress(_Stuck):
-            for number in range(_MOST_PROVER_ROUNDS):
+        with suppress(_AttemptsExhausted):
+            for number in range(_MAX_PROVER_ROUNDS):
                 self.stuck = failing[0].name
-                steps: list[Callable[[_Failing], None]] = [fallbacks.reopen, fallbacks.require, fallbacks.enlarge]
+                steps: list[Callable[[_Failing], None]] = [
+                    fallbacks.undo_derivations,
+                    fallbacks.require_failing,
+                    fallbacks.add_failure_scopes,
+                ]
                 if number > 0 and all(o.status is Status.UNKNOWN for o in failing):
                     undecided.append((len(failing), patch))
-                    self.known, self.undecided = fallbacks.search.needed(), tuple(o.name for o in failing)
-                    if (own := self.own_labels(failing)) & earlier:
+                    self.known, self.undecided = fallbacks.search.needed_clauses(), tuple(o.name for o in failing)
+                    if (own := self.original_labels(failing)) & earlier:
                         break  # other lemmas have not helped
                     earlier = own if len(undecided) > 1 else earlier
-                    steps += [fallbacks.try_larger_scopes, fallbacks.conclude, fallbacks.narrow]
+                    steps += [fallbacks.try_larger_scopes, fallbacks.derive_invariants, fallbacks.narrow_premises]
                     if patch is not None and len(undecided) <= _AVOIDING_ROUNDS:
-                        steps += (partial(each, names=patch.names) for each in (fallbacks.restore, fallbacks.avoid))
+                        steps += (
+                            partial(each, names=patch.names)
+                            for each in (fallbacks.restore_dropped, fallbacks.reject_costliest)
+                        )
                 before = fallbacks.additions()
                 for fallback in steps:
                     fallback(failing)
-                    self.establish(fallbacks, failing, _ATTEMPTS[:1] if undecided else _ATTEMPTS)
+                    self.run_attempts(fallbacks, failing, _ATTEMPTS[:1] if undecided else _ATTEMPTS)
                     if (after := fallbacks.additions()) != before:
-                        patch = self.verifier.patched(after)
+                        patch = self.verifier.build_patch(after)
                         break
                 else:
                     if number > 0:
                         break
-                self.enter("proving")
-                if not (failing := self.verifier.failing(patch, ProofEffort.BRIEF) or self.verifier.fragile()):
+                self.enter_stage("proving")
+                if not (
+                    failing := self.verifier.failing_obligations(patch, ProofEffort.BRIEF)
+                    or self.verifier.fragile_obligations()
+                ):
                     self.stuck = ""
                     return
         if undecided:
-            self.enter("proving")
-            if not self.verifier.failing(min(reversed(undecided), key=lambda each: each[0])[1], ProofEffort.FULL):
-                self.verifier.fragile()
+            self.enter_stage("proving")
+            if not self.verifier.failing_obligations(
+                min(reversed(undecided), key=lambda each: each[0])[1], ProofEffort.FULL
+            ):
+                self.verifier.fragile_obligations()
 
-    def own_labels(self, failing: _Failing) -> set[tuple[str, str]]:
+    def original_labels(self, failing: _Failing) -> set[tuple[str, str]]:
         """The subjects and actions of the obligations, unless they belong to new lemmas."""
         claims = {p.name for p in self.spec.claims}
         return {(o.property, o.action) for o in failing if o.property in claims or o.kind == "range"}
 
-    def establish(self, fallbacks: Fallbacks, failing: _Failing, attempts: Sequence[Attempt]) -> None:
+    def run_attempts(self, fallbacks: Fallbacks, failing: _Failing, attempts: Sequence[AttemptLimits]) -> None:
         """Make the obligations of the search true in its scopes. Raises _Stuck."""
         search = fallbacks.search
         if search.is_closed:
@@ -232,17 +248,17 @@ class _Session:
         for number, limits in enumerate(attempts):
             if number > 0:
                 search.restart()
-            if (o := search.attempt(limits)) is None:
+            if (o := search.run_attempt(limits)) is None:
                 self.obligation = ""
-                self.enter("reducing")
-                fallbacks.conclude()
+                self.enter_stage("reducing")
+                fallbacks.derive_invariants()
                 search.reduce()
-                self.enter("searching")
+                self.enter_stage("searching")
                 return
             self.stuck, self.has_failed = o.name, True
             if number == 0:
-                self.explore(failing, _STATES_AFTER, ROUNDS)
+                self.look_for_violations(failing, _STATES_AFTER, ROUNDS)
                 self.verifier.postpone_ranges(failing, o.place.line)
             elif o.kind == "derived" and o.place.source.name == self.spec.source.name:
                 self.verifier.make_inductive(o.about)
-        raise _Stuck
+        raise _AttemptsExhausted

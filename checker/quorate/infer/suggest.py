@@ -15,7 +15,7 @@ from quorate.infer.clauses.conjectures import Conjecture
 from quorate.infer.clauses.source import ClauseSource
 from quorate.infer.search.goals import Goals, InductionGoal
 from quorate.infer.search.sizes import ScopeSizes
-from quorate.infer.search.strengthening import Attempt, Strengthening
+from quorate.infer.search.strengthening import AttemptLimits, StrengtheningSearch
 from quorate.infer.text.formulas import clause_texts
 from quorate.language import ir
 from quorate.prove.planning.obligations import Obligation
@@ -28,12 +28,12 @@ from quorate.verdict import InductionFailure, ObligationResult, Verdict
 from quorate.verdict.proof import UNPROVED_SUGGESTIONS
 
 _SECONDS = 10.0  # for one obligation, unless the budget has another limit
-_BRIEF = 8.0  # for the first suggestion, with its sample
+_BRIEF_SECONDS = 8.0  # for the first suggestion, with its sample
 _Progress: TypeAlias = Callable[[ProofProgress], None]
-_LIMITS = Attempt(effort=0, counterexamples=30, most_failures=0)
+_LIMITS = AttemptLimits(effort=0, counterexamples=30, max_failures=0)
 
 
-def suggesting(options: ProofOptions) -> ProofOptions:
+def with_suggestion_time(options: ProofOptions) -> ProofOptions:
     """The options with time for suggestions. With these, `prove` suggests rankings."""
     return replace(options, budget=replace(options.budget, suggest=options.budget.suggest or _SECONDS))
 
@@ -43,9 +43,11 @@ def with_suggestions(
 ) -> Verdict:
     """The verdict of a proof, with lemmas for the counterexamples to induction that may be unreachable.
 
-    The options must be `suggesting`.
+    The options must come from `with_suggestion_time`.
     """
-    return _suggested(spec, verdict, {o.name for o in verdict.obligations if _lacks_a_lemma(o)}, options, progress)
+    return _add_suggestions(
+        spec, verdict, {o.name for o in verdict.obligations if _may_need_lemma(o)}, options, progress
+    )
 
 
 def with_first_suggestion(spec: ir.Spec, verdict: Verdict, options: ProofOptions, progress: _Progress) -> Verdict:
@@ -53,7 +55,7 @@ def with_first_suggestion(spec: ir.Spec, verdict: Verdict, options: ProofOptions
     broken = sorted((o for o in verdict.obligations if o.failure), key=lambda o: o.kind in ("defined", "range"))
     if verdict.violations or any(o.failure and (o.failure.spurious or o.failure.missing) for o in broken):
         return verdict
-    turn = options.total.turn(_BRIEF)
+    turn = options.total.turn(_BRIEF_SECONDS)
 
     def briefly(now: ProofProgress) -> None:
         progress(now)
@@ -61,12 +63,12 @@ def with_first_suggestion(spec: ir.Spec, verdict: Verdict, options: ProofOptions
             raise _TooLong
 
     with suppress(_TooLong, SpecError):
-        wanted = {o.name for o in broken[:1] if _lacks_a_lemma(o)}
-        return _suggested(spec, verdict, wanted, suggesting(options), briefly)
+        wanted = {o.name for o in broken[:1] if _may_need_lemma(o)}
+        return _add_suggestions(spec, verdict, wanted, with_suggestion_time(options), briefly)
     return verdict
 
 
-def _suggested(
+def _add_suggestions(
     spec: ir.Spec, verdict: Verdict, wanted: set[str], options: ProofOptions, progress: _Progress
 ) -> Verdict:
     if not wanted or verdict.cut:
@@ -81,7 +83,7 @@ def _suggested(
         source()
         for o in (o for o in goals.plan.obligations if o.name in wanted):
             progress(done)
-            clauses = _support(goals, o, failures[o.name], source, options)
+            clauses = _supporting_clauses(goals, o, failures[o.name], source, options)
             found[o.name] = clause_texts(spec, [clause.formula for clause in clauses])
         note = note if any(found.values()) else "no lemma was found to suggest; `quorate infer` tries harder"
     except Unavailable as reason:
@@ -95,12 +97,12 @@ def _suggested(
     return replace(verdict, obligations=tuple(obligations), notes=(*verdict.notes, note))
 
 
-def _lacks_a_lemma(o: ObligationResult) -> bool:
+def _may_need_lemma(o: ObligationResult) -> bool:
     is_about_states = o.kind in ("kept", "step", "derived") or (o.kind in ("defined", "range") and bool(o.action))
     return o.failure is not None and not o.failure.reachable and is_about_states
 
 
-class _Enough(Exception):
+class _StopSearch(Exception):
     """The search has reached the clauses' own obligations, or its time limit."""
 
 
@@ -108,7 +110,7 @@ class _TooLong(Exception):
     """The time for the first suggestion is over."""
 
 
-def _support(
+def _supporting_clauses(
     goals: Goals, o: Obligation, failure: InductionFailure, source: Callable[[], ClauseSource], options: ProofOptions
 ) -> list[Conjecture]:
     """Clauses from which the obligation follows in the first small scope in which it needs any."""
@@ -116,13 +118,13 @@ def _support(
 
     def working(goal: InductionGoal) -> None:
         if goal.origin is not o or turn.is_late:
-            raise _Enough
+            raise _StopSearch
 
-    with closing(Strengthening(goals, source, working)) as search:
+    with closing(StrengtheningSearch(goals, source, working)) as search:
         search.require([o])
         sizes = ScopeSizes(goals.plan)
-        for scope in (*sizes.first(), sizes.of(failure)):
+        for scope in (*sizes.first_scopes(), sizes.scope_for_failure(failure)):
             search.add_scope(scope)
-        with suppress(_Enough):
-            search.attempt(_LIMITS)
-        return search.needed()
+        with suppress(_StopSearch):
+            search.run_attempt(_LIMITS)
+        return search.needed_clauses()

@@ -15,7 +15,7 @@ from quorate.infer.hunting import HuntInTurns, seconds_at_end, seconds_due
 from quorate.infer.open_ranges import OpenRanges
 from quorate.infer.results import RepairOptions
 from quorate.infer.search.fallbacks import Additions
-from quorate.infer.text.patch import Patch, Premises, patched
+from quorate.infer.text.patch import Patch, Premises, make_patch
 from quorate.infer.violations import RunFinder
 from quorate.interpret.replay import place
 from quorate.language import ir
@@ -31,7 +31,7 @@ from quorate.support.cache_directory import directory
 from quorate.verdict import Assurance, ObligationResult, PropertyResult, Status, Verdict
 
 _BRIEF_SECONDS = 1.5  # seconds of work for an obligation, while a better lemma may still make it easy
-_SPURIOUS = 10.0  # the most seconds of a search for a spurious run
+_SPURIOUS_SECONDS = 10.0  # the most seconds of a search for a spurious run
 _OTHER_SEEDS = 2
 _UNCONFIRMED = "this proof was not repeated from an empty cache; another seed may need a larger `--solver-limit`"
 
@@ -87,12 +87,12 @@ class Verifier:
         self.waiting()
         self.options.total.check_time()
 
-    def patched(self, additions: Additions) -> Patch | None:
+    def build_patch(self, additions: Additions) -> Patch | None:
         """The spec with the additions, and without what was given up; None if this changes nothing."""
         if additions == Additions() and not self.dropped and not self.false:
             return None
         clauses = [clause.formula for clause in additions.clauses]
-        return patched(self.spec, clauses, [*self.dropped, *additions.proofs], list(self.false))
+        return make_patch(self.spec, clauses, [*self.dropped, *additions.proofs], list(self.false))
 
     def plan(self, patch: Patch | None) -> ProofPlan:
         """The obligations as the prover has them."""
@@ -101,14 +101,16 @@ class Verifier:
             spec, inheritance(spec, self._plain, lambda _: self.waiting()).proved, in_transit=self.options.in_transit
         )
 
-    def failing(self, patch: Patch | None, effort: ProofEffort) -> list[ObligationResult]:
+    def failing_obligations(self, patch: Patch | None, effort: ProofEffort) -> list[ObligationResult]:
         """The obligations to work on next: those of safety, or else those of liveness."""
-        verdict = self._proof(patch.spec if patch else self.spec, replace(self._plain, hasty=True), effort, self.hints)
-        failing = self.ranges.without(_failing(verdict))
+        verdict = self._run_prover(
+            patch.spec if patch else self.spec, replace(self._plain, hasty=True), effort, self.hints
+        )
+        failing = self.ranges.remaining_obligations(_open_obligations(verdict))
         self.opened.update(o.property for o in failing)
         safety = [o for o in failing if all(p.name != o.property for p in self.spec.liveness)]
         if not safety and effort is ProofEffort.QUICK and verdict.assurance is not Assurance.PROVED:
-            return self.failing(patch, ProofEffort.BRIEF)  # its properties are not tested yet
+            return self.failing_obligations(patch, ProofEffort.BRIEF)  # its properties are not tested yet
         holding = {p.name for p in verdict.properties if p.status is Status.HOLDS}
         if patch is None and effort is not ProofEffort.QUICK:
             self.proved_as_it_is = tuple(p for p in verdict.properties if p.name in holding)
@@ -117,7 +119,7 @@ class Verifier:
             self.verdict, self.patch, self.is_safe = verdict, patch, not safety
         return safety or failing
 
-    def fragile(self) -> list[ObligationResult]:
+    def fragile_obligations(self) -> list[ObligationResult]:
         """The obligations around the new lemmas that fail with an empty cache and another seed.
 
         The proof stays valid, but it may not repeat on another machine. Until none fails, the verdict says so.
@@ -125,29 +127,29 @@ class Verifier:
         verdict, patch = self.verdict, self.patch
         if patch is None:
             return []
-        changed = {*patch.names, *self.opened} - {o.property for o in _failing(verdict)}
+        changed = {*patch.names, *self.opened} - {o.property for o in _open_obligations(verdict)}
         only = tuple(dict.fromkeys(o.property for o in verdict.obligations if o.property in changed))
         self.verdict = replace(verdict, notes=(*verdict.notes, _UNCONFIRMED))
         for seed in range(self.options.seed + 1, self.options.seed + 1 + _OTHER_SEEDS) if only else ():
             options = replace(self._plain, seed=seed, only=only)
-            found = self._proof(patch.spec, options, ProofEffort.FULL, HintCache(None))
-            if failing := self.ranges.without(_failing(found)):
+            found = self._run_prover(patch.spec, options, ProofEffort.FULL, HintCache(None))
+            if failing := self.ranges.remaining_obligations(_open_obligations(found)):
                 return failing
         self.verdict = verdict
         return []
 
-    def explain(self) -> None:
+    def prove_unpatched(self) -> None:
         """Take the verdict about the spec as it is, with counterexamples that are small and classified."""
-        self.verdict = self._proof(self.spec, self.options, ProofEffort.BRIEF, self.hints)
+        self.verdict = self._run_prover(self.spec, self.options, ProofEffort.BRIEF, self.hints)
 
-    def explore(self, failing: Sequence[ObligationResult], states: int) -> None:
-        if (found := self.runs.violation({o.property for o in failing}, self.false, states)) is not None:
+    def look_for_violations(self, failing: Sequence[ObligationResult], states: int) -> None:
+        if (found := self.runs.find_violation({o.property for o in failing}, self.false, states)) is not None:
             self._note_violations(found)
 
     def find_false_ranges(self, failing: Sequence[ObligationResult], states: int) -> None:
         """Give up the ranges that a run leaves beyond the constraint of an instance. Raises ObligationsChanged."""
         if any(o.kind == "range" for o in failing):
-            for line in self.runs.leaving_ranges(states):
+            for line in self.runs.range_error_lines(states):
                 if self.ranges.set_aside(failing, line, for_good=True):
                     raise ObligationsChanged
 
@@ -174,9 +176,9 @@ class Verifier:
         seconds = seconds_at_end(total.seconds, spent) if at_end else seconds_due(total.clock.seconds, spent)
         if hunting is None or hunting.is_done or not (seconds or at_end):
             return
-        found = hunting.violation(turn := total.turn(seconds))
+        found = hunting.find_violation(turn := total.turn(seconds))
         if found is not None and turn.is_late:  # the run or its instance may be larger than necessary
-            found = hunting.violation(total.extra(seconds)) or found
+            found = hunting.find_violation(total.extra(seconds)) or found
         self.hunted_seconds += turn.clock.seconds
         if found is not None:
             self._note_violations(found)
@@ -185,7 +187,9 @@ class Verifier:
         """Go on with the declared network if a property is false only on the abstract one. True if it does."""
         if self.options.in_transit:
             return False
-        real, spurious = search_both_networks(self.abstract, failing, self.options.total.turn(_SPURIOUS), rounds)
+        real, spurious = search_both_networks(
+            self.abstract, failing, self.options.total.turn(_SPURIOUS_SECONDS), rounds
+        )
         if real is not None:
             self._note_violations(real)
         if spurious:
@@ -213,7 +217,7 @@ class Verifier:
         self.dropped.append(Premises(name, ()))
         raise ObligationsChanged
 
-    def _proof(self, spec: ir.Spec, options: ProofOptions, effort: ProofEffort, hints: HintCache) -> Verdict:
+    def _run_prover(self, spec: ir.Spec, options: ProofOptions, effort: ProofEffort, hints: HintCache) -> Verdict:
         timeout = options.timeout if effort is ProofEffort.FULL else min(options.timeout, _BRIEF_SECONDS)
         options = replace(options, timeout=timeout, portfolio=effort is not ProofEffort.QUICK)
         found = prove(spec, options, lambda _: self.waiting(), hints)
@@ -244,5 +248,5 @@ class Verifier:
         )
 
 
-def _failing(verdict: Verdict) -> list[ObligationResult]:
+def _open_obligations(verdict: Verdict) -> list[ObligationResult]:
     return [o for o in verdict.obligations if o.status is not Status.HOLDS and o.kind != "refused"]

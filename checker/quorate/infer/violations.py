@@ -24,7 +24,7 @@ class RunFinder:
         self.complete: set[tuple[str, str]] = set()
         """Pairs of an instance and a property that is decided in it."""
 
-    def violation(self, suspects: Collection[str], ignored: Collection[str], states: int) -> Verdict | None:
+    def find_violation(self, suspects: Collection[str], ignored: Collection[str], states: int) -> Verdict | None:
         """A verdict with violations, from the first instances that have so many states together.
 
         Only a property with an unproved obligation can be the first to become false in a run, so these `suspects` are
@@ -36,21 +36,21 @@ class RunFinder:
             wanted = [name for name in claims if name in suspects and (decl.name, name) not in self.complete]
             if left <= 0 or not (wanted or (decl.name, "") not in self.complete):
                 continue
-            found = self._explored(decl, wanted, states)
+            found = self._check_instance(decl, wanted, states)
             if found is not None and found.violations:
-                return found if wanted == claims else self._explored(decl, claims, states)
+                return found if wanted == claims else self._check_instance(decl, claims, states)
             if found is not None:
                 left -= found.census.states
                 self.complete.update((decl.name, name) for name in ("", *wanted) if not found.cut)
         return None
 
-    def leaving_ranges(self, states: int) -> Iterator[int]:
+    def range_error_lines(self, states: int) -> Iterator[int]:
         """The line of a range error in the first instance with a constraint, if that is taken away."""
         for decl in [each for each in self.spec.instances if each.constraints][:1]:
-            found = self._explored(replace(decl, constraints=()), [], states)
+            found = self._check_instance(replace(decl, constraints=()), [], states)
             yield from (p.place.line for p in (found.violations if found else ()) if p.kind == "range" and p.place)
 
-    def _explored(self, decl: ir.InstanceDecl, names: list[str], states: int) -> Verdict | None:
+    def _check_instance(self, decl: ir.InstanceDecl, names: list[str], states: int) -> Verdict | None:
         """The verdict, or None if the instance has an error. `check` reports these; proofs do not need instances."""
         decl = replace(decl, only=tuple(names), expected=(), engine=None, view=None)
         options = Options(states=states, deadlock=False, stop_at_first=False, threads=1)

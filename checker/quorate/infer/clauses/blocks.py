@@ -10,9 +10,9 @@ from array import array
 from collections.abc import Iterable, Iterator
 from enum import IntEnum
 
-from quorate.infer.clauses.core import LANES, CCircuit, CConditions, CPacking, CPart, CTable, core, integers
-from quorate.infer.clauses.gates import MOST_REGISTERS, GateList
-from quorate.infer.clauses.tables import Slots, Subsets, Tables, Tabulated
+from quorate.infer.clauses.core import LANES, CCircuit, CConditions, CPacking, CPart, CTable, core_library, int32_array
+from quorate.infer.clauses.gates import MAX_REGISTERS, GateList
+from quorate.infer.clauses.tables import Slots, Subsets, TableLayout, Tables
 from quorate.interpret.domains import Value
 from quorate.interpret.instance import Instance
 from quorate.interpret.interpreter import State
@@ -24,11 +24,11 @@ from quorate.native.compiler import shapes as sh
 from quorate.native.compiler.lower.encoding import WORLD, Encoding
 from quorate.native.compiler.state_packing import Layout, lay_out
 
-MOST_ELEMENTS = 100
+MAX_ELEMENTS = 100
 """The most elements of a range that are keys of tables and values of variables. They are its first ones."""
 
 
-LEAST_SLOTS = 2
+MIN_SLOTS = 2
 """The least number of slots of a set. An empty set needs some, so that random changes can fill them."""
 
 
@@ -62,7 +62,7 @@ class LoadedCircuit:
         """The circuit with all gates that were made so far."""
         self._numbers.extend(itertools.chain.from_iterable(self.gates.listed[len(self._numbers) // 4 :]))
         new = range(len(self._inputs), len(self.gates.listed))
-        self._inputs.extend(self.gates.inputs(gate) % (1 << MOST_REGISTERS) for gate in new)
+        self._inputs.extend(self.gates.inputs(gate) % (1 << MAX_REGISTERS) for gate in new)
         self._struct.gates, self._struct.inputs = self._numbers.buffer_info()[0], self._inputs.buffer_info()[0]
         return self._struct
 
@@ -72,58 +72,60 @@ class StateBlock:
 
     def __init__(self, circuit: LoadedCircuit, packing: CPacking, states: bytes) -> None:
         self.circuit, self.count = circuit, len(states) // (8 * packing.state_words)
-        self.address: int = core().new_block(circuit.struct, packing, states, self.count)
+        self.address: int = core_library().new_block(circuit.struct, packing, states, self.count)
         if not self.address:
             raise MemoryError
-        weakref.finalize(self, core().free_block, self.address)
+        weakref.finalize(self, core_library().free_block, self.address)
 
     def violations(self, gate: int) -> bytes:
         """A bit for each state, which is set if a closed formula is false in it."""
         bits = ctypes.create_string_buffer(LANES // 8)
-        core().violations(self.circuit.struct, self.address, gate, bits)
+        core_library().violations(self.circuit.struct, self.address, gate, bits)
         return bits.raw
 
     def values(self, gate: int, domains: list[int], picks: bytes) -> bytes:
         """A signed byte for each state; see `gate_values` in circuit.h."""
         cells = ctypes.create_string_buffer(LANES)
-        core().gate_values(self.circuit.struct, self.address, gate, len(domains), integers(domains), picks, cells)
+        core_library().gate_values(
+            self.circuit.struct, self.address, gate, len(domains), int32_array(domains), picks, cells
+        )
         return cells.raw[: self.count]
 
     def mutate(self, seed: int) -> None:
         """Change some values of each state at random."""
-        core().mutate(self.circuit.struct, self.address, seed)
+        core_library().mutate(self.circuit.struct, self.address, seed)
 
     def vary(self, number: int, parent: int, conditions: CConditions, seed: int, clear_odds: int, work: int) -> None:
         """Make a state a variant of another; see `vary` in changes.h."""
-        core().vary(self.circuit.struct, self.address, number, parent, conditions, seed, clear_odds, work)
+        core_library().vary(self.circuit.struct, self.address, number, parent, conditions, seed, clear_odds, work)
 
 
-def packed(layout: Layout, values: Iterable[Value]) -> bytes:
+def pack_values(layout: Layout, values: Iterable[Value]) -> bytes:
     """The values of the fields of a layout, in whole words. Raises TooLong."""
     return layout.encode(values).ljust(8 * layout.state_words, b"\0")
 
 
-def packed_state(tables: Tables, instance: Instance, state: State, *others: State) -> tuple[CPacking, bytes]:
-    """States of the interpreter in one world, as a block is made of them."""
-    world = instance.worlds[state[-1]]
-    alone = Instance(instance.spec, instance.decl, (world,), instance.open)
-    kept = {i: v for i, v in enumerate(instance.spec.variables) if tables.of_variable(v.name)}
+def pack_states(tables: Tables, instance: Instance, state: State, *others: State) -> tuple[CPacking, bytes]:
+    """States of the interpreter with one valuation, as a block is made of them."""
+    valuation = instance.worlds[state[-1]]
+    alone = Instance(instance.spec, instance.decl, (valuation,), instance.open)
+    kept = {i: v for i, v in enumerate(instance.spec.variables) if tables.variable_layouts(v.name)}
     rows = tuple(tuple(each[i] for i in kept) for each in (state, *others))
     copies = (counter(v.type)(each[i]) for i, v in kept.items() if kinds_in(v.type) for each in (state, *others))
-    shapes = sh.Shapes(world.domains, max(1, _most_items(rows), *copies))
+    shapes = sh.Shapes(valuation.domains, max(1, _largest_set_size(rows), *copies))
     layout = lay_out((v.name, shapes.of(v.type)) for v in kept.values())
-    return packing_of(tables, alone, layout), b"".join(packed(layout, row) for row in rows)
+    return describe_packing(tables, alone, layout), b"".join(pack_values(layout, row) for row in rows)
 
 
-def _most_items(value: Value) -> int:
+def _largest_set_size(value: Value) -> int:
     """The greatest size of a set in a value."""
     if not isinstance(value, tuple | frozenset):
         return 0
-    return max(len(value) if isinstance(value, frozenset) else 0, *map(_most_items, value), 0)
+    return max(len(value) if isinstance(value, frozenset) else 0, *map(_largest_set_size, value), 0)
 
 
-def packing_of(tables: Tables, instance: Instance, layout: Layout) -> CPacking:
-    """How to unpack the states of an instance. Constants and quorums are packed here, once for each world."""
+def describe_packing(tables: Tables, instance: Instance, layout: Layout) -> CPacking:
+    """How to unpack the states of an instance. Constants and quorums are packed here, once for each valuation."""
     spec, domains = instance.spec, instance.worlds[0].domains
     fixed = [
         (tables.roots[c.name], [w.constants[c.name] for w in instance.worlds])
@@ -131,30 +133,34 @@ def packing_of(tables: Tables, instance: Instance, layout: Layout) -> CPacking:
         if c.name in tables.roots
     ]
     fixed += [(stored, [domains.families[name]] * len(instance.worlds)) for name, stored in tables.members.items()]
-    capacity = max(1, *(_most_items(value) for _, values in fixed for value in values), 1)
+    capacity = max(1, *(_largest_set_size(value) for _, values in fixed for value in values), 1)
     encoding = Encoding(instance, domains, sh.Shapes(domains, capacity), layout, Analysis(spec))
-    of_world = lay_out((str(i), encoding.fitting(stored.type, values)) for i, (stored, values) in enumerate(fixed))
-    worlds = b"".join(packed(of_world, (values[i] for _, values in fixed)) for i in range(len(instance.worlds)))
-    placed = [(stored, field, False) for field in layout.fields for stored in tables.of_variable(field.name)]
-    placed += [(stored, field, True) for (stored, _), field in zip(fixed, of_world.fields, strict=True)]
-    parts = list(_parts([(stored, field.shape) for stored, field, _ in placed]))
+    constants_layout = lay_out(
+        (str(i), encoding.fitting(stored.type, values)) for i, (stored, values) in enumerate(fixed)
+    )
+    valuations = b"".join(
+        pack_values(constants_layout, (values[i] for _, values in fixed)) for i in range(len(instance.worlds))
+    )
+    placed = [(stored, field, False) for field in layout.fields for stored in tables.variable_layouts(field.name)]
+    placed += [(stored, field, True) for (stored, _), field in zip(fixed, constants_layout.fields, strict=True)]
+    parts = list(_describe_parts([(stored, field.shape) for stored, field, _ in placed]))
     roots = [number for i, (_, field, constant) in enumerate(placed) for number in (i, field.at, constant)]
     lows = [domains.bounds(each)[0] if isinstance(each, ty.Range) else 0 for each in tables.domains]
     types = (ty.Set(each.of) if isinstance(each, Subsets) else each for each in tables.domains)
-    sizes = [-1 if isinstance(each, Slots) else min(MOST_ELEMENTS, domains.size(each)) for each in types]
-    world = layout.by_name.get(WORLD)
+    sizes = [-1 if isinstance(each, Slots) else min(MAX_ELEMENTS, domains.size(each)) for each in types]
+    valuation_field = layout.by_name.get(WORLD)
     return CPacking(
         (CPart * (len(parts) + 1))(*parts),
-        *(integers(roots), worlds, integers(lows), integers(sizes)),
+        *(int32_array(roots), valuations, int32_array(lows), int32_array(sizes)),
         (ctypes.c_int64 * len(tables.landmarks))(*tables.landmarks),
-        *(len(placed), layout.state_words, of_world.state_words),
-        *((0, 0) if world is None else (world.at, world.shape.bits)),
-        LEAST_SLOTS,
+        *(len(placed), layout.state_words, constants_layout.state_words),
+        *((0, 0) if valuation_field is None else (valuation_field.at, valuation_field.shape.bits)),
+        MIN_SLOTS,
         len(tables.landmarks),
     )
 
 
-def _as_copies(part: CPart, kind: ty.Type, store: sh.Shape) -> sh.Shape:
+def _describe_copies(part: CPart, kind: ty.Type, store: sh.Shape) -> sh.Shape:
     """Describe the messages of a kind in a bag or in channels, and return their shape."""
     listed = next(each for each in sh.parts(store) if isinstance(each, sh.Multiset | sh.Line))
     part.form, part.count, part.bits = _Form.COPIES, store.bits // listed.bits, listed.bits
@@ -166,13 +172,13 @@ def _as_copies(part: CPart, kind: ty.Type, store: sh.Shape) -> sh.Shape:
     return listed.kinds[tag]
 
 
-def _parts(queue: list[tuple[Tabulated, sh.Shape]]) -> Iterator[CPart]:
+def _describe_parts(queue: list[tuple[TableLayout, sh.Shape]]) -> Iterator[CPart]:
     """The descriptions of shapes and of all their parts, in breadth-first order."""
     for stored, shape in queue:  # grows
         part = CPart(shape.codes or 0, _Form.IGNORED, stored.table, stored.domain, len(queue), bits=shape.bits)
         inner: list[sh.Shape] = []
         if isinstance(stored.type, ty.Bag):
-            inner = [_as_copies(part, stored.type.item, shape), sh.Nothing()]
+            inner = [_describe_copies(part, stored.type.item, shape), sh.Nothing()]
         elif isinstance(shape, sh.Finite | sh.Integer):
             part.form, part.low = _Form.SCALAR, shape.low if isinstance(shape, sh.Integer) else 0
         elif isinstance(shape, sh.Optional):

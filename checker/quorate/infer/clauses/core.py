@@ -9,42 +9,42 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
-from quorate.infer.clauses.gates import MOST_HOLES
-from quorate.infer.clauses.tables import MOST_KEYS
+from quorate.infer.clauses.gates import MAX_HOLES
+from quorate.infer.clauses.tables import MAX_KEYS
 from quorate.native.build import build
 from quorate.native.kernels import compiling, runtime
 
 RUNTIME = Path(__file__).parent / "runtime" / "core.c"
 LANES = 256
 """The states of a block, as in circuit.h."""
-MOST_VARIABLES, MOST_LITERALS = 8, 8
+MAX_VARIABLES, MAX_LITERALS = 8, 8
 """The most variables and literals of a cube, as in templates.h."""
-MOST_OTHERS, MOST_COST = 4, 160
+MAX_OTHERS, MAX_COST = 4, 160
 """The states that guide a search, and the limit on the cost of a cube, as in hitting_sets.h."""
 
 
-def _integers(names: str) -> list[tuple[str, Any]]:
+def _int32_fields(names: str) -> list[tuple[str, Any]]:
     return [(name, c_int32) for name in names.split()]
 
 
-def integers(values: Sequence[int]) -> ctypes.Array[c_int32]:
+def int32_array(values: Sequence[int]) -> ctypes.Array[c_int32]:
     return (c_int32 * len(values))(*values)
 
 
 class CTable(Structure):
-    _fields_ = (*_integers("owner values keys"), ("domain", c_int32 * MOST_KEYS))
+    _fields_ = (*_int32_fields("owner values keys"), ("domain", c_int32 * MAX_KEYS))
 
 
 class CCircuit(Structure):
     _fields_ = (
         *((name, c_void_p) for name in ("gates", "inputs")),
         ("tables", POINTER(CTable)),
-        *_integers("table_count domain_count"),
+        *_int32_fields("table_count domain_count"),
     )
 
 
 class CPart(Structure):
-    _fields_ = (("codes", c_uint64), *_integers("form table domain child count bits head low entry payload"))
+    _fields_ = (("codes", c_uint64), *_int32_fields("form table domain child count bits head low entry payload"))
 
 
 class CPacking(Structure):
@@ -55,7 +55,7 @@ class CPacking(Structure):
         ("low", POINTER(c_int32)),
         ("size", POINTER(c_int32)),
         ("landmarks", POINTER(c_int64)),
-        *_integers("root_count state_words world_words world_at world_bits least_slots landmark_count"),
+        *_int32_fields("root_count state_words world_words world_at world_bits least_slots landmark_count"),
     )
 
 
@@ -72,25 +72,25 @@ class CSampling(Structure):
         ("costs", POINTER(c_uint64)),
         ("work", c_uint64),
         ("seed", c_uint64),
-        *_integers("start_count view_count nodes count wanted"),
+        *_int32_fields("start_count view_count nodes count wanted"),
     )
 
 
 class CFamily(Structure):
     _fields_ = (
-        *_integers("guard gate"),
+        *_int32_fields("guard gate"),
         ("literal", c_int32 * 2),
         ("cost", c_int32 * 2),
-        *_integers("twins compared holes"),
-        ("domain", c_int32 * MOST_HOLES),
+        *_int32_fields("twins compared holes"),
+        ("domain", c_int32 * MAX_HOLES),
     )
 
 
 class CTemplate(Structure):
     _fields_ = (
         ("variables", c_int32),
-        ("domain", c_int32 * MOST_VARIABLES),
-        *_integers("listed atom_count"),
+        ("domain", c_int32 * MAX_VARIABLES),
+        *_int32_fields("listed atom_count"),
         ("atoms", c_void_p),
         ("words", c_size_t),
         ("refutations", c_size_t),
@@ -104,43 +104,43 @@ class CSamples(Structure):
         ("circuit", POINTER(CCircuit)),
         ("families", POINTER(CFamily)),
         ("blocks", POINTER(c_void_p)),
-        *_integers("family_count block_count"),
+        *_int32_fields("family_count block_count"),
         ("work", c_uint64),
-        *_integers("failed last_refuting numbered"),
+        *_int32_fields("failed last_refuting numbered"),
         ("known_empty", c_void_p),
         ("memo", c_void_p),
     )
 
 
 class CCube(Structure):
-    _fields_ = (("count", c_int32), ("literal", c_int32 * MOST_LITERALS))
+    _fields_ = (("count", c_int32), ("literal", c_int32 * MAX_LITERALS))
 
 
 class CResult(Structure):
     _fields_ = (
         ("cube", CCube),
         ("cost", c_int32),
-        ("family", c_int32 * MOST_LITERALS),
-        ("variable", c_uint8 * MOST_HOLES * MOST_LITERALS),
+        ("family", c_int32 * MAX_LITERALS),
+        ("variable", c_uint8 * MAX_HOLES * MAX_LITERALS),
     )
 
 
 class CQuery(Structure):
     _fields_ = (
         ("state", c_void_p),
-        ("others", c_void_p * MOST_OTHERS),
+        ("others", c_void_p * MAX_OTHERS),
         ("extra_costs", c_char_p),
         ("facts", POINTER(c_void_p)),
         ("results", POINTER(CResult)),
         ("most_work", c_uint64),
-        *_integers("other_count penalty unstable max_literal_cost result_count result_capacity"),
+        *_int32_fields("other_count penalty unstable max_literal_cost result_count result_capacity"),
     )
 
 
 class CProgress(Structure):
     _fields_ = (
         *((name, c_void_p) for name in ("places", "truths")),
-        *_integers("truth_count cut"),
+        *_int32_fields("truth_count cut"),
     )
 
 
@@ -167,7 +167,7 @@ _FUNCTIONS: dict[str, tuple[Any, ...]] = {
 
 
 @cache
-def core() -> ctypes.CDLL:
+def core_library() -> ctypes.CDLL:
     """The library. Raises Unavailable if it cannot be compiled."""
     with compiling():
         library = build(runtime(RUNTIME))

@@ -16,7 +16,7 @@ class Definedness(Preconditions):
         super().__init__(Analysis(spec))
         self._make = ExpressionMaker(spec)
 
-    def of(self, expr: ir.Expr) -> ir.Expr:
+    def condition_for(self, expr: ir.Expr) -> ir.Expr:
         return build.all_of(self.conditions(expr) or [build.truth(True, expr.span)])
 
     def needs(self, operation: ir.Expr) -> tuple[ir.Expr, ...]:

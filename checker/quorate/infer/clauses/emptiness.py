@@ -11,7 +11,7 @@ from quorate.language import types as ty
 from quorate.language.ir import build
 
 
-def plainly(clause: Conjecture, is_true: Callable[[Conjecture], bool]) -> list[Conjecture]:
+def split_into_emptiness(clause: Conjecture, is_true: Callable[[Conjecture], bool]) -> list[Conjecture]:
     """Clauses with `a == {}` and with `b == {}` in place of `a == b`, if both are true. Otherwise the clause."""
     match clause.formula:
         case ir.Quantified("forall", binders, None, body):
@@ -21,7 +21,7 @@ def plainly(clause: Conjecture, is_true: Callable[[Conjecture], bool]) -> list[C
     literals = body.items if isinstance(body, ir.Or) else (body,)
     for i, literal in enumerate(literals):
         forms = []
-        for side, empty in enumerate(_both_empty(literal)):
+        for side, empty in enumerate(_emptiness_tests(literal)):
             other = build.any_of((*literals[:i], empty, *literals[i + 1 :]))
             formula = build.quantified("forall", binders, other) if binders else other
             forms.append(replace(clause, key=f"{clause.key} empty {side}", formula=formula))
@@ -30,7 +30,7 @@ def plainly(clause: Conjecture, is_true: Callable[[Conjecture], bool]) -> list[C
     return [clause]
 
 
-def _both_empty(literal: ir.Expr) -> list[ir.Expr]:
+def _emptiness_tests(literal: ir.Expr) -> list[ir.Expr]:
     """The tests for emptiness that together imply a comparison of sets."""
     match literal:
         case ir.Binary("==" | "subset" as operator, ir.Node(type=ty.Set() as type_) as left, right):

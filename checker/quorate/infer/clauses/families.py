@@ -26,12 +26,12 @@ _Families: TypeAlias = Mapping[str, tuple[frozenset[int], ...]]
 
 
 def sparse_families(instance: Instance, chance: random.Random) -> tuple[tuple[str, ir.Listed], ...]:
-    """Minimal quorums for the first world of an instance, whose kinds differ in many ways."""
-    best = max((_minimal(instance, chance) for _ in range(TRIES)), key=_differences)
+    """Minimal quorums for the first valuation of an instance, whose kinds differ in many ways."""
+    best = max((_random_minimal_families(instance, chance) for _ in range(TRIES)), key=_count_differences)
     return tuple((name, ir.Listed(tuple(tuple(sorted(each)) for each in family))) for name, family in best.items())
 
 
-def _minimal(instance: Instance, chance: random.Random) -> _Families:
+def _random_minimal_families(instance: Instance, chance: random.Random) -> _Families:
     """Start with quorums of all elements, and remove members in random order as far as the spec allows."""
     domains = instance.worlds[0].domains
     families = {q.name: (frozenset(range(domains.size(q.of))),) * QUORUMS for q in instance.spec.quorums}
@@ -58,7 +58,7 @@ def _is_allowed(instance: Instance, families: _Families) -> bool:
         return False
 
 
-def _differences(families: _Families) -> int:
+def _count_differences(families: _Families) -> int:
     """How many of these claims are false: some two or three kinds always meet; one kind always contains another."""
     choices = (each for count in (2, 3) for each in combinations_with_replacement(families.values(), count))
     meeting = [all(frozenset.intersection(*quorums) for quorums in product(*kinds)) for kinds in choices]

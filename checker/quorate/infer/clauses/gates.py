@@ -8,13 +8,13 @@ from functools import partial, reduce
 from typing import Any, TypeAlias
 
 from quorate.infer.clauses.large_numbers import encode_number
-from quorate.infer.clauses.tables import Subsets, Tables, Tabulated, Untabulated, is_scalar
+from quorate.infer.clauses.tables import NoTableFormError, Subsets, TableLayout, Tables, is_scalar
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.ir import UnionDecl
 from quorate.support.frozen import frozen_by_identity
 
-MOST_HOLES, MOST_REGISTERS = 8, 64  # as in the runtime
+MAX_HOLES, MAX_REGISTERS = 8, 64  # as in the runtime
 FALSE, TRUE = 0, 1
 """The gates of the numbers 0 and 1."""
 
@@ -102,7 +102,7 @@ class GateList:
         self.tables, self.spec, self.analysis = tables, tables.spec, Analysis(tables.spec)
         self._numbers: dict[tuple[int, int, int, int], int] = {}
         self.listed: list[tuple[int, int, int, int]] = []
-        self._free = MOST_HOLES
+        self._free = MAX_HOLES
         self._inputs: list[int] = []
         self.constant(FALSE)
         self.constant(TRUE)
@@ -116,34 +116,34 @@ class GateList:
 
     def constant(self, number: int) -> int:
         if (cell := encode_number(int(number), self.tables.landmarks)) is None:
-            raise Untabulated
+            raise NoTableFormError
         return self.gate(Gate.CONSTANT, cell)
 
     # --- truth values
 
-    def negated(self, a: int) -> int:
+    def not_gate(self, a: int) -> int:
         if a <= TRUE:
             return TRUE - a
         return self.listed[a][1] if self.listed[a][0] is Gate.NOT else self.gate(Gate.NOT, a)
 
-    def both(self, a: int, b: int) -> int:
+    def and_gate(self, a: int, b: int) -> int:
         return b if a in (TRUE, b) or b == FALSE else a if b == TRUE or a == FALSE else self.gate(Gate.AND, a, b)
 
-    def either(self, a: int, b: int) -> int:
-        return self.negated(self.both(self.negated(a), self.negated(b)))
+    def or_gate(self, a: int, b: int) -> int:
+        return self.not_gate(self.and_gate(self.not_gate(a), self.not_gate(b)))
 
-    def every(self, gates: Iterable[int]) -> int:
-        return reduce(self.both, gates, TRUE)
+    def and_all(self, gates: Iterable[int]) -> int:
+        return reduce(self.and_gate, gates, TRUE)
 
     def conjuncts(self, a: int) -> frozenset[int]:
         operation, left, right, _ = self.listed[a]
         return self.conjuncts(left) | self.conjuncts(right) if operation is Gate.AND else frozenset((a,))
 
-    def over(self, operation: Gate, domain: int, body: Callable[[int], int]) -> int:
+    def loop_gate(self, operation: Gate, domain: int, body: Callable[[int], int]) -> int:
         """A gate that applies a body to each element of a domain."""
         register = self._free
-        if register == MOST_REGISTERS:
-            raise Untabulated
+        if register == MAX_REGISTERS:
+            raise NoTableFormError
         self._free += 1
         try:
             inner = body(self.gate(Gate.REGISTER, register))
@@ -153,15 +153,15 @@ class GateList:
             return inner and self.gate(operation, register, domain, inner)
         parts = sorted(self.conjuncts(inner))  # those that do not depend on the element are tested once
         inside = [part for part in parts if self.inputs(part) >> register & 1]
-        loop = self.gate(operation, register, domain, self.every(inside))
-        return self.both(self.every(part for part in parts if part not in inside), loop)
+        loop = self.gate(operation, register, domain, self.and_all(inside))
+        return self.and_gate(self.and_all(part for part in parts if part not in inside), loop)
 
     def inputs(self, gate: int) -> int:
-        """A bit for each free register that a gate depends on, and from `MOST_REGISTERS` on for each table."""
+        """A bit for each free register that a gate depends on, and from `MAX_REGISTERS` on for each table."""
         known = self._inputs
         for operation, a, b, c in self.listed[len(known) : gate + 1]:
             if operation is Gate.LOAD:
-                known.append(known[b] | 1 << MOST_REGISTERS + a)
+                known.append(known[b] | 1 << MAX_REGISTERS + a)
             elif operation >= Gate.SOME:
                 known.append(known[c] & ~(1 << a))
             elif operation > Gate.LOAD:
@@ -170,26 +170,27 @@ class GateList:
                 known.append(1 << a if operation is Gate.REGISTER else 0)
         return known[gate]
 
-    def the(self, type_: ty.Type, some: Callable[[Test], int]) -> Wires:
+    def only_item(self, type_: ty.Type, some: Callable[[Test], int]) -> Wires:
         """The item of a set that has exactly one. It must be a scalar, or a record of these."""
         if isinstance(type_, ty.Record | ty.Message):
             fields = enumerate(ty.fields(self.spec, type_))
-            return tuple(self.the(part, partial(_some_field, some, i)) for i, (_, part) in fields)
+            return tuple(self.only_item(part, partial(_some_field, some, i)) for i, (_, part) in fields)
 
         def if_chosen(value: int) -> int:
             return self.gate(Gate.SELECT, some(lambda item: self.equal(type_, item, value)), value, FALSE)
 
-        return self.over(Gate.SUM, self.tables.domain(type_), if_chosen)
+        return self.loop_gate(Gate.SUM, self.tables.domain(type_), if_chosen)
 
-    def some(self, type_: ty.Type, test: Test) -> int:
+    def exists_value(self, type_: ty.Type, test: Test) -> int:
         """Whether the test is true for some value of a type."""
         if isinstance(type_, ty.Option):
-            inside = self.some(type_.item, lambda item: test(OptionWires(TRUE, item)))
-            return self.either(test(OptionWires(FALSE, None)), inside)
+            inside = self.exists_value(type_.item, lambda item: test(OptionWires(TRUE, item)))
+            return self.or_gate(test(OptionWires(FALSE, None)), inside)
         if (union := ty.union(self.spec, type_)) and union.untagged:
             members = enumerate(union.members.values())
             return reduce(
-                self.either, (self.some(each, partial(self._as_member, union, i, test)) for i, each in members)
+                self.or_gate,
+                (self.exists_value(each, partial(self._test_union_member, union, i, test)) for i, each in members),
             )
         if isinstance(type_, ty.Record | ty.Message) and not union:
             fields = ty.fields(self.spec, type_)
@@ -197,22 +198,22 @@ class GateList:
             def chosen(values: tuple[Wires, ...]) -> int:
                 if len(values) == len(fields):
                     return test(values)
-                return self.some(fields[len(values)][1], lambda value: chosen((*values, value)))
+                return self.exists_value(fields[len(values)][1], lambda value: chosen((*values, value)))
 
             return chosen(())
         if isinstance(type_, ty.Set):
             subsets = self.tables.domain(Subsets(type_.item))
-            return self.over(Gate.SOME, subsets, lambda bits: test(self.bit_set(type_.item, bits)))
-        return self.over(Gate.SOME, self.tables.domain(type_), test)
+            return self.loop_gate(Gate.SOME, subsets, lambda bits: test(self.bit_set(type_.item, bits)))
+        return self.loop_gate(Gate.SOME, self.tables.domain(type_), test)
 
-    def _as_member(self, union: UnionDecl, case: int, test: Test, value: Wires) -> int:
+    def _test_union_member(self, union: UnionDecl, case: int, test: Test, value: Wires) -> int:
         """The test of the value of a union that has this value as one of its members."""
         fields = (OptionWires(TRUE, value) if i == case else OptionWires(FALSE, None) for i in range(len(union.cases)))
         return test((self.constant(case), *fields))
 
     # --- values
 
-    def read(self, stored: Tabulated, keys: tuple[int, ...] = ()) -> Wires:
+    def read(self, stored: TableLayout, keys: tuple[int, ...] = ()) -> Wires:
         """The value that tables have at these keys."""
         type_ = stored.type
         if is_scalar(type_):
@@ -264,15 +265,15 @@ class GateList:
             before = self.gate(Gate.ADD, before, self.gate(Gate.ELEMENTS, domain))
         return int(found)
 
-    def slot(self, stored: Tabulated, keys: tuple[int, ...]) -> OptionWires:
+    def slot(self, stored: TableLayout, keys: tuple[int, ...]) -> OptionWires:
         """The item of a set in the slot that is the last of the keys."""
         return OptionWires(self._load(stored, keys), self._item(stored, keys))
 
-    def _item(self, stored: Tabulated, keys: tuple[int, ...]) -> Wires:
+    def _item(self, stored: TableLayout, keys: tuple[int, ...]) -> Wires:
         item, *place = (self.read(part, keys) for part in stored.parts)
         return CopyWires(item, *place) if place else item
 
-    def _read_set(self, stored: Tabulated, item: ty.Type, keys: tuple[int, ...]) -> SetWires:
+    def _read_set(self, stored: TableLayout, item: ty.Type, keys: tuple[int, ...]) -> SetWires:
         def has(value: Wires) -> int:
             if is_scalar(item):
                 return self._load(stored, (*keys, value))
@@ -283,19 +284,21 @@ class GateList:
             return self._load(stored, (*keys, key)), test(value)
 
         def some(test: Test) -> int:
-            return self.over(Gate.SOME, stored.domain, lambda key: self.both(*at(key, test)))
+            return self.loop_gate(Gate.SOME, stored.domain, lambda key: self.and_gate(*at(key, test)))
 
         def total(number: Test) -> int:
-            return self.over(Gate.SUM, stored.domain, lambda key: self.select(*at(key, number), FALSE))
+            return self.loop_gate(Gate.SUM, stored.domain, lambda key: self.select(*at(key, number), FALSE))
 
         return SetWires(has, some, total)
 
     def bit_set(self, item: ty.Type, bits: int) -> SetWires:
         """The set of scalars whose bits are set in a number."""
         domain, has = self.tables.domain(item), partial(self.gate, Gate.BIT, bits)
-        return SetWires(has, lambda test: self.over(Gate.SOME, domain, lambda each: self.both(has(each), test(each))))
+        return SetWires(
+            has, lambda test: self.loop_gate(Gate.SOME, domain, lambda each: self.and_gate(has(each), test(each)))
+        )
 
-    def _load(self, stored: Tabulated, keys: tuple[int, ...]) -> int:
+    def _load(self, stored: TableLayout, keys: tuple[int, ...]) -> int:
         link = FALSE
         for key in reversed(keys):
             link = self.gate(Gate.KEY, key, link)
@@ -307,42 +310,46 @@ class GateList:
         return found
 
     def subset(self, part: SetWires, whole: SetWires) -> int:
-        return self.negated(part.some(lambda item: self.negated(whole.has(item))))
+        return self.not_gate(part.some(lambda item: self.not_gate(whole.has(item))))
 
     def equal(self, type_: ty.Type, a: Wires, b: Wires) -> int:
         if is_scalar(type_):
             return TRUE if a == b else self.gate(Gate.EQUAL, min(a, b), max(a, b))
         if isinstance(type_, ty.Option):
-            absent = self.both(self.negated(a.present), self.negated(b.present))
+            absent = self.and_gate(self.not_gate(a.present), self.not_gate(b.present))
             if a.item is None or b.item is None:
                 return absent
-            return self.either(absent, self.every((a.present, b.present, self.equal(type_.item, a.item, b.item))))
+            return self.or_gate(absent, self.and_all((a.present, b.present, self.equal(type_.item, a.item, b.item))))
         if isinstance(type_, ty.Record | ty.Message):
             fields = zip(ty.fields(self.spec, type_), a, b, strict=True)
-            return self.every(self.equal(part, x, y) for (_, part), x, y in fields)
+            return self.and_all(self.equal(part, x, y) for (_, part), x, y in fields)
         if isinstance(type_, ty.Set):
-            return self.both(self.subset(a, b), self.subset(b, a))
+            return self.and_gate(self.subset(a, b), self.subset(b, a))
         if isinstance(type_, ty.Map):
-            return self.negated(self.some(type_.key, lambda k: self.negated(self.equal(type_.value, a(k), b(k)))))
+            return self.not_gate(
+                self.exists_value(type_.key, lambda k: self.not_gate(self.equal(type_.value, a(k), b(k))))
+            )
         if not isinstance(type_, ty.Seq):
-            raise Untabulated
+            raise NoTableFormError
         if FALSE in (a.length, b.length):
             return self.equal(ty.Int(), a.length, b.length)
 
         def differ(k: int) -> int:
-            return self.both(self.is_position(k, a), self.negated(self.equal(type_.item, a.at(k), b.at(k))))
+            return self.and_gate(self.is_position(k, a), self.not_gate(self.equal(type_.item, a.at(k), b.at(k))))
 
-        return self.both(self.equal(ty.Int(), a.length, b.length), self.negated(self.some(type_.index, differ)))
+        return self.and_gate(
+            self.equal(ty.Int(), a.length, b.length), self.not_gate(self.exists_value(type_.index, differ))
+        )
 
     def is_position(self, key: int, sequence: SequenceWires) -> int:
-        return self.both(self.less(FALSE, key), self.negated(self.less(sequence.length, key)))
+        return self.and_gate(self.less_than(FALSE, key), self.not_gate(self.less_than(sequence.length, key)))
 
-    def less(self, a: Wires, b: Wires) -> int:
+    def less_than(self, a: Wires, b: Wires) -> int:
         """The order of scalars, and of options of these."""
         if isinstance(a, int):
             return self.gate(Gate.LESS, a, b)
-        inside = FALSE if a.item is None or b.item is None else self.less(a.item, b.item)
-        return self.both(b.present, self.either(self.negated(a.present), inside))
+        inside = FALSE if a.item is None or b.item is None else self.less_than(a.item, b.item)
+        return self.and_gate(b.present, self.or_gate(self.not_gate(a.present), inside))
 
     def select(self, test: int, a: Wires, b: Wires) -> Wires:
         """The value `if test then a else b`."""

@@ -16,10 +16,10 @@ from itertools import chain, combinations, islice, product
 from typing import TypeAlias
 
 from quorate.infer.clauses.assumed_quorums import find_assumed_quorums
-from quorate.infer.clauses.blocks import MOST_ELEMENTS, LoadedCircuit
+from quorate.infer.clauses.blocks import MAX_ELEMENTS, LoadedCircuit
 from quorate.infer.clauses.families import sparse_families
-from quorate.infer.clauses.tables import Untabulated
-from quorate.infer.clauses.worlds import random_worlds
+from quorate.infer.clauses.tables import NoTableFormError
+from quorate.infer.clauses.worlds import random_valuations
 from quorate.interpret.instance import Instance, World, default_instance, instantiate
 from quorate.language import ir
 from quorate.language import types as ty
@@ -30,11 +30,11 @@ from quorate.language.traverse import everything
 from quorate.source import SpecError
 from quorate.support.frozen import frozen
 
-MOST_WORLDS = 128
+MAX_VALUATIONS = 128
 """The choices of constants in one instance. More refute more false clauses, but leave fewer sampled states for each."""
-MOST_CHOICES = 8
+MAX_CHOICES = 8
 """The choices of numeric constants, and of quorums, that are tried for one size. Each try makes an instance."""
-MOST_NUMBERS = 64
+MAX_NUMBERS = 64
 """The choices of numbers that the spec does not give, which are tried until one satisfies the assumptions."""
 LARGE_NUMBER = 20
 """Larger constants are scaled down, so that random walks reach the bounds that depend on them."""
@@ -75,20 +75,20 @@ def small_instances(circuit: LoadedCircuit, chance: random.Random) -> Iterator[I
     @cache
     def made(decl: ir.InstanceDecl) -> Instance | None:
         with suppress(SpecError):
-            return _guessed(circuit, bare, decl, chance) or _listed(bare, decl, chance)
+            return _with_random_valuations(circuit, bare, decl, chance) or _with_listed_valuations(bare, decl, chance)
         return None
 
     def by_rule(proportions: Proportions) -> Instance | None:
-        found = _closest(spec, proportions, made)
+        found = _closest_instance(spec, proportions, made)
         if found is not None and stores_integers(spec):
-            found = next(filter(None, map(made, _renumbered(spec, found.decl, chance))), found)
+            found = next(filter(None, map(made, _with_random_numbers(spec, found.decl, chance))), found)
         if found is None or not proportions.sparse or len(spec.quorums) < 2:
             return found
         return made(replace(found.decl, quorums=sparse_families(found, chance))) or found
 
-    own = (each for each in _declared(spec) if each.constants or (each.quorums and len(spec.quorums) > 1))
+    own = (each for each in _declared_instances(spec) if each.constants or (each.quorums and len(spec.quorums) > 1))
     if stores_integers(spec):
-        own = (x for each in own for x in (_renumbered(spec, each, chance) if _overflows(each) else [each]))
+        own = (x for each in own for x in (_with_random_numbers(spec, each, chance) if _overflows(each) else [each]))
     seen = set()
     for instance in chain(map(by_rule, PROPORTIONS), islice(filter(None, map(made, own)), 1)):
         if instance is not None and instance not in seen:
@@ -102,20 +102,20 @@ def stores_integers(spec: ir.Spec) -> bool:
 
 def _overflows(decl: ir.InstanceDecl) -> bool:
     """Whether a constant is too large for a block, in which true clauses would then seem false."""
-    return any(isinstance(x, ir.Const) and x.value >= MOST_ELEMENTS for _, x in decl.constants)
+    return any(isinstance(x, ir.Const) and x.value >= MAX_ELEMENTS for _, x in decl.constants)
 
 
-def _renumbered(spec: ir.Spec, decl: ir.InstanceDecl, chance: random.Random) -> Iterator[ir.InstanceDecl]:
+def _with_random_numbers(spec: ir.Spec, decl: ir.InstanceDecl, chance: random.Random) -> Iterator[ir.InstanceDecl]:
     """The instance with other small numbers. With fixed numbers, many sums of constants would be equal."""
     given = {name: x for name, x in decl.constants if isinstance(x, ir.Const) and x.type == ty.Int() and x.value > 0}
     least = dict.fromkeys(given, 0) | (bounds := bound_offsets(spec))
     values = {name: max(0, x.value - least[name]) for name, x in given.items()}
     unit = max(1, min(values.values()) // 2) if max(values.values(), default=0) > LARGE_NUMBER else 1
     tops = {name: 2 + min(value // unit, LARGE_NUMBER) for name, value in values.items()}
-    for _ in range(MOST_NUMBERS):
+    for _ in range(MAX_NUMBERS):
         drawn = {name: chance.randint(top // 3, top) for name, top in tops.items()}
-        room = min(2 * sum(n for name, n in drawn.items() if name not in bounds), LARGE_NUMBER)  # as for two leases
-        numbers = {name: least[name] + number + room * (name in bounds) for name, number in drawn.items()}
+        headroom = min(2 * sum(n for name, n in drawn.items() if name not in bounds), LARGE_NUMBER)  # as for two leases
+        numbers = {name: least[name] + number + headroom * (name in bounds) for name, number in drawn.items()}
         if spec.source.is_for_proof:  # such a spec assumes that its bounds are equal
             ends = [name for name in bounds if name in given]
             numbers |= dict.fromkeys(ends, numbers[ends[0]])
@@ -123,7 +123,7 @@ def _renumbered(spec: ir.Spec, decl: ir.InstanceDecl, chance: random.Random) -> 
         yield replace(decl, constants=tuple((name, new.get(name, value)) for name, value in decl.constants))
 
 
-def _closest(
+def _closest_instance(
     spec: ir.Spec, proportions: Proportions, made: Callable[[ir.InstanceDecl], Instance | None]
 ) -> Instance | None:
     """The instance with these proportions, or else one that the assumptions allow, enlarged sort by sort."""
@@ -133,7 +133,7 @@ def _closest(
 
     wanted = dict(_sizes(spec, proportions))
     plain = map(with_sizes, (wanted, dict.fromkeys(wanted, 2), dict.fromkeys(wanted, 1)))
-    found = next(filter(None, chain(plain, map(made, _declared(spec)))), None)
+    found = next(filter(None, chain(plain, map(made, _declared_instances(spec)))), None)
     for name, size in wanted.items():
         if found is not None:
             sizes = {each: dict(found.decl.sizes)[each] for each in wanted}
@@ -142,14 +142,16 @@ def _closest(
     return found
 
 
-def _declared(spec: ir.Spec) -> Iterator[ir.InstanceDecl]:
+def _declared_instances(spec: ir.Spec) -> Iterator[ir.InstanceDecl]:
     """The instances of the spec without their limits."""
     empty = default_instance(spec)
     return (replace(empty, sizes=d.sizes, quorums=d.quorums, constants=d.constants) for d in spec.instances)
 
 
-def _guessed(circuit: LoadedCircuit, spec: ir.Spec, decl: ir.InstanceDecl, chance: random.Random) -> Instance | None:
-    """The instance with random worlds, if these can be found."""
+def _with_random_valuations(
+    circuit: LoadedCircuit, spec: ir.Spec, decl: ir.InstanceDecl, chance: random.Random
+) -> Instance | None:
+    """The instance with random valuations, if these can be found."""
     types = [part for constant in spec.constants for part in ty.types_in(constant.type, spec)]
     if not types or decl.constants or any(isinstance(each, ty.Int | ty.Range) for each in types):
         return None
@@ -159,19 +161,21 @@ def _guessed(circuit: LoadedCircuit, spec: ir.Spec, decl: ir.InstanceDecl, chanc
         return None
     empty = instantiate(replace(spec, constants=(), properties=()), decl)
     try:
-        found = {tuple(each.values()): each for each in islice(random_worlds(circuit, empty, chance), MOST_WORLDS)}
-    except Untabulated:
+        found = {
+            tuple(each.values()): each for each in islice(random_valuations(circuit, empty, chance), MAX_VALUATIONS)
+        }
+    except NoTableFormError:
         return None
     domains = replace(empty.worlds[0].domains, spec=spec)
-    worlds = tuple(World(constants, domains) for constants in found.values())
-    return Instance(spec, decl, worlds, frozenset(each.name for each in spec.constants)) if worlds else None
+    valuations = tuple(World(constants, domains) for constants in found.values())
+    return Instance(spec, decl, valuations, frozenset(each.name for each in spec.constants)) if valuations else None
 
 
-def _listed(spec: ir.Spec, decl: ir.InstanceDecl, chance: random.Random) -> Instance:
-    """The instance with some of all its worlds. They must have the same ranges to be compiled."""
+def _with_listed_valuations(spec: ir.Spec, decl: ir.InstanceDecl, chance: random.Random) -> Instance:
+    """The instance with some of all its valuations. They must have the same ranges to be compiled."""
     instance = instantiate(spec, decl)
-    worlds = [world for world in instance.worlds if world.domains is instance.worlds[-1].domains]
-    return replace(instance, worlds=tuple(chance.sample(worlds, min(len(worlds), MOST_WORLDS))))
+    valuations = [valuation for valuation in instance.worlds if valuation.domains is instance.worlds[-1].domains]
+    return replace(instance, worlds=tuple(chance.sample(valuations, min(len(valuations), MAX_VALUATIONS))))
 
 
 def _declarations(spec: ir.Spec, sizes: Mapping[str, int], proportions: Proportions) -> Iterator[ir.InstanceDecl]:
@@ -186,9 +190,9 @@ def _declarations(spec: ir.Spec, sizes: Mapping[str, int], proportions: Proporti
     names = [c.name for c in spec.constants if c.type == ty.Int()]
     least = dict.fromkeys(names, 0) | bound_offsets(spec)
     numbers = product(*([ir.Const(least[x] + n, type=ty.Int(), span=spec.span) for n in (3, 1, 9)] for x in names))
-    guesses = (tuple(zip(names, each, strict=True)) for each in islice(numbers, MOST_NUMBERS))
-    for constants in sorted(given, key=distance)[:MOST_CHOICES] or guesses:
-        for families in _quorums(_members_of_quorums(spec), sizes, proportions.lopsided):
+    guesses = (tuple(zip(names, each, strict=True)) for each in islice(numbers, MAX_NUMBERS))
+    for constants in sorted(given, key=distance)[:MAX_CHOICES] or guesses:
+        for families in _quorum_choices(_members_of_quorums(spec), sizes, proportions.lopsided):
             quorums = tuple(
                 (each.name, ir.Listed(family)) for each, family in zip(spec.quorums, families, strict=False)
             )
@@ -211,10 +215,10 @@ def _members_of_quorums(spec: ir.Spec) -> list[ty.Type]:
     return [*(each.of for each in spec.quorums), *(each.of for each in find_assumed_quorums(spec))]
 
 
-def _quorums(kinds: Sequence[ty.Type], sizes: Mapping[str, int], lopsided: bool) -> Iterator[list[_Family]]:
+def _quorum_choices(kinds: Sequence[ty.Type], sizes: Mapping[str, int], lopsided: bool) -> Iterator[list[_Family]]:
     """Choices of a family for each kind: the majorities, and larger sets for assumptions that these do not satisfy."""
     nodes = [sizes[ty.show(kind)] for kind in kinds]
     if lopsided:
         yield [((0,), (0, 1)) for _ in kinds]
-    for members in sorted(product(*(range(n // 2 + 1, n + 1) for n in nodes)), key=sum)[:MOST_CHOICES]:
+    for members in sorted(product(*(range(n // 2 + 1, n + 1) for n in nodes)), key=sum)[:MAX_CHOICES]:
         yield [tuple(combinations(range(n), k)) for n, k in zip(nodes, members, strict=True)]

@@ -8,8 +8,8 @@ from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from math import prod
 
-from quorate.infer.clauses.blocks import LoadedCircuit, StateBlock, packed, packing_of
-from quorate.infer.clauses.core import LANES, CSampling, core
+from quorate.infer.clauses.blocks import LoadedCircuit, StateBlock, describe_packing, pack_values
+from quorate.infer.clauses.core import LANES, CSampling, core_library
 from quorate.infer.clauses.sparse_states import TotalMaps, with_sparse_states
 from quorate.interpret.evaluation_errors import CutOff, EvaluationError
 from quorate.interpret.instance import Instance
@@ -25,14 +25,14 @@ from quorate.native.walks.walker import ALLOWED, Walker, first_capacity
 from quorate.search.problem import Problem
 from quorate.source import SpecError
 
-MOST_STARTS = 512
+MAX_STARTS = 512
 """If there are more initial states, walks begin in a sample of them. The interpreter lists them slowly."""
 _EMPTIEST_PART, _EMPTY_ONE_IN = 16, 5
 """Every fifth mutated state comes from the emptiest sixteenth, since full states seldom violate "something exists"."""
 
 _INTERPRETED = 48  # states; they must fit into one block
 
-MOST_BYTES = 1 << 24
+MAX_BYTES = 1 << 24
 """The most bytes of packed states that are added at once. Their tables are about ten times as large."""
 
 WORK = 40_000_000
@@ -52,20 +52,20 @@ class InstanceSample:
     def __init__(self, circuit: LoadedCircuit, instance: Instance, chance: random.Random) -> None:
         self.instance, self._circuit, self._chance = instance, circuit, chance
         interpreter = Interpreter(with_sparse_states(instance))
-        starts = interpreter.few_initial(MOST_STARTS)
-        starts = interpreter.some_initial(MOST_STARTS, chance) if starts is None else starts
+        starts = interpreter.few_initial(MAX_STARTS)
+        starts = interpreter.some_initial(MAX_STARTS, chance) if starts is None else starts
         problem = Problem(interpreter)
         self._walker = _ProofWalker.compiled(problem, first_capacity(instance.spec), starts)
         program = self._walker.program
         self._size = 8 * program.layout.state_words
         self._totals = TotalMaps(circuit.tables, Shapes(instance.worlds[0].domains, program.capacity), program.layout)
-        self._packing = packing_of(circuit.tables, instance, self._totals.layout)
+        self._packing = describe_packing(circuit.tables, instance, self._totals.layout)
         self._states = bytearray()
-        views = list(_views(program.layout, {v.name for v in instance.spec.variables if v.holds_messages}))
-        costs = [min(_cost(instance, action), WORK + 1) for action in instance.spec.actions] or [0]  # C has one
+        views = list(_variable_masks(program.layout, {v.name for v in instance.spec.variables if v.holds_messages}))
+        costs = [min(_action_cost(instance, action), WORK + 1) for action in instance.spec.actions] or [0]  # C has one
         self._task = CSampling(
             model=ctypes.addressof(ctypes.c_uint32.in_dll(self._walker.model, "walker")),
-            starts=b"".join(packed(program.layout, s if program.has_world else s[:-1]) for s in starts),
+            starts=b"".join(pack_values(program.layout, s if program.has_world else s[:-1]) for s in starts),
             views=b"".join(view.to_bytes(self._size, "little") for view in views),
             costs=(ctypes.c_uint64 * len(costs))(*costs),
             work=WORK,
@@ -79,21 +79,21 @@ class InstanceSample:
         """The number of different states so far."""
         return len(self._states) // self._size
 
-    def more(self, count: int) -> list[StateBlock]:
+    def sample_more(self, count: int) -> list[StateBlock]:
         """Up to this number of new states, in random order."""
         task, known, size = self._task, self.count, self._size
-        count = min(count, MOST_BYTES // size)
+        count = min(count, MAX_BYTES // size)
         if not task.start_count:
             return []
         buffer = ctypes.create_string_buffer(bytes(self._states), size * (known + count))
         task.states, task.count, task.wanted = ctypes.addressof(buffer), known, known + count
         task.seed = self._chance.getrandbits(64)
-        if not core().sample(task):
+        if not core_library().sample(task):
             raise MemoryError
         self._states = bytearray(buffer.raw[: size * task.count])
         return self._blocks(self._chance.sample(range(known, task.count), task.count - known))
 
-    def mutated(self, count: int) -> list[StateBlock]:
+    def mutated_blocks(self, count: int) -> list[StateBlock]:
         """States that differ from sampled ones in some values. Few of them are reachable."""
         size, states = self._size, range(self.count)
         some = self._chance.choices(states, k=count) if states else []
@@ -108,7 +108,7 @@ class InstanceSample:
         return blocks
 
     def _blocks(self, numbers: Sequence[int]) -> list[StateBlock]:
-        new = [self._totals.added_to(self._states[self._size * i : self._size * (i + 1)]) for i in numbers]
+        new = [self._totals.append_total_maps(self._states[self._size * i : self._size * (i + 1)]) for i in numbers]
         groups = (b"".join(new[i : i + LANES]) for i in range(0, len(new), LANES))
         return [StateBlock(self._circuit, self._packing, group) for group in groups]
 
@@ -126,7 +126,7 @@ def interpreted_sample(instance: Instance, chance: random.Random) -> list[State]
     return list(found)
 
 
-def _cost(instance: Instance, action: ir.ActionDecl) -> int:
+def _action_cost(instance: Instance, action: ir.ActionDecl) -> int:
     """An estimate of the values that an action tries in one state: for its choices, or for its largest quantifier.
 
     Most of them may fail a guard, so the number of steps does not show this work.
@@ -141,6 +141,6 @@ def _cost(instance: Instance, action: ir.ActionDecl) -> int:
     return max([values(action.parameters) * max(choices, default=1), *loops])
 
 
-def _views(layout: Layout, ignored: set[str]) -> Iterator[int]:
+def _variable_masks(layout: Layout, ignored: set[str]) -> Iterator[int]:
     """The bits of each variable."""
     return (((1 << field.shape.bits) - 1) << field.at for field in layout.fields if field.name not in ignored)

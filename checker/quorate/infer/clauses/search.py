@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterator, Sequence
 from quorate.infer.clauses.blocks import LoadedCircuit, StateBlock
 from quorate.infer.clauses.core import (
     LANES,
-    MOST_COST,
+    MAX_COST,
     CCube,
     CFamily,
     CProgress,
@@ -17,7 +17,7 @@ from quorate.infer.clauses.core import (
     CResult,
     CSamples,
     CTemplate,
-    core,
+    core_library,
 )
 from quorate.infer.clauses.grammar.vocabulary import ClauseGrammar, CubeLiteral, VariableList
 from quorate.support.frozen import frozen
@@ -31,13 +31,13 @@ MISSED_STATE_COST = 4
 """The extra cost of a cube for each other state that does not satisfy it. This favours general clauses.
 """
 
-LEAST_USE_COST = 2
+MIN_USE_COST = 2
 """The least cost of one more variable in an atom."""
 
 FIRST_BLOCKS = 16
 """The search reads these blocks, and those that have refuted one of its results. Most false clauses fail in them."""
 
-MOST_RESULTS = 256  # of one template in one round
+MAX_RESULTS = 256  # of one template in one round
 
 
 @frozen
@@ -52,7 +52,7 @@ class CubeQuery:
     """For each family, what it costs more in this search."""
     others: Sequence[StateBlock] = ()
     """States that a cube should exclude too."""
-    max_literal_cost: int = MOST_COST
+    max_literal_cost: int = MAX_COST
 
 
 @frozen
@@ -88,53 +88,55 @@ class CubeSearch:
         domain = {type_: vocabulary.domain(type_) for each in vocabulary.templates for type_ in each.types}
         families = (CFamily * len(vocabulary.families))()
         for i, each in enumerate(vocabulary.families):
-            literals = gates.both(each.guard, gates.negated(each.gate)), gates.both(each.guard, each.gate)
+            literals = gates.and_gate(each.guard, gates.not_gate(each.gate)), gates.and_gate(each.guard, each.gate)
             holes = tuple(domain[type_] for type_ in each.pattern.phrase.holes)
             costs, twins, compared = each.pattern.costs, each.pattern.twins, each.pattern.compared
             families[i] = CFamily(each.guard, each.gate, literals, costs, twins, compared, len(holes), holes)
         self._templates = {t: CTemplate(len(t.types), tuple(domain[e] for e in t.types)) for t in vocabulary.templates}
         self._samples = CSamples(ctypes.pointer(circuit.struct), families, None, len(families))
         self.blocks: list[StateBlock] = []
-        weakref.finalize(self, _close, core(), self._samples, list(self._templates.values()))
-        if not core().open_samples(self._samples):
+        weakref.finalize(self, _close, core_library(), self._samples, list(self._templates.values()))
+        if not core_library().open_samples(self._samples):
             raise MemoryError
 
-    def add(self, blocks: Sequence[StateBlock]) -> None:
+    def add_blocks(self, blocks: Sequence[StateBlock]) -> None:
         self.blocks += blocks
-        self._arrange(max(self._samples.block_count, min(len(self.blocks), FIRST_BLOCKS)))
+        self._set_searched_blocks(max(self._samples.block_count, min(len(self.blocks), FIRST_BLOCKS)))
 
-    def prefer(self, block: StateBlock) -> None:
+    def prefer_block(self, block: StateBlock) -> None:
         """Make a block one of those that the search reads."""
         if block in self.blocks[: self._samples.block_count]:
             return
         if block in self.blocks:
             self.blocks.remove(block)
         self.blocks.insert(self._samples.block_count, block)
-        self._arrange(self._samples.block_count + 1)
+        self._set_searched_blocks(self._samples.block_count + 1)
 
-    def _arrange(self, searched: int) -> None:
+    def _set_searched_blocks(self, searched: int) -> None:
         self._samples.blocks = _addresses(self.blocks)
         self._samples.block_count = searched
 
-    def confirms(self, cube: EmptyCube) -> bool:
+    def is_empty_in_sample(self, cube: EmptyCube) -> bool:
         """Whether the cube is empty in all blocks. If not, the search will not find it again."""
         samples, end = self._samples, len(self.blocks)
         samples.circuit = ctypes.pointer(self._circuit.struct)
-        found: int = core().refuting_block(samples, self._templates[cube.template], cube.literals, 0, end)
+        found: int = core_library().refuting_block(samples, self._templates[cube.template], cube.literals, 0, end)
         if samples.block_count <= found < end:
-            self.prefer(self.blocks[found])
+            self.prefer_block(self.blocks[found])
         return found == end
 
     def violations(self, cube: EmptyCube, blocks: Sequence[StateBlock]) -> int:
         """A bit for each state of these blocks that satisfies the cube."""
         self._samples.circuit = ctypes.pointer(self._circuit.struct)
         bits, addresses = ctypes.create_string_buffer(len(blocks) * LANES // 8), _addresses(blocks)
-        core().satisfying(self._samples, self._templates[cube.template], cube.literals, addresses, len(blocks), bits)
+        core_library().satisfying(
+            self._samples, self._templates[cube.template], cube.literals, addresses, len(blocks), bits
+        )
         return int.from_bytes(bits.raw, "little")
 
     def rounds(self, asked: CubeQuery, tick: Callable[[], None]) -> Iterator[CostRound]:
         """The cubes for growing bounds, until the work is spent. A round includes the cubes of earlier ones."""
-        others, results = tuple(each.address for each in asked.others), (CResult * MOST_RESULTS)()
+        others, results = tuple(each.address for each in asked.others), (CResult * MAX_RESULTS)()
         facts = (ctypes.c_void_p * self._samples.family_count)()
         query = CQuery(
             asked.state.address,
@@ -147,10 +149,10 @@ class CubeSearch:
             MISSED_STATE_COST,
             UNSTABLE_COST,
         )
-        query.max_literal_cost, query.result_capacity = asked.max_literal_cost, MOST_RESULTS
+        query.max_literal_cost, query.result_capacity = asked.max_literal_cost, MAX_RESULTS
         samples, left, known = self._samples, asked.work, [CProgress(cut=True) for _ in self._templates]
         try:
-            for bound in range(2 * BOUND_STEP, MOST_COST, BOUND_STEP):
+            for bound in range(2 * BOUND_STEP, MAX_COST, BOUND_STEP):
                 samples.circuit, query.most_work = ctypes.pointer(self._circuit.struct), samples.work + left
                 cubes = list(self._round(query, known, bound, tick))
                 left = query.most_work - samples.work
@@ -159,9 +161,9 @@ class CubeSearch:
                 if is_last or left <= 0:
                     return
         finally:
-            core().close_query(samples, query)
+            core_library().close_query(samples, query)
             for progress in known:
-                core().close_progress(progress)
+                core_library().close_progress(progress)
 
     def _round(
         self, query: CQuery, known: Sequence[CProgress], bound: int, tick: Callable[[], None]
@@ -169,12 +171,12 @@ class CubeSearch:
         for template, progress in zip(self._templates, known, strict=True):
             if template.cost >= bound or self._samples.work >= query.most_work:
                 return
-            if progress.cut and bound >= template.cost + LEAST_USE_COST * (len(template.types) + 1):
+            if progress.cut and bound >= template.cost + MIN_USE_COST * (len(template.types) + 1):
                 query.result_count = 0
-                core().search(self._samples, self._templates[template], query, progress, bound - template.cost)
+                core_library().search(self._samples, self._templates[template], query, progress, bound - template.cost)
                 if self._samples.failed:
                     raise MemoryError
-                progress.cut |= query.result_count == MOST_RESULTS
+                progress.cut |= query.result_count == MAX_RESULTS
                 yield from (self._cube(template, result) for result in query.results[: query.result_count])
                 tick()
 

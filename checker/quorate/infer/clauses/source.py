@@ -12,23 +12,23 @@ from typing import TypeAlias
 from quorate.infer.clauses.arithmetic.columns import Columns
 from quorate.infer.clauses.arithmetic.quantities import Quantities
 from quorate.infer.clauses.arithmetic.relations import Relations
-from quorate.infer.clauses.arithmetic.streams import stored_queues, streams
-from quorate.infer.clauses.blocks import MOST_ELEMENTS, LoadedCircuit, StateBlock, packed_state
+from quorate.infer.clauses.arithmetic.streams import stored_queue_facts, stream_facts
+from quorate.infer.clauses.blocks import MAX_ELEMENTS, LoadedCircuit, StateBlock, pack_states
 from quorate.infer.clauses.conjectures import Conjecture, Exclusion, Exclusions
 from quorate.infer.clauses.derivation.candidates import derived_clauses
 from quorate.infer.clauses.derivation.facts import Fact
 from quorate.infer.clauses.derivation.terms import Terms
-from quorate.infer.clauses.emptiness import plainly
-from quorate.infer.clauses.exchanges import exchanges
+from quorate.infer.clauses.emptiness import split_into_emptiness
+from quorate.infer.clauses.exchanges import exchange_facts
 from quorate.infer.clauses.gates import GateList
 from quorate.infer.clauses.grammar.vocabulary import ClauseGrammar
 from quorate.infer.clauses.instances import small_instances, stores_integers
 from quorate.infer.clauses.sampling import InstanceSample, interpreted_sample
 from quorate.infer.clauses.search import CubeQuery, CubeSearch, EmptyCube
-from quorate.infer.clauses.strength import strongest, telling
-from quorate.infer.clauses.tables import Tables, Untabulated
+from quorate.infer.clauses.strength import significant_violations, strongest_clauses
+from quorate.infer.clauses.tables import NoTableFormError, Tables
 from quorate.infer.clauses.variants import Variation
-from quorate.infer.clauses.wiring import Wiring
+from quorate.infer.clauses.wiring import CircuitTranslator
 from quorate.interpret.evaluate import Evaluator
 from quorate.interpret.evaluation_errors import CutOff, EvaluationError
 from quorate.interpret.instance import Instance
@@ -51,9 +51,9 @@ SCREEN_BLOCKS = 48
 """The blocks in which thousands of formulas are tested. The few that are then used get the whole sample."""
 
 FEW_STATES = 8
-"""The states for each world below which a sample has almost only initial states."""
+"""The states for each valuation below which a sample has almost only initial states."""
 
-MOST_DOUBLINGS = 2
+MAX_DOUBLINGS = 2
 """How often more effort doubles the sample. This limits its memory."""
 
 WORK_PER_SEARCH = 40_000_000
@@ -118,22 +118,22 @@ class ClauseSource:
         self._stated = [Conjecture(f"stated {i}", clause, 0) for i, clause in enumerate(stated)]
         self._doublings = 0
         self._cubes: dict[_Key, EmptyCube] = {}
-        self._conjecture, self._violations = cache(self._made), cache(self._violations_of)
+        self._conjecture, self._violations = cache(self._build_conjecture), cache(self._violations_of)
         self._length = cache(lambda key: sum(1 for _ in subterms(self._conjecture(key).formula)))
         self._of_cube = cache(lambda key: self._search.violations(self._cubes[key], self._mutated))
         self._confirmed: dict[Conjecture, bool] = {}
         self._gates: dict[Conjecture, int | None] = {}
         self._sample(FIRST_STATES // len(self._samples))
         self._screen = self._search.blocks[:SCREEN_BLOCKS]
-        self._mutated = [block for each in self._samples[:2] for block in each.mutated(MUTATED_STATES)]
+        self._mutated = [block for each in self._samples[:2] for block in each.mutated_blocks(MUTATED_STATES)]
 
     @property
-    def states(self) -> int:
+    def state_count(self) -> int:
         """The number of sampled states."""
         return sum(block.count for block in self._search.blocks)
 
     @property
-    def keeps_stated(self) -> bool:
+    def stated_properties_hold(self) -> bool:
         """Whether the invariants and lemmas of the spec seem to be true in the sample."""
         return all(map(self._is_true_in_sample, self._stated))
 
@@ -145,38 +145,44 @@ class ClauseSource:
     @property
     def notes(self) -> tuple[str, ...]:
         """The states in which the clauses were tested, and the limits of their grammar."""
-        states, instances = plurals.count(self.states, "state"), plurals.count(len(self._samples), "small instance")
+        states, instances = (
+            plurals.count(self.state_count, "state"),
+            plurals.count(len(self._samples), "small instance"),
+        )
         found = [f"candidates were tested in {states} of {instances}"]
         if left_out := (*self._circuit.tables.left_out, *self._vocabulary.left_out):
             found.append(f"candidates cannot mention {', '.join(f'`{name}`' for name in left_out)}")
         ranges = [each for each in self._circuit.tables.domains if isinstance(each, ty.Range)]
         bounds = (each.instance.worlds[0].domains.bounds(range_) for each in self._samples for range_ in ranges)
-        if any(max(abs(low), abs(high), high - low) >= MOST_ELEMENTS for low, high in bounds):
-            found.append(f"candidates that compute with numbers from {MOST_ELEMENTS} on are not tested reliably")
+        if any(max(abs(low), abs(high), high - low) >= MAX_ELEMENTS for low, high in bounds):
+            found.append(f"candidates that compute with numbers from {MAX_ELEMENTS} on are not tested reliably")
         if not self._vocabulary.is_complete:
             found.append(f"candidates are made of the {len(self._vocabulary.families):,} simplest kinds of atoms")
         return tuple(found)
 
     # --- states
 
-    def observe(self, instance: Instance, state: State) -> ObservedState:
-        packing, packed = packed_state(self._circuit.tables, instance, state)
+    def prepare_state(self, instance: Instance, state: State) -> ObservedState:
+        packing, packed = pack_states(self._circuit.tables, instance, state)
         return ObservedState(instance, state, lambda count: StateBlock(self._circuit, packing, count * packed))
 
-    def accept(self, observed: ObservedState) -> None:
+    def mark_reachable(self, observed: ObservedState) -> None:
         """Treat a state as reachable."""
-        self._search.prefer(observed.block)
+        self._search.prefer_block(observed.block)
         self._confirmed.clear()
 
-    def visit(self, instance: Instance) -> None:
-        """Sample the world of a counterexample too. Random constants often enable few steps, but these enable one."""
+    def sample_instance(self, instance: Instance) -> None:
+        """Sample the valuation of a counterexample too.
+
+        Random constants often enable few steps, but these enable one.
+        """
         if self.spec.constants and (states := interpreted_sample(instance, self._chance)):
-            block = StateBlock(self._circuit, *packed_state(self._circuit.tables, instance, *states))
-            self._search.add([block])
+            block = StateBlock(self._circuit, *pack_states(self._circuit.tables, instance, *states))
+            self._search.add_blocks([block])
             for clause, is_true in self._confirmed.items():
                 if is_true and (gate := self._gate(clause)) is not None and any(block.violations(gate)):
                     self._confirmed[clause] = False
-                    self._search.prefer(block)
+                    self._search.prefer_block(block)
 
     def _instances(self) -> Iterator[InstanceSample]:
         size = sum(isinstance(part, ir.Node) for part in reached(self.spec, self.spec.actions))
@@ -198,8 +204,10 @@ class ClauseSource:
         found = []
         for sample in self._samples:
             self._progress("sampling states")
-            found.append(sample.more(count))
-        self._search.add([block for each in itertools.zip_longest(*found) for block in each if block is not None])
+            found.append(sample.sample_more(count))
+        self._search.add_blocks(
+            [block for each in itertools.zip_longest(*found) for block in each if block is not None]
+        )
         self._confirmed.clear()
 
     # --- tests of one clause
@@ -214,7 +222,7 @@ class ClauseSource:
             observed.truths[conjecture] = truth
         return observed.truths[conjecture]
 
-    def survives(self, conjecture: Conjecture) -> bool:
+    def survives_sample(self, conjecture: Conjecture) -> bool:
         """Whether no sampled state is known to violate the clause. It can be any closed formula."""
         if conjecture not in self._confirmed:
             is_allowed = can_be_lemma(self.spec, conjecture.formula)
@@ -223,16 +231,16 @@ class ClauseSource:
 
     def _is_true_in_sample(self, conjecture: Conjecture) -> bool:
         if conjecture.key in self._cubes:
-            return self._search.confirms(self._cubes[conjecture.key])
+            return self._search.is_empty_in_sample(self._cubes[conjecture.key])
         gate = self._gate(conjecture)
         return gate is None or not any(any(block.violations(gate)) for block in self._search.blocks)
 
-    def _admits(self, formula: ir.Expr) -> bool:
+    def _passes_screening(self, formula: ir.Expr) -> bool:
         """Whether a closed formula is always defined, is true in a part of the sample, and can be written."""
         self._progress("testing derived clauses")
         try:
-            gate = Wiring(self._circuit.gates, {}, frozenset()).of(formula)
-        except Untabulated:
+            gate = CircuitTranslator(self._circuit.gates, {}, frozenset()).wire(formula)
+        except NoTableFormError:
             return False
         blocks = self._screen
         for number, block in enumerate(blocks):
@@ -244,8 +252,8 @@ class ClauseSource:
     def _gate(self, conjecture: Conjecture) -> int | None:
         if conjecture not in self._gates:
             self._gates[conjecture] = None
-            with suppress(Untabulated):
-                self._gates[conjecture] = Wiring(self._circuit.gates, {}).of(conjecture.formula)
+            with suppress(NoTableFormError):
+                self._gates[conjecture] = CircuitTranslator(self._circuit.gates, {}).wire(conjecture.formula)
         return self._gates[conjecture]
 
     def excludes(self, conjecture: Conjecture, observed: ObservedState) -> bool:
@@ -264,42 +272,42 @@ class ClauseSource:
     # --- derived clauses
 
     @cached_property
-    def derived(self) -> list[Conjecture]:
+    def derived_candidates(self) -> list[Conjecture]:
         """The clauses from the steps and those about integers, the cheapest first. Most of them survive."""
         terms = Terms(self.spec)
-        return derived_clauses(terms, self._admits, self._fitted(terms), self._at_start)
+        return derived_clauses(terms, self._passes_screening, self._fitted_facts(terms), self._holds_initially)
 
-    def _at_start(self, formula: ir.Expr) -> bool:
-        return all(self.holds(Conjecture("", formula, 0), self.observe(*start)) for start in self._starts)
+    def _holds_initially(self, formula: ir.Expr) -> bool:
+        return all(self.holds(Conjecture("", formula, 0), self.prepare_state(*start)) for start in self._starts)
 
     @cached_property
     def _starts(self) -> list[tuple[Instance, State]]:
         instance = self._samples[0].instance
         return [(instance, state) for state in Interpreter(instance).some_initial(1, random.Random(0))]
 
-    def _fitted(self, terms: Terms) -> Iterator[Fact]:
+    def _fitted_facts(self, terms: Terms) -> Iterator[Fact]:
         quantities = Quantities(terms, self._vocabulary.operators)
         if stores_integers(self.spec) and self._search.blocks:
             columns = Columns(terms, self._vocabulary, self._search.blocks)
             yield from Relations(terms, quantities, columns, self._tick).facts()
-            yield from stored_queues(terms, quantities)
-            yield from streams(terms, quantities)
-        yield from exchanges(terms, quantities)
+            yield from stored_queue_facts(terms, quantities)
+            yield from stream_facts(terms, quantities)
+        yield from exchange_facts(terms, quantities)
 
-    def derived_excluding(
+    def derived_exclusions(
         self, observed: ObservedState, without: Collection[Conjecture], late: bool = False
     ) -> Iterator[Conjecture]:
         """The derived clauses that are false in a state and true in the sample. The `late` ones wait for a search."""
-        offered = (c for c in self.derived if c.is_derived is not late)
-        return (c for c in offered if c not in without and self.excludes(c, observed) and self.survives(c))
+        offered = (c for c in self.derived_candidates if c.is_derived is not late)
+        return (c for c in offered if c not in without and self.excludes(c, observed) and self.survives_sample(c))
 
     # --- searches
 
-    def excluding(
+    def search_exclusions(
         self,
         observed: ObservedState,
         others: Sequence[ObservedState] = (),
-        most: int = 12,
+        max_clauses: int = 12,
         effort: int = 0,
         about: Sequence[ir.Expr | ir.ActionDecl] = (),
         without: Collection[Conjecture] = (),
@@ -310,7 +318,7 @@ class ClauseSource:
         atoms read the variables that the formulas and steps in `about` read.
         Each level of `effort` is four times the work, and the first ones double the sample.
         """
-        while self._doublings < min(effort, MOST_DOUBLINGS):
+        while self._doublings < min(effort, MAX_DOUBLINGS):
             self._doublings += 1
             self._sample(max(sample.count for sample in self._samples))
         read = {part.name for part in reached(self.spec, tuple(about)) if isinstance(part, ir.Read)}
@@ -319,17 +327,22 @@ class ClauseSource:
         )
         variants, latest = self._variants(observed, about, without), [each.block for each in others[-GUIDING_STATES:]]
         work = WORK_PER_SEARCH * WORK_GROWTH**effort
-        costs, exhausted = self._best(CubeQuery(variants, work, extra_costs, latest), most, without)
+        costs, exhausted = self._search_best(CubeQuery(variants, work, extra_costs, latest), max_clauses, without)
         if not exhausted and (not costs or len(others) >= 2):
             plain = CubeQuery(variants, work, extra_costs, latest, PLAIN_LITERAL_COST)
-            costs = self._best(plain, most, {*without, *map(self._conjecture, costs)}, work_divisor=1)[0] | costs
+            costs = (
+                self._search_best(plain, max_clauses, {*without, *map(self._conjecture, costs)}, work_divisor=1)[0]
+                | costs
+            )
         if not costs and not exhausted and (latest or variants.count > 1):
-            costs, exhausted = self._best(CubeQuery(observed.block, work // 2, extra_costs), most, without)
-        clauses = map(self._conjecture, self._strongest(costs, most))
-        plain_forms = (form for each in clauses for form in plainly(each, self.survives))
+            costs, exhausted = self._search_best(
+                CubeQuery(observed.block, work // 2, extra_costs), max_clauses, without
+            )
+        clauses = map(self._conjecture, self._strongest(costs, max_clauses))
+        plain_forms = (form for each in clauses for form in split_into_emptiness(each, self.survives_sample))
         best = [each for each in plain_forms if each not in without and not self.holds(each, observed)]
         found = (Exclusion(c, frozenset(i for i, o in enumerate(others) if self.excludes(c, o))) for c in best)
-        return Exclusions(tuple(found), exhausted and len(best) < most)
+        return Exclusions(tuple(found), exhausted and len(best) < max_clauses)
 
     def _variants(
         self, observed: ObservedState, about: Sequence[ir.Expr | ir.ActionDecl], known: Collection[Conjecture]
@@ -339,17 +352,17 @@ class ClauseSource:
         facts = map(self._gate, (*self._stated, *sorted(known, key=lambda clause: clause.key)))
         return self._variation.variants(observed.copies, goal, action, (gate for gate in facts if gate is not None))
 
-    def _best(
+    def _search_best(
         self, query: CubeQuery, most: int, without: Collection[Conjecture], work_divisor: int = WORK_DIVISOR
     ) -> tuple[dict[_Key, int], bool]:
         """Clauses with their costs, and whether there are no others. Only the best cubes are turned into formulas."""
         costs: dict[_Key, int] = {}
         cubes: list[EmptyCube] = []
         known = {clause.key for clause in without}
-        equivalent, is_last = telling(map(self._violations, without)), False
+        equivalent, is_last = significant_violations(map(self._violations, without)), False
         for each in self._search.rounds(query, self._tick):
-            room = None if each.is_last else len(cubes) + CUBES_PER_CLAUSE * most
-            cubes = sorted(each.cubes, key=lambda cube: cube.cost)[:room]
+            max_cubes = None if each.is_last else len(cubes) + CUBES_PER_CLAUSE * most
+            cubes = sorted(each.cubes, key=lambda cube: cube.cost)[:max_cubes]
             made = ((self._key(cube), cube.cost) for cube in cubes)
             costs |= {key: cost for key, cost in made if key not in known and self._of_cube(key) not in equivalent}
             costs, is_last = self._strongest(costs, most), each.is_last
@@ -361,9 +374,9 @@ class ClauseSource:
     def _strongest(self, costs: dict[_Key, int], most: int) -> dict[_Key, int]:
         """The best of the clauses that are true in the whole sample, except those that others imply."""
         while True:
-            best = dict(itertools.islice(strongest(costs, self._of_cube, self._length).items(), most))
+            best = dict(itertools.islice(strongest_clauses(costs, self._of_cube, self._length).items(), most))
             self._tick()
-            if not (false := [key for key in best if not self.survives(self._conjecture(key))]):
+            if not (false := [key for key in best if not self.survives_sample(self._conjecture(key))]):
                 return best
             costs = {key: cost for key, cost in costs.items() if key not in false}
 
@@ -371,13 +384,13 @@ class ClauseSource:
         self._progress("searching for clauses")
 
     def _key(self, cube: EmptyCube) -> _Key:
-        facts = self._vocabulary.canonical(cube.template.types, cube.facts)
+        facts = self._vocabulary.canonical_cube(cube.template.types, cube.facts)
         key = " ".join(f"{'+' if f.is_true else '-'}{f.family}:{''.join(map(str, f.variables))}" for f in facts)
         self._cubes.setdefault(key, cube)
         return key
 
-    def _made(self, key: _Key) -> Conjecture:
+    def _build_conjecture(self, key: _Key) -> Conjecture:
         vocabulary, cube = self._vocabulary, self._cubes[key]
-        facts = vocabulary.canonical(cube.template.types, cube.facts)
+        facts = vocabulary.canonical_cube(cube.template.types, cube.facts)
         cost = cube.template.cost + sum(vocabulary.families[f.family].pattern.costs[f.is_true] for f in facts)
         return Conjecture(key, vocabulary.formula(cube.template.types, facts), cost / 10)

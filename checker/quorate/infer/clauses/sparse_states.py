@@ -18,7 +18,7 @@ from quorate.search.engine import Unavailable
 
 
 def with_sparse_states(instance: Instance) -> Instance:
-    """The instance as it can be compiled. All its worlds must have the same domains. Raises Unavailable."""
+    """The instance as it can be compiled. All its valuations must have the same domains. Raises Unavailable."""
     spec = with_sparse_maps(instance.spec)
     if spec is instance.spec:
         return instance
@@ -32,7 +32,7 @@ class TotalMaps:
     """Appends the total form of each sparse map that has tables to packed states. `layout` is that of the results."""
 
     def __init__(self, tables: Tables, shapes: Shapes, sparse: Layout) -> None:
-        self._domains, self._code = shapes.domains, cache(self._total)
+        self._domains, self._code = shapes.domains, cache(self._total_map_code)
         self._maps: list[tuple[ty.Map, Field, Field]] = []
         fields, end = dict(sparse.by_name), 64 * sparse.state_words
         for each in tables.variables:
@@ -43,14 +43,14 @@ class TotalMaps:
                 end += total.shape.bits
         self.layout = replace(sparse, fields=tuple(fields.values()))
 
-    def added_to(self, state: bytearray) -> bytes | bytearray:
+    def append_total_maps(self, state: bytearray) -> bytes | bytearray:
         if not self._maps:
             return state
         number = int.from_bytes(state, "little")
         totals = sum(self._code(i, number & sparse.mask) for i, (_, sparse, _) in enumerate(self._maps))
         return (number | totals).to_bytes(8 * self.layout.state_words, "little")
 
-    def _total(self, position: int, bits: int) -> int:
+    def _total_map_code(self, position: int, bits: int) -> int:
         (type_, sparse, total), spec = self._maps[position], self._domains.spec
         entries, absent = dict(decode(sparse.shape, bits >> sparse.at)), None
         if has_default(type_.value, spec.orders):

@@ -19,11 +19,11 @@ from quorate.language.analyses.transit import stores
 from quorate.language.traverse import reached
 from quorate.support.frozen import frozen
 
-MOST_KEYS = 6  # as in circuit.h
-_MOST_FIELDS = 3  # of a key. With more, or with a range, a small instance has more keys than a block
+MAX_KEYS = 6  # as in circuit.h
+_MAX_FIELDS = 3  # of a key. With more, or with a range, a small instance has more keys than a block
 
 
-class Untabulated(Exception):
+class NoTableFormError(Exception):
     """A value or an operation has no form in tables."""
 
 
@@ -42,13 +42,13 @@ class Subsets:
 
 
 @frozen
-class Tabulated:
+class TableLayout:
     """Where a value is: its own table and the domain of its keys or slots, if it has them, and its parts."""
 
     type: ty.Type
     table: int = 0
     domain: int = 0
-    parts: tuple[Tabulated, ...] = ()
+    parts: tuple[TableLayout, ...] = ()
 
 
 def is_scalar(type_: ty.Type) -> bool:
@@ -66,7 +66,7 @@ class Tables:
         self.values: list[int] = []
         """For each table, the domain of its cells."""
         self.domains: dict[ty.Type | Slots | Subsets, int] = {ty.Bool(): 0}
-        self.roots: dict[str, Tabulated] = {}
+        self.roots: dict[str, TableLayout] = {}
         """The variables and constants, except those in `left_out`."""
         self.left_out: list[str] = []
         """The variables and constants that have no form in tables."""
@@ -76,13 +76,13 @@ class Tables:
         for sort in spec.sorts:
             self.domains[Subsets(ty.Sort(sort.name))] = len(self.domains)
         self.stores = stores(spec)
-        self.flying = {
+        self.transit_bags = {
             kind: replace(v, name=f"flying {kind}", type=ty.Bag(ty.Message(kind)), kind="flying", message=kind)
             for kind, v in self.stores.items()
         }
         """For each kind of messages in transit, a variable for their bag."""
-        self.variables = [*(v for v in spec.variables if v not in self.stores.values()), *self.flying.values()]
-        self.ends = self._add(self.variables), self._add(spec.constants)
+        self.variables = [*(v for v in spec.variables if v not in self.stores.values()), *self.transit_bags.values()]
+        self.ends = self._add_declarations(self.variables), self._add_declarations(spec.constants)
         """The number of tables after those of the variables, and after those of the constants."""
         self.members = {q.name: self._tabulate(ty.Map(ty.Quorum(q.name), ty.Set(q.of)), ()) for q in spec.quorums}
         """For each kind of quorums, the members of each quorum."""
@@ -93,26 +93,26 @@ class Tables:
         for numbers in self.quantified:
             self._add_domain(numbers)
 
-    def of_variable(self, name: str) -> list[Tabulated]:
+    def variable_layouts(self, name: str) -> list[TableLayout]:
         """The values that a variable of the spec is unpacked to."""
-        bags = [self.flying[kind].name for kind, v in self.stores.items() if v.name == name]
+        bags = [self.transit_bags[kind].name for kind, v in self.stores.items() if v.name == name]
         return [self.roots[each] for each in bags or [name] if each in self.roots]
 
     def domain(self, type_: ty.Type | Subsets) -> int:
         """The domain of the values of a type. Raises Untabulated if it has none."""
         if type_ not in self.domains or isinstance(type_, ty.Record | ty.Option):
-            raise Untabulated
+            raise NoTableFormError
         return self.domains[type_]
 
-    def _add(self, declared: Iterable[ir.VariableDecl | ir.ConstantDecl]) -> int:
+    def _add_declarations(self, declared: Iterable[ir.VariableDecl | ir.ConstantDecl]) -> int:
         for each in declared:
             try:
-                self.roots[each.name] = self._by_parts(each.type) or self._tabulate(each.type, ())
-            except Untabulated:
+                self.roots[each.name] = self._tabulate_compound_map(each.type) or self._tabulate(each.type, ())
+            except NoTableFormError:
                 self.left_out.append(each.name)
         return len(self.keys)
 
-    def _by_parts(self, type_: ty.Type) -> Tabulated | None:
+    def _tabulate_compound_map(self, type_: ty.Type) -> TableLayout | None:
         """Return a map whose keys are a union or a record of scalars, or None for another type."""
         if not isinstance(type_, ty.Map):
             return None
@@ -121,62 +121,64 @@ class Tables:
             return None
         union = ty.union(self.spec, key)
         parts = (union.members if union and union.untagged else dict(ty.fields(self.spec, key))).values()
-        if not union and (len(parts) > _MOST_FIELDS or any(isinstance(part, ty.Range) for part in parts)):
+        if not union and (len(parts) > _MAX_FIELDS or any(isinstance(part, ty.Range) for part in parts)):
             return None
         for part in parts:
             self._add_domain(part)
-        return self._numbered(type_, ())
+        return self._tabulate_numbered_map(type_, ())
 
-    def _numbered(self, type_: ty.Map, keys: tuple[int, ...]) -> Tabulated:
+    def _tabulate_numbered_map(self, type_: ty.Map, keys: tuple[int, ...]) -> TableLayout:
         """Return a map whose keys are not scalars. Its domain numbers these keys in their order."""
         domain = self.domains.setdefault(type_.key, len(self.domains))
-        return Tabulated(type_, 0, domain, (self._tabulate(type_.value, (*keys, domain)),))
+        return TableLayout(type_, 0, domain, (self._tabulate(type_.value, (*keys, domain)),))
 
     def _add_domain(self, domain: ty.Type | Slots) -> int:
         if not isinstance(domain, Slots) and (not is_scalar(domain) or isinstance(domain, ty.Int)):
-            raise Untabulated
+            raise NoTableFormError
         return self.domains.setdefault(domain, len(self.domains))
 
     def _add_table(self, keys: tuple[int, ...], values: int = 0) -> int:
-        if len(keys) > MOST_KEYS:
-            raise Untabulated
+        if len(keys) > MAX_KEYS:
+            raise NoTableFormError
         self.keys.append(keys)
         self.values.append(values)
         return len(self.keys) - 1
 
-    def _tabulate(self, type_: ty.Type, keys: tuple[int, ...]) -> Tabulated:
+    def _tabulate(self, type_: ty.Type, keys: tuple[int, ...]) -> TableLayout:
         match type_:
             case ty.Int():
-                return Tabulated(type_, self._add_table(keys))
+                return TableLayout(type_, self._add_table(keys))
             case ty.Bool() | ty.Range() | ty.Sort() | ty.Order() | ty.Quorum() | ty.Enum():
-                return Tabulated(type_, self._add_table(keys, self._add_domain(type_)))
+                return TableLayout(type_, self._add_table(keys, self._add_domain(type_)))
             case ty.Option(item):
-                return Tabulated(type_, self._add_table(keys), parts=(self._tabulate(item, keys),))
+                return TableLayout(type_, self._add_table(keys), parts=(self._tabulate(item, keys),))
             case ty.Record() | ty.Message():
-                return Tabulated(
+                return TableLayout(
                     type_, parts=tuple(self._tabulate(part, keys) for _, part in ty.fields(self.spec, type_))
                 )
             case ty.Map(ty.Option(item)):
                 self._add_domain(item)
-                return self._numbered(type_, keys)
+                return self._tabulate_numbered_map(type_, keys)
             case ty.Map(key, value):
                 domain = self._add_domain(key)
-                return Tabulated(type_, 0, domain, (self._tabulate(value, (*keys, domain)),))
+                return TableLayout(type_, 0, domain, (self._tabulate(value, (*keys, domain)),))
             case ty.Seq(index, item):
                 domain = self._add_domain(index)
-                return Tabulated(type_, self._add_table(keys, domain), domain, (self._tabulate(item, (*keys, domain)),))
+                return TableLayout(
+                    type_, self._add_table(keys, domain), domain, (self._tabulate(item, (*keys, domain)),)
+                )
             case ty.Set(item) if is_scalar(item):
                 domain = self._add_domain(item)
-                return Tabulated(type_, self._add_table((*keys, domain)), domain)
+                return TableLayout(type_, self._add_table((*keys, domain)), domain)
             case ty.Set(item):
                 domain = self._add_domain(Slots(len(self.keys)))
-                return Tabulated(
+                return TableLayout(
                     type_, self._add_table((*keys, domain)), domain, (self._tabulate(item, (*keys, domain)),)
                 )
             case ty.Bag(item) if not keys:
                 slots = self._tabulate(ty.Set(item), ())
                 return replace(slots, type=type_, parts=(*slots.parts, self._tabulate(ty.Int(), (slots.domain,))))
             case ty.Bag() | ty.Queue():
-                raise Untabulated
+                raise NoTableFormError
             case _:
                 assert_never(type_)

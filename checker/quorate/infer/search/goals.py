@@ -64,8 +64,8 @@ class Goals:
         self.offered = tuple(fact for fact in plan.invariants if fact.source not in explicit)
         """The hypotheses of an obligation without a `proof`."""
         self.has_choose = any(isinstance(part, ir.First) for part in everything(plan.spec))
-        self.of_clause = cache(lambda clause: tuple(self._of_clause(clause)))
-        self.of_obligation = cache(self._of_obligation)
+        self.clause_goals = cache(lambda clause: tuple(self._build_clause_goals(clause)))
+        self.obligation_goal = cache(self._build_obligation_goal)
         self.formula, self._counters = cache(self._formula), cache(_counters)
         self._constants = {Uninterpreted(Stored(constant.name)) for constant in plan.spec.constants}
 
@@ -73,7 +73,7 @@ class Goals:
         """The formula of a premise, about the state before a step."""
         if isinstance(premise, str):
             return t.and_(*(fact.formula for fact in self.plan.invariants if fact.source == premise))
-        return self.truth(premise, self.plan.state.__getitem__)
+        return self.clause_term(premise, self.plan.state.__getitem__)
 
     def has_formula(self, clause: Conjecture) -> bool:
         """Whether proofs support the clause. A sample can also evaluate others, such as the size of a set of sets."""
@@ -89,34 +89,34 @@ class Goals:
             return True
         return bool((goal.counters & self._counters(formula)) - self._constants)
 
-    def truth(self, clause: Conjecture, state: SymbolicState) -> Term:
+    def clause_term(self, clause: Conjecture, state: SymbolicState) -> Term:
         return self.plan.evaluator.truth(clause.formula, Environment({}, state))
 
-    def _of_obligation(self, o: Obligation) -> InductionGoal:
+    def _build_obligation_goal(self, o: Obligation) -> InductionGoal:
         clauses = [p.clauses[o.clause] for p in self.plan.spec.properties if p.name == o.about]
         about = (*clauses, *([self.actions[o.action]] if o.action in self.actions else ()))
         facts, guards = tuple(f.formula for f in o.facts), tuple(f.formula for f in o.givens if f.is_guard)
         return InductionGoal(o, o.goal, facts, about, o.initial, o.action, guards)
 
-    def _of_clause(self, clause: Conjecture) -> Iterator[InductionGoal]:
+    def _build_clause_goals(self, clause: Conjecture) -> Iterator[InductionGoal]:
         """The goals of a clause: it is true initially, and kept by each step that writes what it reads."""
         plan, reads = self.plan, self.plan.evaluator.analysis.reads(clause.formula)
         start = tuple(fact.formula for fact in (*plan.axioms, *plan.initial))
-        yield InductionGoal(clause, self.truth(clause, plan.start.__getitem__), start, initial=True)
+        yield InductionGoal(clause, self.clause_term(clause, plan.start.__getitem__), start, initial=True)
         for step in plan.transitions:
             if not step.path.writes.isdisjoint(reads):
                 known = (*plan.axioms, *plan.ranges, *step.guards, *self.offered)
                 facts = (*(f.formula for f in known), *(c.formula for c in step.checks), self.formula(clause))
                 about = (clause.formula, self.actions[step.path.action])
-                formula, guards = self.truth(clause, step.after.state), tuple(f.formula for f in step.guards)
+                formula, guards = self.clause_term(clause, step.after.state), tuple(f.formula for f in step.guards)
                 yield InductionGoal(clause, formula, facts, about, action=step.path.action, guards=guards)
 
-    def implied(self, clause: Conjecture) -> InductionGoal:
+    def implication_goal(self, clause: Conjecture) -> InductionGoal:
         """The goal that the properties of the spec imply a clause."""
         known = (*self.plan.axioms, *self.plan.ranges, *self.offered)
         return InductionGoal(clause, self.formula(clause), tuple(fact.formula for fact in known))
 
-    def unnamed(self, o: Obligation, added: Mapping[str, frozenset[str]]) -> list[str]:
+    def nameable_properties(self, o: Obligation, added: Mapping[str, frozenset[str]]) -> list[str]:
         """The properties that the `proof` of an obligation could name too, without becoming circular.
 
         `added` has the premises that derived properties have got so far.

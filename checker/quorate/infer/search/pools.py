@@ -44,12 +44,12 @@ class Pools:
         self._earlier: defaultdict[Conjecture | None, list[ObservedState]] = defaultdict(list)
         """The counterexamples to each clause, and to the obligations of the spec."""
 
-    def by_cost(self, clauses: Iterable[Conjecture]) -> list[Conjecture]:
+    def sort_by_cost(self, clauses: Iterable[Conjecture]) -> list[Conjecture]:
         return sorted(
             clauses, key=lambda clause: (self.costs[clause] + _FAILURE_COST * self.failures[clause], clause.key)
         )
 
-    def usable(self, solver: ScopeSolver) -> set[Conjecture]:
+    def usable_clauses(self, solver: ScopeSolver) -> set[Conjecture]:
         return self._offered[solver] - self.aside - self.rejected
 
     def add(self, solver: ScopeSolver, clauses: Iterable[Conjecture]) -> None:
@@ -64,8 +64,8 @@ class Pools:
 
     def add_derived(self, solver: ScopeSolver, observed: ObservedState, needed: Collection[Conjecture]) -> bool:
         """Add derived clauses that exclude a counterexample. False if there is none."""
-        barred = self._barred(solver, needed).union(self.failures)
-        self.add(solver, found := list(islice(self.source().derived_excluding(observed, barred), _BATCH)))
+        barred = self._barred_clauses(solver, needed).union(self.failures)
+        self.add(solver, found := list(islice(self.source().derived_exclusions(observed, barred), _BATCH)))
         return bool(found)
 
     def add_searched(
@@ -78,22 +78,22 @@ class Pools:
     ) -> bool:
         """Like `add_derived`, with clauses of other pools, or else from a search."""
         clause = goal.origin if isinstance(goal.origin, Conjecture) else None
-        source, barred = self.source(), self._barred(solver, needed)
+        source, barred = self.source(), self._barred_clauses(solver, needed)
         earlier = self._earlier[clause][-_REMEMBERED:]
         self._earlier[clause].append(observed)
         if known := [other for other in self.costs if other not in barred and source.excludes(other, observed)]:
-            self.add(solver, self.by_cost(known)[:_BATCH])
+            self.add(solver, self.sort_by_cost(known)[:_BATCH])
             return True
         for level in range(effort, effort + 2):
-            answer = source.excluding(observed, earlier, _BATCH, level, goal.about, barred)
+            answer = source.search_exclusions(observed, earlier, _BATCH, level, goal.about, barred)
             if answer.found or answer.exhausted:
                 break
         for rank, each in enumerate(answer.found):
             cost = each.conjecture.cost + _RANK_COST * rank - _EXCLUSION_BONUS * len(each.also) / (1 + len(earlier))
             self.costs[each.conjecture] = min(cost, self.costs.get(each.conjecture, cost))
         self.add(solver, (each.conjecture for each in answer.found))
-        self.add(solver, late := list(islice(source.derived_excluding(observed, barred, late=True), _BATCH)))
+        self.add(solver, late := list(islice(source.derived_exclusions(observed, barred, late=True), _BATCH)))
         return bool(answer.found or late)
 
-    def _barred(self, solver: ScopeSolver, needed: Collection[Conjecture]) -> set[Conjecture]:
+    def _barred_clauses(self, solver: ScopeSolver, needed: Collection[Conjecture]) -> set[Conjecture]:
         return self.aside | self.rejected | {*self._offered[solver], *needed}

@@ -42,7 +42,7 @@ class SatSolver:
         """Some assumptions of the last query that contradict each other."""
         return set(self._solver.get_core() or ())
 
-    def minimized(self, kept: Sequence[int], others: Sequence[int], core: set[int]) -> set[int]:
+    def minimize_core(self, kept: Sequence[int], others: Sequence[int], core: set[int]) -> set[int]:
         """A core with fewer of the `others`, which are dropped one by one from the last. It may use all `kept` ones."""
         for x in reversed(others):
             rest = [y for y in others if y in core and y != x]

@@ -23,7 +23,7 @@ from quorate.prove.solver.slots import grounder_of, with_slots
 from quorate.source import SpecError
 from quorate.support.work import TooCostly
 
-_SLICE = 0.5  # seconds of work for grounding, after which a time limit can end it
+_SLICE_SECONDS = 0.5  # seconds of work for grounding, after which a time limit can end it
 
 
 class ScopeSolver:
@@ -48,7 +48,11 @@ class ScopeSolver:
 
         The first `free` ones are equally good. The result is None if the solver cannot decide the goal.
         """
-        sat, fixed, optional = self._sat, self._fixed(goal), self._literals(goal, map(self.goals.formula, premises))
+        sat, fixed, optional = (
+            self._sat,
+            self._goal_literals(goal),
+            self._literals(goal, map(self.goals.formula, premises)),
+        )
         answer, low, high = sat.is_satisfiable([*fixed, *optional[:free]]), free, free
         if answer and free < len(premises):
             answer, low, high = sat.is_satisfiable([*fixed, *optional]), free + 1, len(premises)
@@ -64,17 +68,17 @@ class ScopeSolver:
         used = [x for x in dict.fromkeys(optional) if x in core and x not in fixed]
         if len(costly := [x for x in used if x not in optional[:free]]) > 1:
             kept = [*fixed, *optional[:free], costly[-1]]  # the bisection has shown that the last one is needed
-            core = sat.minimized(kept, costly[:-1], core)
+            core = sat.minimize_core(kept, costly[:-1], core)
         return frozenset(premises[optional.index(x)] for x in core.intersection(optional).difference(fixed))
 
     def follows(self, goal: InductionGoal, premises: Sequence[Premise]) -> bool | None:
         """Whether the goal follows; None if the solver cannot decide it."""
         answer = self._sat.is_satisfiable(
-            [*self._fixed(goal), *self._literals(goal, map(self.goals.formula, premises))]
+            [*self._goal_literals(goal), *self._literals(goal, map(self.goals.formula, premises))]
         )
         return None if answer is None else not answer
 
-    def state(self, model: FiniteModel, values: SymbolicState) -> tuple[Instance, State] | None:
+    def decode_state(self, model: FiniteModel, values: SymbolicState) -> tuple[Instance, State] | None:
         """The state with these values in a counterexample; None if they are not values of their types."""
         plan = self.goals.plan
         decoder = Decoder(plan.spec, plan.evaluator, Structure(model, self.grounder))
@@ -88,7 +92,7 @@ class ScopeSolver:
             None if any(test and test(value) for test, value in zip(tests, state, strict=False)) else (instance, state)
         )
 
-    def _fixed(self, goal: InductionGoal) -> list[int]:
+    def _goal_literals(self, goal: InductionGoal) -> list[int]:
         if goal not in self._grounded:
             *given, claim = *self._symmetry_breaking(goal), *self._literals(goal, (*goal.facts, goal.formula))
             self._grounded[goal] = [*given, -claim]
@@ -112,6 +116,6 @@ class ScopeSolver:
         """Each slice keeps the subformulas that it has finished. Slices grow, so that one of them finishes all."""
         grounder, seconds = self.grounder, 0.0
         while True:
-            with suppress(TooCostly), grounder.limited(seconds := seconds + _SLICE):
+            with suppress(TooCostly), grounder.limited(seconds := seconds + _SLICE_SECONDS):
                 return grounder.literal(formula)
             self.working(goal)

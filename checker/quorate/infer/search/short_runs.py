@@ -1,7 +1,7 @@
 """Bounded model checking in which the solver chooses the constants.
 
 Some protocols take steps only if several constants fit together, which random values seldom do. The solver finds
-values with which a short run violates a clause. They are only a proposal: the interpreter samples their world.
+values with which a short run violates a clause. They are only a proposal: the interpreter samples their valuation.
 """
 
 from __future__ import annotations
@@ -30,7 +30,7 @@ _State = Mapping[str, SymbolicValue]
 
 
 class ShortRuns:
-    """The runs of at most a few steps, in all worlds of one scope."""
+    """The runs of at most a few steps, for all valuations of one scope."""
 
     def __init__(self, goals: Goals, working: Callable[[InductionGoal], None]) -> None:
         self.goals, self.plan = goals, goals.plan
@@ -39,20 +39,20 @@ class ShortRuns:
         self.states: list[_State] = [self.plan.start, *later]
         steps = (self._step(i, *pair) for i, pair in enumerate(pairwise(self.states), start=1))
         self.facts = (*(fact.formula for fact in (*self.plan.axioms, *self.plan.initial)), *steps)
-        scope = ScopeSizes(self.plan).largest(self.facts)
+        scope = ScopeSizes(self.plan).largest_scope(self.facts)
         self.solver = None if scope is None else ScopeSolver(goals, scope, working)
 
     def close(self) -> None:
         if self.solver is not None:
             self.solver.close()
 
-    def world_against(self, clause: Conjecture) -> Instance | None:
+    def violating_instance(self, clause: Conjecture) -> Instance | None:
         """An instance in which a run violates the clause, if the solver finds one."""
         if self.solver is None:
             return None
         last = self.states[-1].__getitem__
-        model = self.solver.decide(InductionGoal(clause, self.goals.truth(clause, last), self.facts), [])
-        found = self.solver.state(model, last) if isinstance(model, FiniteModel) else None
+        model = self.solver.decide(InductionGoal(clause, self.goals.clause_term(clause, last), self.facts), [])
+        found = self.solver.decode_state(model, last) if isinstance(model, FiniteModel) else None
         return None if found is None else found[0]
 
     def _step(self, number: int, before: _State, after: _State) -> Term:

@@ -23,7 +23,7 @@ from quorate.prove.solver.slots import with_slots
 from quorate.verdict import InductionFailure
 from quorate.verdict.values import BagValue, MapValue, RecordValue, SeqValue, SetValue
 
-_CHEAP = 1_000_000  # instances of subformulas in a further scope; more would slow down each later query
+_MAX_INSTANCES = 1_000_000  # instances of subformulas in a further scope; more would slow down each later query
 _LONGEST_QUEUE = 2  # messages of one kind; a clause compares at most two
 _RECORD_SLOTS = 3  # for each kind of records in a set, until a counterexample of the prover has more
 _TRIES = 16  # sets of sorts that the assumptions may limit to one element
@@ -35,31 +35,31 @@ class ScopeSizes:
 
     def __init__(self, plan: ProofPlan) -> None:
         self.plan = plan
-        self.single, self.least_number = _single(plan), _least_number(plan)
+        self.single, self.least_number = _singleton_sorts(plan), _least_number(plan)
 
-    def first(self) -> list[FiniteScope]:
+    def first_scopes(self) -> list[FiniteScope]:
         return [self._scope(2, 3), self._scope(3, 2)]
 
-    def further(self, formulas: Sequence[Term]) -> Iterator[FiniteScope]:
+    def larger_scopes(self, formulas: Sequence[Term]) -> Iterator[FiniteScope]:
         """Larger scopes, except those in which the formulas become too large."""
-        return self._cheap(formulas, (3, 3), (2, 4), (4, 2))
+        return self._cheap_scopes(formulas, (3, 3), (2, 4), (4, 2))
 
-    def largest(self, formulas: Sequence[Term]) -> FiniteScope | None:
+    def largest_scope(self, formulas: Sequence[Term]) -> FiniteScope | None:
         """One scope for formulas that are expected to be satisfiable, which is easier to decide."""
-        return next(self._cheap(formulas, (4, 3), (3, 3)), None)
+        return next(self._cheap_scopes(formulas, (4, 3), (3, 3)), None)
 
-    def _cheap(self, formulas: Sequence[Term], *sizes: tuple[int, int]) -> Iterator[FiniteScope]:
+    def _cheap_scopes(self, formulas: Sequence[Term], *sizes: tuple[int, int]) -> Iterator[FiniteScope]:
         scopes = starmap(self._scope, sizes)
-        return (each for each in scopes if sum(instances(formula, each) for formula in formulas) <= _CHEAP)
+        return (each for each in scopes if sum(instances(formula, each) for formula in formulas) <= _MAX_INSTANCES)
 
-    def of(self, failure: InductionFailure) -> FiniteScope:
+    def scope_for_failure(self, failure: InductionFailure) -> FiniteScope:
         """The scope with the sizes and the integers of a counterexample."""
         spec, two, sizes = self.plan.spec, scope(self.plan, 2), dict(failure.sizes)
         own: dict[Sort, int] = {sort: int(sizes[sort.name]) for sort in instance_sorts(spec)}
         found = scope(self.plan, 2 + max((size - two.sizes[sort] for sort, size in own.items()), default=0))
         names = size_constants(spec)
         numbers = (x for name, x in failure.trace.constants if name in names and isinstance(x, int))
-        found = _up_to(self.plan, replace(found, sizes={**found.sizes, **own}), max(numbers, default=0))
+        found = _with_integers_up_to(self.plan, replace(found, sizes={**found.sizes, **own}), max(numbers, default=0))
         trace = failure.trace
         values = (trace.constants, trace.states[:1], *(step.arguments for step in trace.steps))
         sets = (value for value in trace.states[0] if isinstance(value, SetValue))
@@ -75,7 +75,7 @@ class ScopeSizes:
             ordered |= dict.fromkeys(nodes, sorts)
         integers = range(_LONGEST_QUEUE + 1) if _counts_only_in_queues(spec) else found.integers
         found = replace(found, sizes={**found.sizes, **ordered, **self.single}, integers=integers)
-        return _with_record_slots(_up_to(self.plan, found, self.least_number), spec, _RECORD_SLOTS)
+        return _with_record_slots(_with_integers_up_to(self.plan, found, self.least_number), spec, _RECORD_SLOTS)
 
 
 def _with_record_slots(small: FiniteScope, spec: ir.Spec, count: int) -> FiniteScope:
@@ -96,7 +96,7 @@ def _integers_in(value: object) -> Iterator[int]:
                 yield from _integers_in(part)
 
 
-def _up_to(plan: ProofPlan, small: FiniteScope, number: int) -> FiniteScope:
+def _with_integers_up_to(plan: ProofPlan, small: FiniteScope, number: int) -> FiniteScope:
     """The scope with all integers up to a number. One that leaves some out would miscount the sets of `1..N`."""
     is_missing = number in _NUMBERS and not set(small.integers).issuperset(range(number + 1))
     return replace(scope(plan, number - 1), sizes=small.sizes) if is_missing else small
@@ -107,7 +107,7 @@ def _least_number(plan: ProofPlan) -> int:
     numbers = [x for name in sorted(size_constants(plan.spec)) if isinstance(x := plan.evaluator.constants[name], Term)]
     if not numbers:
         return 0
-    with closing(FiniteCheck(_up_to(plan, scope(plan, 2), _NUMBERS[-1]), 1.0, grounding=1.0)) as check:
+    with closing(FiniteCheck(_with_integers_up_to(plan, scope(plan, 2), _NUMBERS[-1]), 1.0, grounding=1.0)) as check:
         for bound in (_NUMBERS[0] - 1, *_NUMBERS):
             small = Assumption("small", t.and_(*(t.le(x, t.integer(bound)) for x in numbers)))
             if not contradiction(check, (*plan.axioms, small)):
@@ -120,7 +120,7 @@ def _counts_only_in_queues(spec: ir.Spec) -> bool:
     return any(v.kind == "channels" for v in spec.variables) and not has_numbers and not stores_integers(spec)
 
 
-def _single(plan: ProofPlan) -> dict[Sort, int]:
+def _singleton_sorts(plan: ProofPlan) -> dict[Sort, int]:
     """The sorts that must have one element. With two, the assumptions would make each goal true."""
     two, sorts = scope(plan, 2), [ty.Sort(each.name) for each in plan.spec.sorts]
     if any(p.kind == "assume" for p in plan.spec.properties):

@@ -32,18 +32,18 @@ from quorate.support.frozen import frozen
 
 
 @frozen
-class Attempt:
+class AttemptLimits:
     """The limits of one attempt."""
 
     effort: int
     """The level of effort for `ClauseSource.excluding`."""
     counterexamples: int
     """The attempt fails after so many that need a search."""
-    most_failures: int
+    max_failures: int
     """A clause with more counterexamples is put aside until the next attempt."""
 
 
-class Strengthening:
+class StrengtheningSearch:
     """One search. It calls `source` when it needs clauses, and `working`, which may raise, with each goal."""
 
     def __init__(
@@ -73,7 +73,7 @@ class Strengthening:
         if self._runs is not None:
             self._runs.close()
 
-    def failing(self, obligations: Iterable[Obligation], *, surely: bool = False) -> list[Obligation]:
+    def failing_obligations(self, obligations: Iterable[Obligation], *, surely: bool = False) -> list[Obligation]:
         """The obligations that fail in a scope, although the needed clauses hold. `surely`: the interpreter agrees.
 
         New solvers answer this, so that later counterexamples do not depend on which others the cache has proved.
@@ -82,9 +82,9 @@ class Strengthening:
         for scope in (solver.scope for solver in self.solvers):
             with closing(ScopeSolver(self.goals, scope, self.working)) as solver:
                 for o in left:
-                    goal = self.goals.of_obligation(o)
+                    goal = self.goals.obligation_goal(o)
                     self.working(goal)
-                    premises = [] if o.named else self.needed()
+                    premises = [] if o.named else self.needed_clauses()
                     model = None if o in found else solver.decide(goal, premises, len(premises))
                     if isinstance(model, FiniteModel) and (not surely or confirmed(plan, o, model, solver.grounder)):
                         found.append(o)
@@ -92,7 +92,7 @@ class Strengthening:
 
     def require(self, obligations: Iterable[Obligation], instead_of: Sequence[Obligation] = ()) -> None:
         self.roots = {goal: o for goal, o in self.roots.items() if o not in instead_of}
-        self.roots |= {self.goals.of_obligation(o): o for o in obligations}
+        self.roots |= {self.goals.obligation_goal(o): o for o in obligations}
 
     def add_scope(self, scope: FiniteScope) -> None:
         if all(solver.scope != scope for solver in self.solvers):
@@ -109,18 +109,18 @@ class Strengthening:
 
     # --- what is needed
 
-    def needed(self) -> list[Conjecture]:
+    def needed_clauses(self) -> list[Conjecture]:
         """The clauses on which the obligations rest, the nearest first."""
         found, seen, todo = list[Conjecture](), set[Premise](), list(self.roots)
         for goal in todo:
             if new := self.support(goal) - seen:
                 seen |= new
-                for clause in self.pools.by_cost(p for p in new if isinstance(p, Conjecture)):
+                for clause in self.pools.sort_by_cost(p for p in new if isinstance(p, Conjecture)):
                     found.append(clause)
-                    todo += self.goals.of_clause(clause)
+                    todo += self.goals.clause_goals(clause)
         return found
 
-    def purpose(self, goal: InductionGoal) -> str:
+    def obligation_served(self, goal: InductionGoal) -> str:
         """The name of the nearest obligation that rests on a goal; empty if none does."""
         seen, todo = set[Premise](), [(root, root) for root in self.roots]
         for root, each in todo:
@@ -128,38 +128,38 @@ class Strengthening:
                 return self.roots[root].name
             new = self.support(each) - seen
             seen |= new
-            todo += [(root, below) for p in new if isinstance(p, Conjecture) for below in self.goals.of_clause(p)]
+            todo += [(root, below) for p in new if isinstance(p, Conjecture) for below in self.goals.clause_goals(p)]
         return ""
 
     def support(self, goal: InductionGoal) -> frozenset[Premise]:
-        return self.supports.of(goal)
+        return self.supports.all_premises(goal)
 
     def goals_of(self, clauses: Iterable[Conjecture]) -> Iterator[InductionGoal]:
         yield from self.roots
         for clause in clauses:
-            yield from self.goals.of_clause(clause)
+            yield from self.goals.clause_goals(clause)
 
-    def _unnamed(self, goal: InductionGoal) -> list[str]:
+    def _nameable_properties(self, goal: InductionGoal) -> list[str]:
         if not isinstance(goal.origin, Obligation) or not goal.origin.named:
             return []
         added: defaultdict[str, frozenset[str]] = defaultdict(frozenset)
         for root, o in self.roots.items():
             if o.kind == "derived":
                 added[o.about] |= {p for p in self.support(root) if isinstance(p, str)}
-        return self.goals.unnamed(goal.origin, added)
+        return self.goals.nameable_properties(goal.origin, added)
 
     # --- the search
 
     @property
     def is_closed(self) -> bool:
-        return not any(self._open(self.needed()))
+        return not any(self._open_goals(self.needed_clauses()))
 
-    def _open(self, needed: Sequence[Conjecture]) -> Iterator[GoalInScope]:
+    def _open_goals(self, needed: Sequence[Conjecture]) -> Iterator[GoalInScope]:
         """The goals without a support, those of the smallest scope first."""
         pairs = ((goal, solver) for solver in self.solvers for goal in self.goals_of(needed))
         return (pair for pair in pairs if pair not in self.supports)
 
-    def attempt(self, limits: Attempt) -> Obligation | None:
+    def run_attempt(self, limits: AttemptLimits) -> Obligation | None:
         """Find a support for each goal in each scope. If this fails, the result is an obligation that lacks one."""
         self._effort = limits.effort
         self.pools.aside.clear()
@@ -167,8 +167,8 @@ class Strengthening:
         last = self.counterexamples + limits.counterexamples
         blamed = next(iter(self.roots.values()))
         while True:
-            needed = self.needed()
-            goal, solver = next(self._open(needed), (None, None))
+            needed = self.needed_clauses()
+            goal, solver = next(self._open_goals(needed), (None, None))
             if goal is None or solver is None:
                 return None
             if solver is not self.solvers[0] and self._dropped is None:
@@ -178,18 +178,22 @@ class Strengthening:
             if (model := self._find_support(goal, solver, needed)) is None:
                 continue
             self.counterexamples += 1
-            observed = self._observe(goal, solver, model)
+            observed = self._state_to_exclude(goal, solver, model)
             if observed and (
-                self.pools.add_derived(solver, observed, needed) or self._refute(goal, observed) or self._postpone(goal)
+                self.pools.add_derived(solver, observed, needed)
+                or self._refute_by_sampling(goal, observed)
+                or self._postpone(goal)
             ):
                 last += 1  # only searches count
                 continue
-            if isinstance(goal.origin, Conjecture) and self._bypass(goal.origin):
+            if isinstance(goal.origin, Conjecture) and self._try_bypass(goal.origin):
                 continue
-            is_excluded = observed and self.pools.add_searched(solver, observed, self.needed(), goal, limits.effort)
+            is_excluded = observed and self.pools.add_searched(
+                solver, observed, self.needed_clauses(), goal, limits.effort
+            )
             if isinstance(goal.origin, Conjecture):
                 self.pools.failures[goal.origin] += 1
-                if not is_excluded or self.pools.failures[goal.origin] > limits.most_failures:
+                if not is_excluded or self.pools.failures[goal.origin] > limits.max_failures:
                     self.pools.aside.add(goal.origin)
                     self._withdraw({goal.origin})
             else:
@@ -207,11 +211,11 @@ class Strengthening:
         self, goal: InductionGoal, solver: ScopeSolver, needed: Sequence[Conjecture]
     ) -> FiniteModel | None:
         """Give the goal a support, reject clauses that it should not use, or return a counterexample."""
-        others = self.pools.by_cost(self.pools.usable(solver) - set(needed))
+        others = self.pools.sort_by_cost(self.pools.usable_clauses(solver) - set(needed))
         found = (
             solver.decide(goal, [])
             if goal.initial
-            else self._cheapest(goal, solver, self.pools.by_cost(needed), others)
+            else self._cheapest_support(goal, solver, self.pools.sort_by_cost(needed), others)
         )
         if isinstance(found, FiniteModel):
             return found
@@ -231,16 +235,16 @@ class Strengthening:
     def _restates(self, clause: Conjecture, goal: InductionGoal) -> bool:
         """Whether a clause for a derived property says nothing new. It would be as hard to prove as that property."""
         is_derived = isinstance(goal.origin, Obligation) and goal.origin.kind == "derived"
-        return is_derived and all(solver.follows(self.goals.implied(clause), []) for solver in self.solvers)
+        return is_derived and all(solver.follows(self.goals.implication_goal(clause), []) for solver in self.solvers)
 
-    def _cheapest(
+    def _cheapest_support(
         self, goal: InductionGoal, solver: ScopeSolver, needed: Sequence[Conjecture], others: Sequence[Conjecture] = ()
     ) -> FiniteModel | frozenset[Premise] | None:
         """The cheapest support. Needed clauses are free. Properties are tried in two orders, to name few of them."""
-        needed, others = self._usable(goal, needed), self._usable(goal, others)
-        own = [p for p in self._own(goal) if isinstance(p, str) or p in needed]
+        needed, others = self._usable_clauses(goal, needed), self._usable_clauses(goal, others)
+        own = [p for p in self._ordered_support(goal) if isinstance(p, str) or p in needed]
         rest = [*(clause for clause in needed if clause not in own), *others]
-        if not (unnamed := [name for name in self._unnamed(goal) if name not in own]):
+        if not (unnamed := [name for name in self._nameable_properties(goal) if name not in own]):
             return solver.decide(goal, [*own, *rest], len(own) + len(rest) - len(others))
         found = solver.decide(goal, [*own, *reversed(unnamed), *rest], len(own))
         if isinstance(found, frozenset) and len(found.difference(own)) > 1:
@@ -249,14 +253,14 @@ class Strengthening:
                 return other
         return found
 
-    def _usable(self, goal: InductionGoal, clauses: Sequence[Conjecture]) -> list[Conjecture]:
+    def _usable_clauses(self, goal: InductionGoal, clauses: Sequence[Conjecture]) -> list[Conjecture]:
         supported = filter(self.goals.has_formula, clauses)
         return [clause for clause in supported if self._effort > 0 or self.goals.is_direct(clause, goal)]
 
-    def _own(self, goal: InductionGoal) -> list[Premise]:
+    def _ordered_support(self, goal: InductionGoal) -> list[Premise]:
         """The support of a goal so far, in a fixed order."""
         support = self.support(goal)
-        clauses = self.pools.by_cost(p for p in support if isinstance(p, Conjecture))
+        clauses = self.pools.sort_by_cost(p for p in support if isinstance(p, Conjecture))
         return [*sorted(p for p in support if isinstance(p, str)), *clauses]
 
     def _withdraw(self, clauses: set[Conjecture]) -> None:
@@ -267,7 +271,7 @@ class Strengthening:
         self._withdraw(clauses)
         self.pools.remove(clauses)
 
-    def _observe(self, goal: InductionGoal, solver: ScopeSolver, model: FiniteModel) -> ObservedState | None:
+    def _state_to_exclude(self, goal: InductionGoal, solver: ScopeSolver, model: FiniteModel) -> ObservedState | None:
         """The state to exclude. There is none for a goal about the initial states, whose clause is rejected."""
         plan = self.goals.plan
         if goal.initial:
@@ -275,26 +279,26 @@ class Strengthening:
                 self._accept_state(solver, model, plan.start.__getitem__)
                 self.reject([goal.origin])
             return None
-        state = solver.state(model, plan.state.__getitem__)
-        return None if state is None else self.source().observe(*state)
+        state = solver.decode_state(model, plan.state.__getitem__)
+        return None if state is None else self.source().prepare_state(*state)
 
-    def _refute(self, goal: InductionGoal, observed: ObservedState) -> bool:
-        """Reject the clauses that are false in the world of a counterexample. True if that of the goal is one.
+    def _refute_by_sampling(self, goal: InductionGoal, observed: ObservedState) -> bool:
+        """Reject the clauses that are false with the valuation of a counterexample. True if that of the goal is one.
 
-        If the sample has hardly any steps, the first failure of a clause also starts a search for such a world.
+        If the sample has hardly any steps, the first failure of a clause also starts a search for such a valuation.
         """
         source, clause = self.source(), goal.origin
-        source.visit(observed.instance)
+        source.sample_instance(observed.instance)
         is_new = clause not in self.pools.failures
-        if isinstance(clause, Conjecture) and is_new and source.is_shallow and source.survives(clause):
+        if isinstance(clause, Conjecture) and is_new and source.is_shallow and source.survives_sample(clause):
             self._runs = self._runs or ShortRuns(self.goals, self.working)
-            if (world := self._runs.world_against(clause)) is not None:
-                source.visit(world)
+            if (instance := self._runs.violating_instance(clause)) is not None:
+                source.sample_instance(instance)
         self._reject_false()
         return goal.origin in self.pools.rejected
 
     def _reject_false(self) -> None:
-        self.reject([clause for clause in self.pools.costs if not self.source().survives(clause)])
+        self.reject([clause for clause in self.pools.costs if not self.source().survives_sample(clause)])
 
     def _postpone(self, goal: InductionGoal) -> bool:
         """Take a derived clause out of the pools at its first failure. It returns if no other one can replace it."""
@@ -305,14 +309,14 @@ class Strengthening:
         self._unpool({clause})
         return True
 
-    def _bypass(self, clause: Conjecture) -> bool:
+    def _try_bypass(self, clause: Conjecture) -> bool:
         """Do without a clause that fails, if those that were chosen after it have made it needless."""
-        if clause not in (needed := self.needed()):
+        if clause not in (needed := self.needed_clauses()):
             return True
-        rest, supports = self.pools.by_cost(set(needed) - {clause}), {}
+        rest, supports = self.pools.sort_by_cost(set(needed) - {clause}), {}
         for solver, goal in product(self.solvers, self.goals_of(rest)):
             if clause in self.supports.get((goal, solver), ()):
-                if not isinstance(found := self._cheapest(goal, solver, rest), frozenset):
+                if not isinstance(found := self._cheapest_support(goal, solver, rest), frozenset):
                     return False
                 supports[goal, solver] = found
         self.supports.update(supports)
@@ -321,22 +325,24 @@ class Strengthening:
 
     def _accept_state(self, solver: ScopeSolver, model: FiniteModel, values: SymbolicState) -> None:
         """Add a state to the samples, and reject the clauses that are false in it."""
-        if (state := solver.state(model, values)) is not None:
+        if (state := solver.decode_state(model, values)) is not None:
             source = self.source()
-            observed = source.observe(*state)
-            source.accept(observed)
+            observed = source.prepare_state(*state)
+            source.mark_reachable(observed)
             self.reject([clause for clause in self.pools.costs if not source.holds(clause, observed)])
 
     # --- reduction
 
     def is_supported(self, obligations: Sequence[Obligation]) -> bool:
         """Whether further obligations follow from some needed clauses or properties. They keep these supports."""
-        needed = self.pools.by_cost(self.needed())
+        needed = self.pools.sort_by_cost(self.needed_clauses())
         supports: dict[GoalInScope, frozenset[Premise]] = {}
-        for solver, goal in product(self.solvers, map(self.goals.of_obligation, obligations)):
+        for solver, goal in product(self.solvers, map(self.goals.obligation_goal, obligations)):
             self.working(goal)
-            if (found := self._cheapest(goal, solver, needed)) == frozenset():
-                found = frozenset(self._unnamed(goal))  # a `proof` must name something, and premises can shorten it
+            if (found := self._cheapest_support(goal, solver, needed)) == frozenset():
+                found = frozenset(
+                    self._nameable_properties(goal)
+                )  # a `proof` must name something, and premises can shorten it
             elif found is None:
                 found = supports.get((goal, self.solvers[0]))  # the prover may decide it
             if not isinstance(found, frozenset) or not found:
@@ -350,11 +356,11 @@ class Strengthening:
         self._reduce(self.solvers)
 
     def _reduce(self, solvers: Sequence[ScopeSolver]) -> None:
-        essential, before = set[Conjecture](), self.pools.by_cost(self.needed())
+        essential, before = set[Conjecture](), self.pools.sort_by_cost(self.needed_clauses())
         for clause in () if self._is_restored else reversed(before):
-            if clause in self.needed() and not self._remove(clause, essential, solvers):
+            if clause in self.needed_clauses() and not self._try_remove(clause, essential, solvers):
                 essential.add(clause)
-        self._dropped = {*(self._dropped or ()), *before}.difference(self.needed())
+        self._dropped = {*(self._dropped or ()), *before}.difference(self.needed_clauses())
 
     def restore(self, goal: InductionGoal) -> None:
         """Let a goal rest on the dropped clauses too, and reduce no more."""
@@ -362,13 +368,17 @@ class Strengthening:
             self.supports[goal, self.solvers[0]] |= clauses
             self._is_restored = True
 
-    def _remove(self, clause: Conjecture, essential: set[Conjecture], solvers: Sequence[ScopeSolver]) -> bool:
+    def _try_remove(self, clause: Conjecture, essential: set[Conjecture], solvers: Sequence[ScopeSolver]) -> bool:
         """Remove a clause and, as in Houdini, all that fail without it. False if an obligation would fail too.
 
         The first user of each clause is tried first, as it most likely needs it.
         """
-        rest, gone, supports = self.pools.by_cost(set(self.needed()) - {clause}), [clause], dict(self.supports)
-        usable = self._usable(whole := self.goals.implied(clause), rest)
+        rest, gone, supports = (
+            self.pools.sort_by_cost(set(self.needed_clauses()) - {clause}),
+            [clause],
+            dict(self.supports),
+        )
+        usable = self._usable_clauses(whole := self.goals.implication_goal(clause), rest)
         implied = cache(lambda solver: solver.decide(whole, usable, len(usable)))
         pairs = [(goal, solver) for solver in solvers for goal in self.goals_of(rest)]
         while users := [pair for pair in pairs if not supports[pair].isdisjoint(gone)]:
@@ -377,7 +387,7 @@ class Strengthening:
             is_named = isinstance(goal.origin, Obligation) and goal.origin.named
             if not is_named and len(gone) == 1 and isinstance(found := implied(solver), frozenset):
                 supports[pair] = found | (supports[pair] - {clause})
-            elif isinstance(found := self._cheapest(goal, solver, rest), frozenset):
+            elif isinstance(found := self._cheapest_support(goal, solver, rest), frozenset):
                 supports[pair] = found
             elif isinstance(goal.origin, Obligation) or goal.origin in essential:
                 return False

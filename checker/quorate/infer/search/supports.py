@@ -18,7 +18,7 @@ class Supports(MutableMapping[GoalInScope, frozenset[Premise]]):
         self._by_goal: dict[InductionGoal, dict[ScopeSolver, frozenset[Premise]]] = {}
         self._unions: dict[InductionGoal, frozenset[Premise]] = {}
 
-    def of(self, goal: InductionGoal) -> frozenset[Premise]:
+    def all_premises(self, goal: InductionGoal) -> frozenset[Premise]:
         """The premises that a goal needs in some scope."""
         if goal not in self._unions:
             self._unions[goal] = frozenset().union(*self._by_goal.get(goal, {}).values())

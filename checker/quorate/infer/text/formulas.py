@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from quorate.infer.text.implications import Implication, implication
+from quorate.infer.text.implications import Implication, to_implication
 from quorate.infer.text.naming_style import NamingStyle
 from quorate.language import ir
 from quorate.language.formula_printer import FormulaPrinter
@@ -46,13 +46,13 @@ class ClauseText:
         if len(body := indent + " ".join([*self._left, *self._right])) <= WIDTH:
             yield body
         elif self.premises:
-            yield from filled(self._left, indent, 2 * INDENT)
-            yield from filled(self._right, indent + INDENT, indent + INDENT)
+            yield from fill_lines(self._left, indent, 2 * INDENT)
+            yield from fill_lines(self._right, indent + INDENT, indent + INDENT)
         else:
-            yield from filled(self._right, indent, 2 * INDENT)
+            yield from fill_lines(self._right, indent, 2 * INDENT)
 
 
-def filled(parts: Sequence[str], first: str, later: str) -> list[str]:
+def fill_lines(parts: Sequence[str], first: str, later: str) -> list[str]:
     """Lines with as many parts as fit. `first` starts the first line, and `later` each other one."""
     lines = [first + parts[0]]
     for part in parts[1:]:
@@ -63,10 +63,10 @@ def filled(parts: Sequence[str], first: str, later: str) -> list[str]:
     return lines
 
 
-def written(style: NamingStyle, clause: Implication) -> ClauseText:
+def format_clause(style: NamingStyle, clause: Implication) -> ClauseText:
     parts = (*(b.domain for b in clause.binders if b.domain is not None), *clause.premises, *clause.conclusions)
     inner = [binder for part in parts for each in subterms(part) for binder in binders(each)]
-    printer = FormulaPrinter(style.spec, style.names([*clause.binders, *inner]))
+    printer = FormulaPrinter(style.spec, style.choose_names([*clause.binders, *inner]))
     head = f"forall {printer.bindings(clause.binders)}:" if clause.binders else ""
     premises = tuple(printer.conjuncts(clause.premises, False))
     match clause.conclusions:
@@ -85,4 +85,4 @@ def clause_text(spec: ir.Spec, formula: ir.Expr) -> str:
 
 def clause_texts(spec: ir.Spec, formulas: Sequence[ir.Expr]) -> tuple[str, ...]:
     style = NamingStyle(spec)
-    return tuple(written(style, implication(style, formula)).line for formula in formulas)
+    return tuple(format_clause(style, to_implication(style, formula)).line for formula in formulas)

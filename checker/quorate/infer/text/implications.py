@@ -29,15 +29,15 @@ class Implication:
     conclusions: tuple[ir.Expr, ...]
 
 
-def implication(style: NamingStyle, formula: ir.Expr) -> Implication:
+def to_implication(style: NamingStyle, formula: ir.Expr) -> Implication:
     """An implication that is equivalent to a closed formula. One with a single conclusion keeps its direction."""
     match formula:
         case ir.Quantified("forall", binders, None, ir.Binary("=>", left, right)) if _is_claim(right):
-            *given, claim = (_tidied(style.with_definitions(part)) for part in (*conjuncts(left), right))
-            used = _in_order_of_use(style.spec, list(binders), [*given, claim])
-            return Implication(used, _chained(given), (_with_arrows(style, claim),))
+            *given, claim = (_tidy_expression(style.with_definitions(part)) for part in (*conjuncts(left), right))
+            used = _order_binders(style.spec, list(binders), [*given, claim])
+            return Implication(used, _order_as_chain(given), (_use_implications(style, claim),))
         case _:
-            return _arranged(style, formula)
+            return _arrange_as_implication(style, formula)
 
 
 def _is_claim(conclusion: ir.Expr) -> bool:
@@ -47,14 +47,14 @@ def _is_claim(conclusion: ir.Expr) -> bool:
     )
 
 
-def _arranged(style: NamingStyle, formula: ir.Expr) -> Implication:
+def _arrange_as_implication(style: NamingStyle, formula: ir.Expr) -> Implication:
     """The clause as an implication. Comparisons stay before a later partial operation, which they may protect."""
     bound: list[ir.Binder] = []
     literals = list(dict.fromkeys(_disjuncts(formula, bound)))
-    literals = [_tidied(style.with_definitions(literal)) for literal in literals]
+    literals = [_tidy_expression(style.with_definitions(literal)) for literal in literals]
     for binder in reversed(bound):
-        literals = _without_alias(style, binder, bound, literals)
-    literals = _without_implied(literals) or [build.truth(False, formula.span)]
+        literals = _inline_alias(style, binder, bound, literals)
+    literals = _drop_implied_literals(literals) or [build.truth(False, formula.span)]
     partial = [i for i, literal in enumerate(literals) if not style.analysis.total(literal)]
     guards = [x for x in literals[: max(partial, default=0)] if _is_flexible(x) or _tests_case(style.spec, x)]
     others = [literal for literal in literals if literal not in guards]
@@ -70,19 +70,21 @@ def _arranged(style: NamingStyle, formula: ir.Expr) -> Implication:
 
     conclusions = [x for x in others if not _is_flexible(x) and not _is_negative(x)]
     conclusions = conclusions or [min(sorted(others, key=order)[::-1], key=lambda x: _awkwardness(style, x))]
-    premises = [_with_arrows(style, negated(x)) for x in sorted(literals, key=order) if x not in conclusions]
-    conclusions = [_with_arrows(style, x) for x in sorted(conclusions, key=order)]
+    premises = [
+        _use_implications(style, negate_readably(x)) for x in sorted(literals, key=order) if x not in conclusions
+    ]
+    conclusions = [_use_implications(style, x) for x in sorted(conclusions, key=order)]
     if not premises and isinstance(conclusions[-1], ir.Quantified):
-        premises, conclusions = [negated(x) for x in conclusions[:-1]], conclusions[-1:]
-    used = _in_order_of_use(style.spec, bound, [*premises, *conclusions])
-    return Implication(used, _chained(premises), tuple(conclusions))
+        premises, conclusions = [negate_readably(x) for x in conclusions[:-1]], conclusions[-1:]
+    used = _order_binders(style.spec, bound, [*premises, *conclusions])
+    return Implication(used, _order_as_chain(premises), tuple(conclusions))
 
 
 def _disjuncts(formula: ir.Expr, bound: list[ir.Binder]) -> Iterator[ir.Expr]:
     """The literals of a clause. Adds the variables of its outer quantifiers to `bound`."""
     while isinstance(formula, ir.Quantified) and formula.kind == "forall":
         bound += formula.binders
-        yield from () if formula.where is None else _literals(negated(formula.where))
+        yield from () if formula.where is None else _literals(negate_readably(formula.where))
         formula = formula.body
     yield from _literals(formula)
 
@@ -92,9 +94,9 @@ def _literals(formula: ir.Expr) -> Iterator[ir.Expr]:
         case ir.Or(items):
             parts: Sequence[ir.Expr] = items
         case ir.Binary("=>", left, right):
-            parts = negated(left), right
+            parts = negate_readably(left), right
         case ir.Not(ir.And(items)):
-            parts = [negated(item) for item in items]
+            parts = [negate_readably(item) for item in items]
         case ir.Not(ir.Not(operand)):
             parts = [operand]
         case _:
@@ -104,37 +106,37 @@ def _literals(formula: ir.Expr) -> Iterator[ir.Expr]:
         yield from _literals(part)
 
 
-def negated(expr: ir.Expr) -> ir.Expr:
+def negate_readably(expr: ir.Expr) -> ir.Expr:
     """The negation, without `not` where an operator can express it: `b <= a` for `a < b`."""
     match expr:
         case ir.Not(operand):
             return operand
         case ir.Binary(operator) if operator in ir.OPPOSITES:
-            return _oriented(replace(expr, operator=ir.OPPOSITES[operator]))
+            return _orient_comparison(replace(expr, operator=ir.OPPOSITES[operator]))
         case ir.Quantified(kind, _, None, body) if _is_negative(body):
-            return replace(expr, kind="forall" if kind == "exists" else "exists", body=negated(body))
+            return replace(expr, kind="forall" if kind == "exists" else "exists", body=negate_readably(body))
         case _:
             return build.not_(expr)
 
 
-def _tidied(expr: ir.Expr) -> ir.Expr:
+def _tidy_expression(expr: ir.Expr) -> ir.Expr:
     """The expression with few negations, and each comparison in its usual direction."""
-    expr = rebuild(expr, [_tidied(child) for child in children(expr)])
+    expr = rebuild(expr, [_tidy_expression(child) for child in children(expr)])
     match expr:
         case ir.Not(operand):
-            return negated(operand)
+            return negate_readably(operand)
         case ir.Binary():
-            return _oriented(expr)
+            return _orient_comparison(expr)
         case _:
             return expr
 
 
-def _with_arrows(style: NamingStyle, expr: ir.Expr) -> ir.Expr:
+def _use_implications(style: NamingStyle, expr: ir.Expr) -> ir.Expr:
     """The expression with `forall x: A => B` for `forall x: B or not A`, where no literal protects another."""
-    expr = rebuild(expr, [_with_arrows(style, child) for child in children(expr)])
+    expr = rebuild(expr, [_use_implications(style, child) for child in children(expr)])
     match expr:
         case ir.Quantified("forall", _, _, ir.Or(items) as body) if style.analysis.total(body):
-            premises = [negated(item) for item in items if isinstance(item, ir.Not)]
+            premises = [negate_readably(item) for item in items if isinstance(item, ir.Not)]
             conclusions = [item for item in items if not isinstance(item, ir.Not)]
             if premises and conclusions:
                 return replace(expr, body=build.compare(build.all_of(premises), "=>", build.any_of(conclusions)))
@@ -143,7 +145,7 @@ def _with_arrows(style: NamingStyle, expr: ir.Expr) -> ir.Expr:
             return expr
 
 
-def _oriented(expr: ir.Binary) -> ir.Expr:
+def _orient_comparison(expr: ir.Binary) -> ir.Expr:
     """The comparison with the smaller operand of `<` on the left, and the simpler one of `==` on the right."""
     left, right = expr.left, expr.right
     match expr.operator:
@@ -203,7 +205,7 @@ def _awkwardness(style: NamingStyle, literal: ir.Expr) -> int:
     return (1 if weak else 2) if style.analysis.reads(literal) else (2 if weak else 3)
 
 
-def _without_alias(
+def _inline_alias(
     style: NamingStyle, binder: ir.Binder, bound: list[ir.Binder], literals: list[ir.Expr]
 ) -> list[ir.Expr]:
     """`P(t)` for `t == x => P(x)`, if that does not repeat `t`."""
@@ -215,13 +217,13 @@ def _without_alias(
         match literal:
             case ir.Binary("!=", term, ir.Local(uid=binder.uid)) if binder.uid not in free(term):
                 if style.analysis.total(term):
-                    return [_tidied(substitute(x, {binder.uid: term})) for x in literals if x is not literal]
+                    return [_tidy_expression(substitute(x, {binder.uid: term})) for x in literals if x is not literal]
             case _:
                 pass
     return literals
 
 
-def _without_implied(literals: list[ir.Expr]) -> list[ir.Expr]:
+def _drop_implied_literals(literals: list[ir.Expr]) -> list[ir.Expr]:
     """The literals without each `x == none` that stands next to an `x != value`, which covers this case."""
     unequal = [x for x in literals if isinstance(x, ir.Binary) and x.operator == "!="]
     differing = [x.left for x in unequal if isinstance(x.right, ir.Lift)]
@@ -237,7 +239,7 @@ def _without_implied(literals: list[ir.Expr]) -> list[ir.Expr]:
     return [literal for literal in literals if not is_implied(literal)]
 
 
-def _chained(premises: list[ir.Expr]) -> tuple[ir.Expr, ...]:
+def _order_as_chain(premises: list[ir.Expr]) -> tuple[ir.Expr, ...]:
     """The premises, with neighbours like `j <= k and i < j` swapped so that they form a chain."""
     for i in range(len(premises) - 1):
         match premises[i : i + 2]:
@@ -249,7 +251,7 @@ def _chained(premises: list[ir.Expr]) -> tuple[ir.Expr, ...]:
     return tuple(premises)
 
 
-def _in_order_of_use(spec: ir.Spec, bound: list[ir.Binder], literals: Sequence[ir.Expr]) -> tuple[ir.Binder, ...]:
+def _order_binders(spec: ir.Spec, bound: list[ir.Binder], literals: Sequence[ir.Expr]) -> tuple[ir.Binder, ...]:
     """The variables that occur: nodes first, then by type and by first use."""
     by_uid = {binder.uid: binder for binder in bound}
     parts = (*literals, *(binder.domain for binder in bound if binder.domain is not None))

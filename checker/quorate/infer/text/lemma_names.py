@@ -10,7 +10,7 @@ import re
 from collections.abc import Container, Iterable, Iterator, Sequence
 from itertools import count
 
-from quorate.infer.text.implications import Implication, is_blank, negated
+from quorate.infer.text.implications import Implication, is_blank, negate_readably
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.formula_printer import plain
@@ -37,25 +37,30 @@ def lemma_name(spec: ir.Spec, clauses: Sequence[Implication], taken: Container[s
     """
     topics = _distinct(map(_subject, (*clauses[0].premises, *clauses[0].conclusions)))
     about = (f"About{'And'.join(topics[: i + 1])}" for i in range(len(topics)))
-    names = _short(_names(spec, clauses)) or _short(_names(spec, clauses[:1])) or _short(about) or ["Lemma"]
+    names = (
+        _short_names(_candidate_names(spec, clauses))
+        or _short_names(_candidate_names(spec, clauses[:1]))
+        or _short_names(about)
+        or ["Lemma"]
+    )
     numbered = (f"{names[0]}{number}" for number in count(2))
     return next(name for choices in (names, numbered) for name in choices if name not in taken)
 
 
-def _short(names: Iterable[str]) -> list[str]:
+def _short_names(names: Iterable[str]) -> list[str]:
     return [name for name in names if len(name) <= _LONGEST]
 
 
-def _names(spec: ir.Spec, clauses: Sequence[Implication]) -> Iterator[str]:
+def _candidate_names(spec: ir.Spec, clauses: Sequence[Implication]) -> Iterator[str]:
     clause, first = clauses[0], clauses[0].conclusions[0]
     domains = (_subject(binder.domain) for binder in clause.binders if binder.domain is not None)
     premises = sorted(clause.premises, key=_starts_a_range)
-    causes = _distinct([*domains, *(_word(spec, premise) for premise in premises)])
-    causes = causes or _distinct(map(_of_variables, clause.premises))
-    effects = _distinct("Or".join(_words(spec, each.conclusions)) for each in clauses)
+    causes = _distinct([*domains, *(_describe_literal(spec, premise) for premise in premises)])
+    causes = causes or _distinct(map(_variable_comparison_word, clause.premises))
+    effects = _distinct("Or".join(_describe_literals(spec, each.conclusions)) for each in clauses)
     effect, alone = "And".join(effects[:2]), len(effects) == len(clause.conclusions) == 1
     if not causes:
-        yield _fact(spec, first) if alone else effect or "Lemma"
+        yield _unconditional_name(spec, first) if alone else effect or "Lemma"
     if alone and len(causes) == 1 and (bound := _bound_of_optional(clause.premises, first)):
         yield bound
     is_absence = isinstance(first, ir.Binary) and first.operator == "==" and is_blank(plain(first.right))
@@ -69,13 +74,13 @@ def _names(spec: ir.Spec, clauses: Sequence[Implication]) -> Iterator[str]:
             case ir.Binary("<" | "<=") if not effect:
                 yield "OrderOf" + "And".join(causes[: number + 1])
             case _ if not effect:
-                yield f"{cause}Means{_of_variables(first)}"
+                yield f"{cause}Means{_variable_comparison_word(first)}"
             case _ if effect == cause:
                 yield f"{cause}IsClosed"
-            case _ if alone and (opposite := _word(spec, negated(first))) in causes[:number]:
+            case _ if alone and (opposite := _describe_literal(spec, negate_readably(first))) in causes[:number]:
                 yield f"{cause}Excludes{'Other' * (number == 1)}{opposite}"
             case ir.Not(operand) if alone:
-                yield f"{cause}Excludes{_word(spec, operand)}"
+                yield f"{cause}Excludes{_describe_literal(spec, operand)}"
             case _:
                 yield f"{cause}Means{effect}"
 
@@ -88,7 +93,7 @@ def _bound_of_optional(premises: Sequence[ir.Expr], literal: ir.Expr) -> str:
             for side, relation, other in sides:
                 match plain(side):
                     case ir.FieldOf(ir.Unwrap(record)) if record == optional and _subject(other):
-                        name = f"{_subject(side)}Is{relation}{_subject(other)}{_offset(other)}"
+                        name = f"{_subject(side)}Is{relation}{_subject(other)}{_offset_word(other)}"
                         return name if _subject(other) != _subject(side) else ""
                     case _:
                         pass
@@ -100,20 +105,20 @@ def _starts_a_range(premise: ir.Expr) -> bool:
     return isinstance(premise, ir.Binary) and is_blank(premise.left) and isinstance(premise.right, ir.Local)
 
 
-def _fact(spec: ir.Spec, literal: ir.Expr) -> str:
+def _unconditional_name(spec: ir.Spec, literal: ir.Expr) -> str:
     """The name of a lemma without premises."""
-    sentence, word = _word(spec, literal, "Is"), _word(spec, literal)
+    sentence, word = _describe_literal(spec, literal, "Is"), _describe_literal(spec, literal)
     is_equation = (
         isinstance(literal, ir.Binary)
-        and word == f"{_subject(literal.left)}Is{_subject(literal.right) or _number(literal.right)}"
+        and word == f"{_subject(literal.left)}Is{_subject(literal.right) or _number_word(literal.right)}"
     )
     if is_equation or (sentence != word and not isinstance(literal, ir.Not)):
         return sentence
-    claim = f"Never{_word(spec, literal.operand)}" if isinstance(literal, ir.Not) else f"Always{word}"
+    claim = f"Never{_describe_literal(spec, literal.operand)}" if isinstance(literal, ir.Not) else f"Always{word}"
     keys = _distinct(map(_subject, _keys([literal])))
     variables = [part.uid for part in subterms(literal) if isinstance(part, ir.Local)]
     reflexive = len(variables) == 2 and variables[0] == variables[1] and not keys
-    return claim + ("ForItself" if reflexive else _prefixed("For", "And".join(keys)))
+    return claim + ("ForItself" if reflexive else _add_prefix("For", "And".join(keys)))
 
 
 def _keys(literals: Iterable[ir.Expr]) -> list[ir.Expr]:
@@ -124,27 +129,31 @@ def _distinct(words: Iterable[str]) -> list[str]:
     return [word for word in dict.fromkeys(words) if word]
 
 
-def _words(spec: ir.Spec, literals: Iterable[ir.Expr]) -> list[str]:
-    return _distinct(_word(spec, literal) for literal in literals)
+def _describe_literals(spec: ir.Spec, literals: Iterable[ir.Expr]) -> list[str]:
+    return _distinct(_describe_literal(spec, literal) for literal in literals)
 
 
-def _word(spec: ir.Spec, literal: ir.Expr, verb: str = "") -> str:
+def _describe_literal(spec: ir.Spec, literal: ir.Expr, verb: str = "") -> str:
     """The meaning of a literal in a few words; empty if it only compares variables. `verb` precedes a relation."""
     match literal:
         case ir.Not(operand):
-            return _prefixed("Not", _word(spec, operand))
+            return _add_prefix("Not", _describe_literal(spec, operand))
         case ir.And(items):
             used = [part.operand for part in subterms(literal) if isinstance(part, ir.Unwrap)]
             claims = [x for x in items if not (isinstance(x, ir.Binary) and x.operator == "!=" and x.left in used)]
-            return "And".join(_words(spec, claims or items)[:2])
+            return "And".join(_describe_literals(spec, claims or items)[:2])
         case ir.Or(items):
-            return "Or".join(_words(spec, items))
+            return "Or".join(_describe_literals(spec, items))
         case ir.Binary("=>", left, right):
-            return "If".join(_words(spec, (right, left))) if _word(spec, right) else _word(spec, negated(left))
+            return (
+                "If".join(_describe_literals(spec, (right, left)))
+                if _describe_literal(spec, right)
+                else _describe_literal(spec, negate_readably(left))
+            )
         case ir.Binary("<=>", left, right):
-            return "Iff".join(_words(spec, (left, right)))
+            return "Iff".join(_describe_literals(spec, (left, right)))
         case ir.Quantified(_, (first, *_), _, body):
-            return _prefixed("Quorum" if isinstance(first.type, ty.Quorum) else "", _word(spec, body))
+            return _add_prefix("Quorum" if isinstance(first.type, ty.Quorum) else "", _describe_literal(spec, body))
         case ir.Binary("in", ir.Construct(type=ty.Message(name))):
             return _camel(name)
         case ir.Ahead(first, second):
@@ -152,14 +161,14 @@ def _word(spec: ir.Spec, literal: ir.Expr, verb: str = "") -> str:
         case ir.Binary("<", ir.Const(0), value) if subject := _subject(value):
             return f"{subject}{verb}AboveZero"
         case ir.Binary(operator) if operator in _RELATIONS:
-            return _comparison(spec, literal, verb)
+            return _describe_comparison(spec, literal, verb)
         case ir.Read() | ir.At() | ir.FieldOf() | ir.Call() | ir.SentMatch():
             return _subject(literal)
         case _:
-            return _prefixed("RuleFor", _subject(literal))
+            return _add_prefix("RuleFor", _subject(literal))
 
 
-def _comparison(spec: ir.Spec, literal: ir.Binary, verb: str) -> str:
+def _describe_comparison(spec: ir.Spec, literal: ir.Binary, verb: str) -> str:
     left, right, value = _subject(literal.left), _subject(literal.right), plain(literal.right)
     if literal.operator in ("==", "!="):
         equal = literal.operator == "=="
@@ -167,43 +176,43 @@ def _comparison(spec: ir.Spec, literal: ir.Binary, verb: str) -> str:
             case = _camel(next(enum.values[value.value] for enum in spec.enums if enum.name == value.type.name))
             return case if equal else f"Not{case}"
         if isinstance(value, ir.Const) and isinstance(value.type, ty.Bool):
-            return _prefixed("" if equal == value.value else "Not", left)
+            return _add_prefix("" if equal == value.value else "Not", left)
         if is_blank(value) and (not isinstance(value, ir.Const) or value.value == 0):
-            return _prefixed("No" if equal else "", left)
+            return _add_prefix("No" if equal else "", left)
         if equal and left and any(isinstance(part, ir.Size | ir.Fold) for part in subterms(literal)):
             return f"{left}{verb}Counted"
     if literal.operator in _MIRRORED and left and right:
-        left, right = left + _offset(literal.left), right + _offset(literal.right)
-    if right and literal.operator in _MIRRORED and (number := _number(literal.left)):
+        left, right = left + _offset_word(literal.left), right + _offset_word(literal.right)
+    if right and literal.operator in _MIRRORED and (number := _number_word(literal.left)):
         return f"{right}{verb}{_MIRRORED[literal.operator]}{number}"
     if left and not right:
-        right = _number(value)
+        right = _number_word(value)
     both, only_right, only_left, same = _RELATIONS[literal.operator]
     form = (same if left == right else both) if left and right else only_left if left else only_right if right else ""
     return form.format(left=left, right=right, verb=verb)
 
 
-def _offset(expr: ir.Expr) -> str:
+def _offset_word(expr: ir.Expr) -> str:
     """The second operand of a sum or difference, without which the name of a comparison would be false."""
     match plain(expr):
         case ir.Binary("+" | "-" as operator, left, right) if _subject(left):
-            return _prefixed("Plus" if operator == "+" else "Minus", _subject(right) or _number(right))
+            return _add_prefix("Plus" if operator == "+" else "Minus", _subject(right) or _number_word(right))
         case _:
             return ""
 
 
-def _number(expr: ir.Expr) -> str:
+def _number_word(expr: ir.Expr) -> str:
     """An integer other than 0 as a part of a name; empty for any other expression."""
     match plain(expr):
         case ir.Const(value, type=ty.Int()) if value:
             return str(value).replace("-", "Minus")
         case ir.Binary("-", ir.Const(0), operand):
-            return _prefixed("Minus", _number(operand))
+            return _add_prefix("Minus", _number_word(operand))
         case _:
             return ""
 
 
-def _of_variables(literal: ir.Expr) -> str:
+def _variable_comparison_word(literal: ir.Expr) -> str:
     """The meaning of a comparison of two variables."""
     if not isinstance(literal, ir.Binary):
         return ""
@@ -211,7 +220,7 @@ def _of_variables(literal: ir.Expr) -> str:
     return adjective + _camel(ty.show(literal.left.type))
 
 
-def _prefixed(prefix: str, word: str) -> str:
+def _add_prefix(prefix: str, word: str) -> str:
     return word and prefix + word
 
 

@@ -36,38 +36,40 @@ class NamingStyle:
 
     # --- names --------------------------------------------------------------------------------------
 
-    def names(self, bound: Iterable[ir.Binder]) -> dict[int, str]:
+    def choose_names(self, bound: Iterable[ir.Binder]) -> dict[int, str]:
         """A different name for each binder, by uid. Earlier binders get the more common names."""
         found: dict[int, str] = {}
         for binder in bound:
             if binder.uid not in found:
-                taken = self._declared.union(found.values())
+                taken = self._declared_names.union(found.values())
                 found[binder.uid] = next(name for name in self._candidates(binder.type) if name not in taken)
         return found
 
     def _candidates(self, type_: ty.Type) -> Iterator[str]:
         """The names that the spec uses for this type, then letters that it does not use for another one."""
-        own = [name for of, name in self._usual if of == _kind(type_)]
+        own = [name for of, name in self._usual_names if of == _naming_type(type_)]
         yield from own
-        first = (own[0] if own else _initial(type_))[0].lower()
+        first = (own[0] if own else _word_for_type(type_))[0].lower()
         start = _LETTERS.find(first)
         letters = first + _LETTERS[start + 1 :] + _LETTERS[: max(start, 0)]
-        others = {name for _, name in self._usual}
+        others = {name for _, name in self._usual_names}
         yield from (letter for letter in letters if letter not in others)
         yield from (f"{first}{number}" for number in count(1))
 
     @cached_property
-    def _usual(self) -> tuple[tuple[ty.Type, str], ...]:
+    def _usual_names(self) -> tuple[tuple[ty.Type, str], ...]:
         """The short names that the author has bound, with their types. Those of properties come first."""
         spec, found = self.spec, list[tuple[ty.Type, str]]()
         for place in (spec.properties, (spec.definitions, spec.actions)):
             bound = (part for part in everything(place) if isinstance(part, ir.Binder))
-            written = Counter((_kind(b.type), b.name) for b in bound if len(b.name) < 3 and b.span.text == b.name)
+            written = Counter(
+                (_naming_type(b.type), b.name) for b in bound if len(b.name) < 3 and b.span.text == b.name
+            )
             found += [each for each, _ in written.most_common()]
         return tuple(dict.fromkeys(found))
 
     @cached_property
-    def _declared(self) -> frozenset[str]:
+    def _declared_names(self) -> frozenset[str]:
         spec = self.spec
         types = (*spec.sorts, *spec.orders, *spec.quorums, *spec.enums, *spec.records, *spec.messages)
         values = (*spec.constants, *spec.variables, *spec.definitions, *spec.procedures, *spec.actions, *spec.claims)
@@ -94,14 +96,14 @@ class NamingStyle:
         return tuple(d for d in declared if children(d.body) and d.name not in self.spec.folded)
 
 
-def _kind(type_: ty.Type) -> ty.Type:
+def _naming_type(type_: ty.Type) -> ty.Type:
     """The type as far as it matters for names: all messages are named alike, and so are all integers."""
     return ty.Message("message") if isinstance(type_, ty.Message) else ty.erased(type_)
 
 
-def _initial(type_: ty.Type) -> str:
+def _word_for_type(type_: ty.Type) -> str:
     """A word whose first letter suits a variable of the type."""
-    word = "k" if isinstance(type_, ty.Range) else ty.show(_kind(type_))
+    word = "k" if isinstance(type_, ty.Range) else ty.show(_naming_type(type_))
     return word if word[0].lower() in ascii_lowercase else "x"
 
 

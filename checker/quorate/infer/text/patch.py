@@ -6,8 +6,8 @@ import re
 from collections.abc import Iterable, Sequence
 from dataclasses import field, replace
 
-from quorate.infer.text.formulas import ClauseText, written
-from quorate.infer.text.implications import implication
+from quorate.infer.text.formulas import ClauseText, format_clause
+from quorate.infer.text.implications import to_implication
 from quorate.infer.text.lemma_names import lemma_name
 from quorate.infer.text.naming_style import NamingStyle
 from quorate.infer.text.spec_edits import SpecEditor, SpecEdits
@@ -44,7 +44,7 @@ class Patch(SpecEdits):
         return self.spec.source.text
 
 
-def patched(
+def make_patch(
     spec: ir.Spec, clauses: Sequence[ir.Expr], proofs: Sequence[Premises] = (), removed: Sequence[str] = ()
 ) -> Patch:
     """The spec with lemmas for these closed formulas, with these `proof` lines, and without the `removed` lemmas.
@@ -53,16 +53,16 @@ def patched(
     SpecError (Q0715) if a `proof` of a base must be deleted.
     """
     style = NamingStyle(spec)
-    implications = [implication(style, clause) for clause in clauses]
-    texts = [written(style, each) for each in implications]
+    implications = [to_implication(style, clause) for clause in clauses]
+    texts = [format_clause(style, each) for each in implications]
     names, lemmas = [""] * len(clauses), list[NewLemma]()
     taken = {word for source in (spec.source, *spec.bases) for word in re.findall(r"\w+", source.text)}
-    for group in _groups(texts, {line.name for line in proofs if isinstance(line.name, int)}):
+    for group in _group_by_premises(texts, {line.name for line in proofs if isinstance(line.name, int)}):
         name = lemma_name(spec, [implications[i] for i in group], taken)
         taken.add(name)
         for i in group:
             names[i] = name
-        lines = [line for text in _joined([texts[i] for i in group]) for line in text.lines()]
+        lines = [line for text in _join_conclusions([texts[i] for i in group]) for line in text.lines()]
         lemmas.append(NewLemma(name, "\n".join([f"lemma {name}", *lines])))
 
     def resolved(name: str | int) -> str:
@@ -71,13 +71,13 @@ def patched(
     editor = SpecEditor(spec, frozenset(removed))
     families = {action.qualified: action.family for action in spec.actions}
     for line in proofs:
-        editor.use(resolved(line.name), families.get(line.action, line.action), map(resolved, line.names))
-    result = editor.result([lemma.text for lemma in lemmas])
+        editor.update_proof(resolved(line.name), families.get(line.action, line.action), map(resolved, line.names))
+    result = editor.build_edits([lemma.text for lemma in lemmas])
     new = reload(spec, "declared", edited(spec.source, result.edits).text)
     return Patch(result.edits, result.proofs, result.dropped, result.new_proofs, new, tuple(names), tuple(lemmas))
 
 
-def _groups(texts: Sequence[ClauseText], alone: set[int]) -> Iterable[list[int]]:
+def _group_by_premises(texts: Sequence[ClauseText], alone: set[int]) -> Iterable[list[int]]:
     """The indexes of the clauses with equal premises. A clause with a `proof` of its own stays `alone`."""
     groups: dict[object, list[int]] = {}
     for i, text in enumerate(texts):
@@ -85,7 +85,7 @@ def _groups(texts: Sequence[ClauseText], alone: set[int]) -> Iterable[list[int]]
     return groups.values()
 
 
-def _joined(texts: Sequence[ClauseText]) -> list[ClauseText]:
+def _join_conclusions(texts: Sequence[ClauseText]) -> list[ClauseText]:
     """`P => A and B` for `P => A` and `P => B`. A conclusion that extends to the right keeps its own line."""
     found: dict[object, ClauseText] = {}
     for text in dict.fromkeys(texts):

@@ -9,7 +9,7 @@ import re
 from collections.abc import Iterable, Sequence
 from collections.abc import Set as AbstractSet
 
-from quorate.infer.text.formulas import INDENT, filled
+from quorate.infer.text.formulas import INDENT, fill_lines
 from quorate.language import ir
 from quorate.language.elaborate.steps import full_name
 from quorate.language.syntax import tree as s
@@ -44,7 +44,7 @@ class SpecEditor:
         self._added: dict[_Key, list[str]] = {}
         self._deleted: set[_Key] = set()
 
-    def use(self, name: str, step: str, premises: Iterable[str]) -> None:
+    def update_proof(self, name: str, step: str, premises: Iterable[str]) -> None:
         """Add premises to the `proof` that covers a step, or to a new one. Without premises, delete it."""
         if names := list(premises):
             written = {_key(item) for item in self._all if isinstance(item, s.ProofItem)} - self._deleted
@@ -53,7 +53,7 @@ class SpecEditor:
         else:
             self._deleted.add((name, step))
 
-    def result(self, lemmas: Sequence[str]) -> SpecEdits:
+    def build_edits(self, lemmas: Sequence[str]) -> SpecEdits:
         """The edits, with these declarations added."""
         edits, gone, emptied = self._without_lemmas()
         new, shown, dropped = list[str](), list[str](), list[str]()
@@ -69,16 +69,20 @@ class SpecEditor:
                 dropped += [] if item.name.text in gone else [_head(key)]
             elif more or len(kept) < len(item.premises):
                 same = len(kept) == len(item.premises)
-                changes = [_appended(item, more)] if same else _rewritten(item, [*(p.span.text for p in kept), *more])
+                changes = (
+                    [_append_premises(item, more)]
+                    if same
+                    else _rewrite_proof(item, [*(p.span.text for p in kept), *more])
+                )
                 shown.append(_text_after(item.span, changes))
                 if item.span.source is self._source:
                     edits += changes
                 else:
                     shown[-1] = f"replace {shown[-1]}"
                     new.append(shown[-1])
-        fresh = ["\n".join([f"proof {_head(key)}", *_from(names)]) for key, names in added.items()]
+        fresh = ["\n".join([f"proof {_head(key)}", *_from_lines(names)]) for key, names in added.items()]
         edits += self._insertions([*emptied, *lemmas], [*new, *fresh])
-        return SpecEdits(_merged(edits), (*shown, *fresh), tuple(dropped), len(fresh))
+        return SpecEdits(_merge_edits(edits), (*shown, *fresh), tuple(dropped), len(fresh))
 
     def _without_lemmas(self) -> tuple[list[Edit], set[str], list[str]]:
         """The edits that remove lemmas, the names that then no longer exist, and new declarations.
@@ -89,7 +93,7 @@ class SpecEditor:
         for item in self._all:
             if isinstance(item, s.PropertyItem) and item.name is not None and item.name.text in self._removed:
                 own = item.span.source is self._source
-                edits += _commented_out(item.span) if own else []
+                edits += _comment_out(item.span) if own else []
                 if own and item.span.column == 1:
                     gone.add(item.name.text)
                 else:
@@ -101,7 +105,7 @@ class SpecEditor:
             message = f"the inherited `proof {item.name.text}` cannot be removed"
             hint = "remove it from the base, or extend the base `without proof`"
             raise SpecError([Diagnostic("Q0715", message, item.name.span, hint)])
-        return _commented_out(item.span)
+        return _comment_out(item.span)
 
     def _insertions(self, lemmas: Sequence[str], proofs: Sequence[str]) -> list[Edit]:
         """The edits that add lemmas after the last lemma or non-instance, and proofs after these and the last proof."""
@@ -112,7 +116,9 @@ class SpecEditor:
         before = (known or [item for item in items if not isinstance(item, s.InstanceItem)])[-1].span
         last = [before, *(i.span for i in items if isinstance(i, s.ProofItem) and i.span.line > before.line)][-1]
         places = ((before, lemmas), (last, proofs))
-        return [Edit(_after(span), "".join(f"\n\n{text}" for text in texts)) for span, texts in places if texts]
+        return [
+            Edit(_end_of_declaration(span), "".join(f"\n\n{text}" for text in texts)) for span, texts in places if texts
+        ]
 
 
 def _key(item: s.ProofItem) -> _Key:
@@ -123,20 +129,20 @@ def _head(key: _Key) -> str:
     return " by ".join(filter(None, key))
 
 
-def _listed(names: Iterable[str]) -> list[str]:
+def _with_commas(names: Iterable[str]) -> list[str]:
     *others, last = dict.fromkeys(names)
     return [*(f"{name}," for name in others), last]
 
 
-def _from(names: Iterable[str]) -> list[str]:
-    return filled(_listed(names), f"{INDENT}from ", 2 * INDENT)
+def _from_lines(names: Iterable[str]) -> list[str]:
+    return fill_lines(_with_commas(names), f"{INDENT}from ", 2 * INDENT)
 
 
 def _point(source: Source, line: int, column: int) -> Span:
     return Span(source, line, column, line, column)
 
 
-def _after(span: Span) -> Span:
+def _end_of_declaration(span: Span) -> Span:
     """The end of a declaration, after the indented comments that follow it."""
     source, line = span.source, span.end_line
     while re.match(r"\s+#", source.line(line + 1)):
@@ -144,7 +150,7 @@ def _after(span: Span) -> Span:
     return _point(source, line, len(source.line(line)) + 1)
 
 
-def _commented_out(span: Span) -> list[Edit]:
+def _comment_out(span: Span) -> list[Edit]:
     lines = range(span.line, span.end_line + 1)
     return [Edit(_point(span.source, line, 1), "# ") for line in lines if span.source.line(line).strip()]
 
@@ -153,23 +159,26 @@ def _indentation(line: str) -> str:
     return line[: len(line) - len(line.lstrip())]
 
 
-def _appended(item: s.ProofItem, names: Sequence[str]) -> Edit:
+def _append_premises(item: s.ProofItem, names: Sequence[str]) -> Edit:
     """The edit that adds premises after the last one."""
     source, span = item.span.source, item.span
     if not item.premises:
         indent = _indentation(source.line(span.end_line)) or INDENT
-        return Edit(_after(span), "\n" + "\n".join(filled(_listed(names), f"{indent}from ", indent + INDENT)))
+        return Edit(
+            _end_of_declaration(span),
+            "\n" + "\n".join(fill_lines(_with_commas(names), f"{indent}from ", indent + INDENT)),
+        )
     first, last = item.premises[0].span, item.premises[-1].span
     later = _indentation(source.line(first.line)) + INDENT
-    text = "\n".join(filled(["", *_listed(names)], " " * last.end_column, later))[last.end_column :]
+    text = "\n".join(fill_lines(["", *_with_commas(names)], " " * last.end_column, later))[last.end_column :]
     return Edit(_point(source, last.end_line, last.end_column), f",{text}")
 
 
-def _rewritten(item: s.ProofItem, premises: Sequence[str]) -> list[Edit]:
+def _rewrite_proof(item: s.ProofItem, premises: Sequence[str]) -> list[Edit]:
     """The edits that write a `proof` again with other premises. The comments within it move above it."""
     source, span = item.span.source, item.span
     names = f"({', '.join(word.text for word in item.names)})" if item.names else ""
-    lines = [f"proof {_head(_key(item))}{names}", *(_from(premises) if premises else ())]
+    lines = [f"proof {_head(_key(item))}{names}", *(_from_lines(premises) if premises else ())]
     for keyword, words in (("unfolding", item.unfolded), ("induction on", item.induction)):
         lines += [f"{INDENT}{keyword} {', '.join(word.text for word in words)}"] if words else []
     lines += [INDENT + line.span.text for line in item.ranking]
@@ -181,12 +190,12 @@ def _rewritten(item: s.ProofItem, premises: Sequence[str]) -> list[Edit]:
 def _text_after(span: Span, edits: Sequence[Edit]) -> str:
     """The text of a declaration after edits within it."""
     source = span.source
-    lines = edited(source, _merged(edits)).lines
+    lines = edited(source, _merge_edits(edits)).lines
     text = "\n".join(lines[span.line - 1 : len(lines) - (len(source.lines) - span.end_line)])
     return re.sub(r"(?m)^replace\s+", "", text)
 
 
-def _merged(edits: Iterable[Edit]) -> tuple[Edit, ...]:
+def _merge_edits(edits: Iterable[Edit]) -> tuple[Edit, ...]:
     """The edits in order of position. Those that touch become one, so that no editor can change their order."""
     found: list[Edit] = []
     for edit in sorted(edits, key=lambda edit: (edit.span.line, edit.span.column)):

@@ -9,42 +9,42 @@ from itertools import cycle, islice
 
 from quorate.infer.clauses.blocks import StateBlock
 from quorate.infer.clauses.derivation.terms import Term, Terms
-from quorate.infer.clauses.gates import MOST_HOLES
+from quorate.infer.clauses.gates import MAX_HOLES
 from quorate.infer.clauses.grammar.vocabulary import ClauseGrammar
-from quorate.infer.clauses.tables import Untabulated
-from quorate.infer.clauses.wiring import Wiring
+from quorate.infer.clauses.tables import NoTableFormError
+from quorate.infer.clauses.wiring import CircuitTranslator
 
 _BLOCKS = 128
 """The blocks that make up the rows. A smaller sample is repeated, with other values of the variables."""
 
 
 class Columns:
-    """`of` gives a signed byte for each row, or no bytes if the term has no circuit."""
+    """`column` gives a signed byte for each row, or no bytes if the term has no circuit."""
 
     def __init__(self, terms: Terms, grammar: ClauseGrammar, blocks: Sequence[StateBlock]) -> None:
         self._terms, self._grammar, self._gates, chance = terms, grammar, blocks[0].circuit.gates, random.Random(0)
-        self._blocks = [(block, chance.randbytes(MOST_HOLES)) for block in islice(cycle(blocks), _BLOCKS)]
+        self._blocks = [(block, chance.randbytes(MAX_HOLES)) for block in islice(cycle(blocks), _BLOCKS)]
         self._domains: dict[Term, int] = {}
-        self.of, self.levels = cache(self._of), cache(self._levels)
+        self.column, self.rows_by_value = cache(self._compute_column), cache(self._compute_rows_by_value)
 
-    def _of(self, term: Term) -> bytes:
+    def _compute_column(self, term: Term) -> bytes:
         try:
             domains = self._domains | {x: self._grammar.domain(self._terms.binders[x].type) for x in term.variables}
-            names = {x.uid: self._grammar.hole(x.type, i)[0] for i, x in enumerate(domains)}
-            gate = Wiring(self._gates, names).of(term.expr)
-        except Untabulated:
+            names = {x.uid: self._grammar.wire_hole(x.type, i)[0] for i, x in enumerate(domains)}
+            gate = CircuitTranslator(self._gates, names).wire(term.expr)
+        except NoTableFormError:
             return b""
-        if len(domains) > MOST_HOLES:
+        if len(domains) > MAX_HOLES:
             return b""
         self._domains = domains
         return b"".join(block.values(gate, [*domains.values()], picks) for block, picks in self._blocks)
 
-    def where(self, test: Term) -> int:
+    def rows_where(self, test: Term) -> int:
         """A bit for each row in which the test is true."""
-        return self.levels(test).get(1, 0)
+        return self.rows_by_value(test).get(1, 0)
 
-    def _levels(self, term: Term) -> dict[int, int]:
+    def _compute_rows_by_value(self, term: Term) -> dict[int, int]:
         """The values of a term, each with a bit for each row that has it."""
-        column = self.of(term)
+        column = self.column(term)
         values = set(memoryview(column).cast("b"))
         return {x: int(column.translate((b"0" * (x % 256) + b"1").ljust(256, b"0")), 2) for x in values}

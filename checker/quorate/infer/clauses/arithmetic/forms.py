@@ -17,15 +17,15 @@ def forms_of(terms: Iterable[Term], *lengths: int) -> Iterator[Form]:
     return (each for each in found if not any((-sign, term) in each for sign, term in each))
 
 
-def opposite(form: Form) -> Form:
+def negate_form(form: Form) -> Form:
     return tuple((-sign, term) for sign, term in form)
 
 
-def in_order(form: Iterable[tuple[int, Term]]) -> Form:
+def sort_form(form: Iterable[tuple[int, Term]]) -> Form:
     return tuple(sorted(form, key=lambda part: part[1].rank))
 
 
-def reduced(form: Form, basis: Sequence[dict[Term, int]]) -> dict[Term, int]:
+def reduce_by_basis(form: Form, basis: Sequence[dict[Term, int]]) -> dict[Term, int]:
     """The factors of a form after Gaussian elimination. There are none if it is a combination of the basis."""
     rest = {x: sum(sign for sign, y in form if y is x) for _, x in form}
     for row in basis:

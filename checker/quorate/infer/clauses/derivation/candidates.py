@@ -8,10 +8,10 @@ from dataclasses import replace
 from itertools import islice, product
 
 from quorate.infer.clauses.conjectures import Conjecture
-from quorate.infer.clauses.derivation.anchors import Anchor, Anchors
-from quorate.infer.clauses.derivation.chaining import Site
-from quorate.infer.clauses.derivation.facts import Fact, body, guarded
-from quorate.infer.clauses.derivation.rules import AnchorRules
+from quorate.infer.clauses.derivation.anchors import Antecedent, Antecedents
+from quorate.infer.clauses.derivation.chaining import WriteSite
+from quorate.infer.clauses.derivation.facts import Fact, add_definedness_guards, fact_body
+from quorate.infer.clauses.derivation.rules import AntecedentRules
 from quorate.infer.clauses.derivation.steps import Step
 from quorate.infer.clauses.derivation.terms import Term, Terms
 from quorate.language import control_paths as cp
@@ -33,7 +33,7 @@ _LOSS_FACTOR = 2
 """One that lost messages have turned into a bound costs more."""
 _LATE_FACTOR = 2
 """One between sizes and sums alone waits for a search, which may find a simpler fact about each element."""
-_MOST_PATHS, _MOST_TESTS = 500, 40_000
+_MAX_PATHS, _MAX_TESTS = 500, 40_000
 """The limits on control paths and on tests of facts, for very large specs. Zab needs less than half of each."""
 
 _Test = Callable[[ir.Expr], bool]
@@ -51,7 +51,7 @@ def derived_clauses(terms: Terms, admits: _Test, fitted: Iterable[Fact], at_star
         sets = {v.name: v.message for v in simple.variables if v.kind == "flying" or v.message not in remembered}
         sets = {name: kind for name, kind in sets.items() if kind in kinds}
         of_steps = _Derivation(Terms(simple), admits, {x: flying(spec, kinds[k], k) for x, k in sets.items() if k})
-    return sorted((*of_steps.clauses(), *own.tested(fitted, at_start)), key=lambda clause: clause.cost)
+    return sorted((*of_steps.clauses(), *own.fitted_clauses(fitted, at_start)), key=lambda clause: clause.cost)
 
 
 def _is_balance(bound: Term) -> bool:
@@ -81,23 +81,23 @@ class _Derivation:
     def __init__(self, terms: Terms, admits: _Test, replaced: Mapping[str, ir.Expr]) -> None:
         self._spec, self._admits, self._terms = terms.spec, admits, terms
         variables = (v for v in terms.spec.variables if v.name in replaced)
-        self._replaced = {terms.of(terms.make.read(v)): terms.of(replaced[v.name]) for v in variables}
+        self._replaced = {terms.intern(terms.make.read(v)): terms.intern(replaced[v.name]) for v in variables}
         self._truths: dict[Fact, bool] = {}
 
     def clauses(self) -> Iterator[Conjecture]:
-        anchors, found = Anchors(self._terms), set[Fact]()
-        rules = [AnchorRules(sites, self._holds) for sites in self._sites(anchors).values()]
+        antecedents, found = Antecedents(self._terms), set[Fact]()
+        rules = [AntecedentRules(sites, self._holds) for sites in self._write_sites(antecedents).values()]
         for number, each in product(range(1 + _ROUNDS), rules):
-            for fact in map(self._canonical, each.chained(anchors) if number else each.direct()):
+            for fact in map(self._canonical, each.chained_lemmas(antecedents) if number else each.direct_lemmas()):
                 if fact not in found:
                     found.add(fact)
                     cost = _SIZE_COST * sum(term.size for term in fact.terms) + _ROUND_COST * number
                     formula = freshened(self._formula(fact))
                     yield Conjecture(f"derived {len(found):05}", formula, cost, is_derived=True)
-            if len(self._truths) > _MOST_TESTS:
+            if len(self._truths) > _MAX_TESTS:
                 return
 
-    def tested(self, facts: Iterable[Fact], at_start: _Test) -> Iterator[Conjecture]:
+    def fitted_clauses(self, facts: Iterable[Fact], at_start: _Test) -> Iterator[Conjecture]:
         for number, fact in enumerate(filter(self._holds, facts)):
             cost = _SIZE_COST * sum(term.size for term in fact.terms)
             is_late, is_exact = _has_only_totals(fact.claim), fact.claim.operation in ("==", "!=", "<")
@@ -112,14 +112,14 @@ class _Derivation:
                 f"fitted {number:05}", freshened(self._formula(fact)), cost, is_derived=not is_late, is_fitted=True
             )
 
-    def _sites(self, anchors: Anchors) -> dict[Anchor, list[Site]]:
+    def _write_sites(self, antecedents: Antecedents) -> dict[Antecedent, list[WriteSite]]:
         sites = defaultdict(list)
         paths = (path for action in self._spec.actions for path in cp.paths(self._spec, action))
-        for path in islice(paths, _MOST_PATHS):
+        for path in islice(paths, _MAX_PATHS):
             step = Step(self._terms, path)
             for write in step.writes:
-                if anchor := anchors.of(write):
-                    sites[anchor].append(Site(step, write, anchor))
+                if antecedent := antecedents.for_write(write):
+                    sites[antecedent].append(WriteSite(step, write, antecedent))
         return sites
 
     def _holds(self, fact: Fact) -> bool:
@@ -134,11 +134,13 @@ class _Derivation:
         terms, names = self._terms, dict[Term, Term]()
         for variable in fact.variables:
             names[variable] = terms.universal(terms.binders[variable].type, names.values())
-        return fact.replaced(terms, names)
+        return fact.substitute(terms, names)
 
     def _formula(self, fact: Fact) -> ir.Expr:
         """The closed formula. A variable for a message or a record ranges over the set of which it is a member."""
-        fact = guarded(self._terms, fact.replaced(self._terms, self._replaced) if self._replaced else fact)
+        fact = add_definedness_guards(
+            self._terms, fact.substitute(self._terms, self._replaced) if self._replaced else fact
+        )
         plain, members, premises = {x: self._terms.binders[x] for x in fact.variables}, [], []
         for premise in fact.premises:
             match premise:
@@ -148,7 +150,7 @@ class _Derivation:
                     members.append(replace(plain.pop(item), domain=group.expr))
                 case _:
                     premises.append(premise)
-        inner = body(Fact(tuple(premises), fact.claim))
+        inner = fact_body(Fact(tuple(premises), fact.claim))
         binders = [*plain.values(), *members]
         if not any(member.domain and free(member.domain) for member in members):
             binders = [*members, *plain.values()]

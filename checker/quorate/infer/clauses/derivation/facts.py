@@ -25,45 +25,47 @@ class Fact(NamedTuple):
     def variables(self) -> tuple[Term, ...]:
         return tuple(dict.fromkeys(x for term in self.terms for x in term.variables))
 
-    def given(self, premises: Iterable[Term]) -> Fact:
+    def with_premises(self, premises: Iterable[Term]) -> Fact:
         return Fact(tuple(dict.fromkeys((*premises, *self.premises))), self.claim)
 
-    def replaced(self, terms: Terms, values: Mapping[Term, Term]) -> Fact:
-        premises = (terms.replaced(premise, values) for premise in self.premises)
-        return Fact(tuple(each for each in premises if each is not terms.true), terms.replaced(self.claim, values))
+    def substitute(self, terms: Terms, values: Mapping[Term, Term]) -> Fact:
+        premises = (terms.substitute(premise, values) for premise in self.premises)
+        return Fact(tuple(each for each in premises if each is not terms.true), terms.substitute(self.claim, values))
 
 
 def conjuncts(formula: Term) -> tuple[Term, ...]:
     return formula.parts if formula.operation is ir.And else (formula,)
 
 
-def cases(formula: Term) -> list[tuple[Term, ...]]:
+def disjunct_cases(formula: Term) -> list[tuple[Term, ...]]:
     """The conjuncts of each disjunct."""
     return [conjuncts(each) for each in (formula.parts if formula.operation is ir.Or else (formula,))]
 
 
-def pointwise(terms: Terms, fact: Fact) -> Iterator[Fact]:
+def pointwise_facts(terms: Terms, fact: Fact) -> Iterator[Fact]:
     """The fact without an equation of maps or of a conditional value."""
     match fact.claim:
         case Term("==", (Term(ir.If, (test, a, b)), other) | (other, Term(ir.If, (test, a, b)))):
             for condition, value in ((test, a), (terms.negated(test), b)):
-                for case in cases(condition):
-                    yield from pointwise(terms, Fact((*fact.premises, *case), terms.compare(other, "==", value)))
+                for case in disjunct_cases(condition):
+                    yield from pointwise_facts(terms, Fact((*fact.premises, *case), terms.compare(other, "==", value)))
         case Term("==", (Term(type=ty.Map(keys)) as a, b)):
             key = terms.universal(keys, fact.terms)
-            yield from pointwise(terms, Fact(fact.premises, terms.compare(terms.at(a, key), "==", terms.at(b, key))))
+            yield from pointwise_facts(
+                terms, Fact(fact.premises, terms.compare(terms.at(a, key), "==", terms.at(b, key)))
+            )
         case _:
             yield fact
 
 
-def guarded(terms: Terms, fact: Fact) -> Fact:
+def add_definedness_guards(terms: Terms, fact: Fact) -> Fact:
     """The fact with the tests that make it defined. Those for its claim are claimed too."""
     premises = dict.fromkeys(each for premise in fact.premises for each in (*terms.needs(premise), premise))
     claims = [each for each in (*terms.needs(fact.claim), fact.claim) if each not in premises]
     return Fact(tuple(premises), terms.all_of(claims))
 
 
-def body(fact: Fact) -> ir.Expr:
+def fact_body(fact: Fact) -> ir.Expr:
     """The fact without its quantifier."""
     premises = [premise.expr for premise in fact.premises]
     return build.compare(build.all_of(premises), "=>", fact.claim.expr) if premises else fact.claim.expr

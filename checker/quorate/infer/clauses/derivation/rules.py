@@ -1,69 +1,71 @@
-"""The rules that make candidate lemmas from the facts at the writes of one anchor."""
+"""The rules that make candidate lemmas from the facts at the writes of one antecedent."""
 
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from itertools import combinations, product
 
-from quorate.infer.clauses.derivation.anchors import Anchors, is_tag
-from quorate.infer.clauses.derivation.chaining import Site
-from quorate.infer.clauses.derivation.facts import Fact, body, guarded, pointwise
+from quorate.infer.clauses.derivation.anchors import Antecedents, is_tag
+from quorate.infer.clauses.derivation.chaining import WriteSite
+from quorate.infer.clauses.derivation.facts import Fact, add_definedness_guards, fact_body, pointwise_facts
 from quorate.infer.clauses.derivation.projection import Projection
 from quorate.infer.clauses.derivation.terms import Term
-from quorate.infer.clauses.derivation.weakening import at_earlier_positions, has_zero, total, weaker
+from quorate.infer.clauses.derivation.weakening import generalise_to_prefix, has_zero, weaker_facts, without_unwrap
 from quorate.language import ir
 from quorate.language import types as ty
 
-_MOST_LOOKUPS = 4  # in a claim
+_MAX_LOOKUPS = 4  # in a claim
 _LARGEST = 30  # the size of the premises and the claim together
 
 Condition = tuple[Term, ...]
 
 
-class AnchorRules:
-    """Makes the candidate lemmas of one anchor: closed facts that pass the test `holds` in the sample."""
+class AntecedentRules:
+    """Makes the candidate lemmas of one antecedent: closed facts that pass the test `holds` in the sample."""
 
-    def __init__(self, sites: Sequence[Site], holds: Callable[[Fact], bool]) -> None:
+    def __init__(self, sites: Sequence[WriteSite], holds: Callable[[Fact], bool]) -> None:
         self._sites, self._holds = sites, holds
-        self._anchor, self._terms = sites[0].anchor, sites[0].terms
+        self._antecedent, self._terms = sites[0].antecedent, sites[0].terms
         self._quorums = {x: kind for site in sites for x, kind in site.step.quorums.items()}
         self._parts: dict[Term, None] = {}
         self._distinctions: list[Condition] = []
         self._seen: set[Fact] = set()
         self._reports: list[tuple[Term, Term]] = []
 
-    def direct(self) -> Iterator[Fact]:
+    def direct_lemmas(self) -> Iterator[Fact]:
         """The lemmas from the guards and writes themselves."""
         terms, projections = self._terms, list(map(Projection, self._sites))
         self._parts = dict.fromkeys(part for each in projections for part in each.parts)
         facts = [fact for each in projections for fact in each.facts()]
         facts += [Fact((), terms.compare(terms.constant(x.type, 0), "<", x)) for x in self._parts if has_zero(terms, x)]
         claims = [f.claim for f in dict.fromkeys(facts) if not f.premises and terms.universals.isdisjoint(f.variables)]
-        self._distinctions = self._varying(dict.fromkeys(self._other_writers(claims)))
-        equations = (each.parts for each in claims if each.operation == "==" and self._anchor.member is not None)
+        self._distinctions = self._varying_conditions(dict.fromkeys(self._other_writers(claims)))
+        equations = (each.parts for each in claims if each.operation == "==" and self._antecedent.member is not None)
         self._reports = [(a, b) for pair in equations for a, b in (pair, pair[::-1]) if a in self._parts and b.reads]
         yield from self._fixed_tags()
-        yield from self._agreements()
-        yield from self._lemmas(facts, [*self._distinctions, *self._varying(self._not_moved_on(claims))])
+        yield from self._functional_dependencies()
+        yield from self._lemmas(
+            facts, [*self._distinctions, *self._varying_conditions(self._unchanged_conditions(claims))]
+        )
 
-    def chained(self, anchors: Anchors) -> Iterator[Fact]:
+    def chained_lemmas(self, antecedents: Antecedents) -> Iterator[Fact]:
         """The new lemmas from the lemmas of the anchors that the steps read."""
-        facts = [fact for site in self._sites for fact in Projection(site, site.consequences(anchors)).facts()]
+        facts = [fact for site in self._sites for fact in Projection(site, site.consequences(antecedents)).facts()]
         yield from self._lemmas(filter(self._is_specific, dict.fromkeys(facts)), self._distinctions)
-        yield from filter(self._holds, self._bounds_by_reports(anchors))
+        yield from filter(self._holds, self._bounds_by_reports(antecedents))
 
-    def _bounds_by_reports(self, anchors: Anchors) -> Iterator[Fact]:
+    def _bounds_by_reports(self, antecedents: Antecedents) -> Iterator[Fact]:
         """Yield the facts that a message which reports a counter also bounds the earlier messages that this bounds.
 
         For example, an acceptor's promise for a ballot reports its last vote, so it has no vote between the two.
         """
         terms = self._terms
-        for (reported, counter), other in product(self._reports, anchors.of_members()):
+        for (reported, counter), other in product(self._reports, antecedents.member_antecedents()):
             variable, keys = counter.entry()
             twins = {x: terms.variable(terms.binders[x].type) for x in other.variables}
-            both = (*self._anchor.premises, *(terms.replaced(each, twins) for each in other.premises))
-            for lemma in other.lemmas if other is not self._anchor else ():
-                match lemma.replaced(terms, twins):
+            both = (*self._antecedent.premises, *(terms.substitute(each, twins) for each in other.premises))
+            for lemma in other.lemmas if other is not self._antecedent else ():
+                match lemma.substitute(terms, twins):
                     case (), Term("<=", (number, bound)) if bound.entry()[0] is variable and not number.reads:
                         same = [terms.compare(a, "==", b) for a, b in zip(keys, bound.entry()[1], strict=True)]
                         for end in (x for x in self._parts if x.type == number.type and x is not reported):
@@ -71,12 +73,15 @@ class AnchorRules:
                             yield Fact((*both, *same, is_earlier), terms.compare(number, "<=", reported))
 
     def _is_specific(self, fact: Fact) -> bool:
-        """Whether a fact is about more than the nodes of the anchor. Facts about a node alone belong to its mode."""
-        anchor, nodes = self._anchor, [role.type for role in self._terms.spec.roles]
+        """Whether a fact is about more than the nodes of the antecedent.
+
+        Facts about a node alone belong to its mode.
+        """
+        antecedent, nodes = self._antecedent, [role.type for role in self._terms.spec.roles]
         parts = {x for x in self._parts if x.type not in nodes and not isinstance(x.type, ty.Message)}
-        parts |= set() if isinstance(anchor.value.type, ty.Message) else {anchor.value}
+        parts |= set() if isinstance(antecedent.value.type, ty.Message) else {antecedent.value}
         about = (fact.claim, *(p for p in fact.premises if not self._terms.universals.isdisjoint(p.variables)))
-        is_mode = bool(anchor.tags) and anchor.member is None
+        is_mode = bool(antecedent.tags) and antecedent.member is None
         return is_mode or not parts or any(not parts.isdisjoint(each.subterms()) for each in about)
 
     # --- conditions
@@ -89,66 +94,74 @@ class AnchorRules:
             if is_fixed or (is_alias and isinstance(claim.parts[0].type, ty.Sort)):
                 yield (self._terms.negated(claim),)
 
-    def _not_moved_on(self, claims: Sequence[Term]) -> Iterator[Condition]:
+    def _unchanged_conditions(self, claims: Sequence[Term]) -> Iterator[Condition]:
         """The conditions that a node still has its mode, or a growing variable its recorded value, or both."""
         terms, equations = self._terms, [each for each in claims if each.operation == "=="]
         modes = [each for each in equations if each.reads and is_tag(each.parts[1])]
-        yield from ((mode,) for mode in modes if self._anchor.member is None)
+        yield from ((mode,) for mode in modes if self._antecedent.member is None)
         for equation in equations:
             for recorded, current in (equation.parts, equation.parts[::-1]):
                 variable, keys = current.entry()
                 is_counter = variable.operation is ir.Read and len(keys) <= 1 and ty.is_ordered(current.type)
-                if is_counter and recorded in self._parts and self._always(terms.compare(recorded, "<=", current)):
+                if (
+                    is_counter
+                    and recorded in self._parts
+                    and self._always_holds(terms.compare(recorded, "<=", current))
+                ):
                     yield (equation,)
                     yield from ((equation, mode) for mode in modes if mode.parts[0].entry()[1] == keys)
 
-    def _varying(self, conditions: Iterable[Condition]) -> list[Condition]:
+    def _varying_conditions(self, conditions: Iterable[Condition]) -> list[Condition]:
         """The conditions whose last test is sometimes true and sometimes false."""
         negated = self._terms.negated
-        return [c for c in conditions if not self._always(c[-1], c[:-1]) and not self._always(negated(c[-1]), c[:-1])]
+        return [
+            c
+            for c in conditions
+            if not self._always_holds(c[-1], c[:-1]) and not self._always_holds(negated(c[-1]), c[:-1])
+        ]
 
-    def _always(self, claim: Term, premises: Condition = ()) -> bool:
-        return self._holds(Fact(premises, claim).given(self._anchor.premises))
+    def _always_holds(self, claim: Term, premises: Condition = ()) -> bool:
+        return self._holds(Fact(premises, claim).with_premises(self._antecedent.premises))
 
     # --- lemmas
 
-    def _agreements(self) -> Iterator[Fact]:
+    def _functional_dependencies(self) -> Iterator[Fact]:
         """Functional dependencies: two members that agree in at most two keys or fields agree in another."""
-        terms, anchor = self._terms, self._anchor
-        if anchor.member is None:
+        terms, antecedent = self._terms, self._antecedent
+        if antecedent.member is None:
             return
-        item, tagged = self._item(anchor.member), {tag.parts[0] for tag in anchor.tags}
+        item, tagged = self._member_as_case(antecedent.member), {tag.parts[0] for tag in antecedent.tags}
         is_record = isinstance(item.type, ty.Message | ty.Record) and not ty.union(terms.spec, item.type)
-        parts = [*anchor.place.variables, *(terms.fields(item) if is_record else [item])]
-        parts = [each for each in parts if item is anchor.member or each not in tagged]
+        parts = [*antecedent.place.variables, *(terms.fields(item) if is_record else [item])]
+        parts = [each for each in parts if item is antecedent.member or each not in tagged]
         parts = [each for each in parts if not isinstance(each.type, ty.Map | ty.Seq | ty.Set | ty.Bool)]
-        twins = {x: terms.variable(terms.binders[x].type) for x in anchor.variables}
+        twins = {x: terms.variable(terms.binders[x].type) for x in antecedent.variables}
         for part in parts:
             found: list[set[Term]] = []
             for key in (each for count in range(3) for each in combinations(parts, count) if part not in each):
                 others = {x: twin for x, twin in twins.items() if x not in key}
-                *same, claim = (terms.compare(each, "==", terms.replaced(each, others)) for each in (*key, part))
-                both = (*anchor.premises, *(terms.replaced(each, others) for each in anchor.premises))
-                fact = Fact(tuple(each for each in same if each is not terms.true), claim).given(both)
+                *same, claim = (terms.compare(each, "==", terms.substitute(each, others)) for each in (*key, part))
+                both = (*antecedent.premises, *(terms.substitute(each, others) for each in antecedent.premises))
+                fact = Fact(tuple(each for each in same if each is not terms.true), claim).with_premises(both)
                 if not any(each <= set(key) for each in found) and self._holds(fact):
                     found.append(set(key))
                     yield fact
 
-    def _item(self, member: Term) -> Term:
-        """Return the member of a set as a value of the case that the anchor has, if it belongs to a union of types."""
+    def _member_as_case(self, member: Term) -> Term:
+        """Return the member of a set as a value of the case that the antecedent has, if it belongs to a union of types."""
         union, terms = ty.union(self._terms.spec, member.type), self._terms
-        if union is not None and union.untagged and self._anchor.tags:
-            case = self._anchor.tags[0].parts[1].expr
+        if union is not None and union.untagged and self._antecedent.tags:
+            case = self._antecedent.tags[0].parts[1].expr
             assert isinstance(case, ir.Const)
             return terms.content(terms.field(member, [*union.members][case.value]))
         return member
 
     def _fixed_tags(self) -> Iterator[Fact]:
         """Yield the tags that a member of a union always has, such as the field `type` of a message in TLA+."""
-        anchor = self._anchor
-        if anchor.member is not None and self._item(anchor.member) is not anchor.member:
-            others = [each for each in anchor.premises if each not in anchor.tags[1:]]
-            yield from filter(self._holds, (Fact(tuple(others), tag) for tag in anchor.tags[1:]))
+        antecedent = self._antecedent
+        if antecedent.member is not None and self._member_as_case(antecedent.member) is not antecedent.member:
+            others = [each for each in antecedent.premises if each not in antecedent.tags[1:]]
+            yield from filter(self._holds, (Fact(tuple(others), tag) for tag in antecedent.tags[1:]))
 
     def _lemmas(self, facts: Iterable[Fact], conditions: Sequence[Condition]) -> Iterator[Fact]:
         terms = self._terms
@@ -162,12 +175,14 @@ class AnchorRules:
             choices = [tuple(p for p in ranges if p.operation != "!="), tuple(ranges), fact.premises]
             choices += [(*condition, *premises) for condition in conditions for premises in choices]
             strong: list[Condition] = []
-            for each in (Fact((), fact.claim), *weaker(terms, Fact((), fact.claim))):
+            for each in (Fact((), fact.claim), *weaker_facts(terms, Fact((), fact.claim))):
                 enough = strong if each.claim is fact.claim else list(strong)
                 for premises in dict.fromkeys(choices):
                     if not any(set(fewer) <= set(premises) for fewer in enough):
-                        lemma = self._closed(Fact(each.premises, total(terms, each.claim)).given(premises))
-                        if (found := self._test(lemma)) is not None:
+                        lemma = self._close_over_quorum(
+                            Fact(each.premises, without_unwrap(terms, each.claim)).with_premises(premises)
+                        )
+                        if (found := self._test_lemma(lemma)) is not None:
                             enough.append(premises)
                             yield from found
 
@@ -181,11 +196,11 @@ class AnchorRules:
             return False
         return (
             not claim.is_literal
-            and len(lookups) <= _MOST_LOOKUPS
+            and len(lookups) <= _MAX_LOOKUPS
             and sum(x.size for x in (*fact.premises, claim)) <= _LARGEST
         )
 
-    def _closed(self, fact: Fact) -> Fact:
+    def _close_over_quorum(self, fact: Fact) -> Fact:
         """The fact for the members of some quorum, if it is about those of an unknown one."""
         terms = self._terms
         for test in fact.premises:
@@ -194,17 +209,24 @@ class AnchorRules:
                 outer = tuple(each for each in others if member not in each.variables)
                 if member not in fact.claim.variables:
                     return Fact(outer, fact.claim)
-                inner = guarded(terms, Fact(tuple(each for each in others if each not in outer), fact.claim))
-                each = terms.bound(member.type, inner.claim)
-                claim = self._quorums[quorum].some(terms.binders[each], body(inner.replaced(terms, {member: each})))
-                return Fact(outer, terms.of(claim))
+                inner = add_definedness_guards(
+                    terms, Fact(tuple(each for each in others if each not in outer), fact.claim)
+                )
+                each = terms.bound_variable(member.type, inner.claim)
+                claim = self._quorums[quorum].holds_in_some_quorum(
+                    terms.binders[each], fact_body(inner.substitute(terms, {member: each}))
+                )
+                return Fact(outer, terms.intern(claim))
         return fact
 
-    def _test(self, lemma: Fact) -> list[Fact] | None:
-        """The candidates from a fact about the anchor; None if it is false. There are none if it says nothing new."""
-        terms, anchor = self._terms, self._anchor
-        whole = lemma.given(anchor.premises)
-        if guarded(terms, whole).claim is terms.true:
+    def _test_lemma(self, lemma: Fact) -> list[Fact] | None:
+        """The candidates from a fact about the antecedent; None if it is false.
+
+        There are none if it says nothing new.
+        """
+        terms, antecedent = self._terms, self._antecedent
+        whole = lemma.with_premises(antecedent.premises)
+        if add_definedness_guards(terms, whole).claim is terms.true:
             return []
         if not self._holds(whole):
             return None
@@ -212,20 +234,20 @@ class AnchorRules:
             return []
         is_conditional = any(each.reads and each.operation == "==" for each in lemma.premises)
         if self._is_general(lemma):
-            if anchor.member or anchor.tags or is_conditional or not self._is_specific(lemma):
+            if antecedent.member or antecedent.tags or is_conditional or not self._is_specific(lemma):
                 return []
             whole = lemma
         if not is_conditional:
-            anchor.lemmas[lemma if anchor.member or anchor.tags else whole] = None
-        earlier = (each for fact in at_earlier_positions(terms, lemma) for each in self._test(fact) or ())
-        return [*pointwise(terms, whole), *earlier]
+            antecedent.lemmas[lemma if antecedent.member or antecedent.tags else whole] = None
+        earlier = (each for fact in generalise_to_prefix(terms, lemma) for each in self._test_lemma(fact) or ())
+        return [*pointwise_facts(terms, whole), *earlier]
 
     def _is_general(self, lemma: Fact) -> bool:
-        """Whether the fact is also true without the anchor."""
-        terms, member = self._terms, self._anchor.member
-        if not set(self._anchor.premises).isdisjoint(guarded(terms, lemma).premises):
+        """Whether the fact is also true without the antecedent."""
+        terms, member = self._terms, self._antecedent.member
+        if not set(self._antecedent.premises).isdisjoint(add_definedness_guards(terms, lemma).premises):
             return False
         if member is not None and isinstance(member.type, ty.Message | ty.Record):
             for part in terms.fields(member):
-                lemma = lemma.replaced(terms, {part: terms.universal(part.type, lemma.terms)})
+                lemma = lemma.substitute(terms, {part: terms.universal(part.type, lemma.terms)})
         return self._holds(lemma)

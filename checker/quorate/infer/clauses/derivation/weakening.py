@@ -10,7 +10,7 @@ from quorate.language import ir
 from quorate.language import types as ty
 
 
-def weaker(terms: Terms, fact: Fact) -> Iterator[Fact]:
+def weaker_facts(terms: Terms, fact: Fact) -> Iterator[Fact]:
     """Facts that this one implies: values grow, sequences get longer, and a node changes its mode."""
     claims: list[Term] = []
     match fact.claim:
@@ -30,11 +30,11 @@ def weaker(terms: Terms, fact: Fact) -> Iterator[Fact]:
             if ty.is_ordered(a.type):
                 claims = [terms.compare(a, "<=", b), terms.compare(b, "<=", a)]
             elif isinstance(a.type, ty.Option):
-                claims = [terms.present(a), terms.present(b)]
+                claims = [terms.is_present(a), terms.is_present(b)]
     yield from (Fact(fact.premises, claim) for claim in claims)
 
 
-def at_earlier_positions(terms: Terms, fact: Fact) -> Iterator[Fact]:
+def generalise_to_prefix(terms: Terms, fact: Fact) -> Iterator[Fact]:
     """The claim about an entry of a log, for all entries up to it."""
     match fact.claim:
         case Term("==" | "!=", (Term(ir.At, (whole, key)) as entry, other)):
@@ -44,17 +44,17 @@ def at_earlier_positions(terms: Terms, fact: Fact) -> Iterator[Fact]:
                 i = terms.universal(ty.component_types(whole.type)[0])
                 sides = terms.at(whole, i), terms.at(other.parts[0], i) if is_beside else other
                 within = terms.compare(terms.constant(i.type, 0), "<", i), terms.compare(i, "<=", key)
-                yield Fact((*fact.premises, *within), terms.rebuilt(fact.claim, sides))
+                yield Fact((*fact.premises, *within), terms.with_parts(fact.claim, sides))
 
 
 def has_zero(terms: Terms, term: Term) -> bool:
     return any(order.from_zero and term.type == ty.Order(order.name) for order in terms.spec.orders)
 
 
-def total(terms: Terms, claim: Term) -> Term:
+def without_unwrap(terms: Terms, claim: Term) -> Term:
     """The claim, with `x == v` for `the x == v`. This needs no test for `none`."""
     match claim:
         case Term("==", (Term(ir.Unwrap, (option,)), value) | (value, Term(ir.Unwrap, (option,)))):
-            return terms.compare(option, "==", terms.lifted(value))
+            return terms.compare(option, "==", terms.lift(value))
         case _:
             return claim

@@ -11,7 +11,7 @@ from functools import cache
 from typing import TypeAlias
 
 from quorate.infer.clauses.grammar.operators import FIELD, GUARD, Operators
-from quorate.infer.clauses.grammar.phrases import ExpressionMaker, Operator, Phrase, applied, with_holes
+from quorate.infer.clauses.grammar.phrases import ExpressionMaker, Operator, Phrase, apply_operator, with_holes
 from quorate.infer.clauses.grammar.quorums import Quorums
 from quorate.infer.clauses.grammar.usage import Usage
 from quorate.language import ir
@@ -37,15 +37,15 @@ PAIR_IN_QUORUM_DISCOUNT = 3
 UNUSUAL_SETS = 10
 """The extra cost of a comparison of two sets that the spec never compares."""
 
-MOST_TERM, MOST_ATOM = 12, 22
+MAX_TERM, MAX_ATOM = 12, 22
 """The greatest costs of a term and of an atom. Higher ones allow more lemmas, but the number of atoms grows quickly."""
-MOST_QUANTIFIED = 5
+MAX_QUANTIFIED = 5
 """The greatest cost of the terms of an atom that is put under `exists`. Such atoms are slow to test."""
 NEVER = 200
 """A cost above each bound of a search."""
-MOST_HOLES = 6
+MAX_HOLES = 6
 """The most holes of an atom. Each further hole multiplies the ways to fill it with variables."""
-MOST_IN_QUORUMS = 28
+MAX_IN_QUORUMS = 28
 """The number of literals of which pairs are put under `exists x in q`."""
 
 
@@ -77,9 +77,9 @@ class Atoms:
     def __init__(self, operators: Operators, usable: Sequence[Operator], make: ExpressionMaker, usage: Usage) -> None:
         self._make, self._usage, self._operators, self._spec = make, usage, operators, operators.spec
         self._lift, self._unwrap, self._comparison = (
-            cache(self._lifting),
-            cache(self._unwrapping),
-            cache(self._comparing),
+            cache(self._lift_operator),
+            cache(self._unwrap_operator),
+            cache(self._comparison_operator),
         )
         self._tests = [each for each in usable if each.type == ty.Bool() and not isinstance(each.expr, ir.Const)]
         functions = [each for each in usable if each not in self._tests]
@@ -89,7 +89,7 @@ class Atoms:
         self._arguments = [*holes, *plain, *self._terms_of(others, [*holes, *plain])]
         self._terms = [*holes, *plain, *self._terms_of(others, self._arguments)]
 
-    def in_order(self, quoted: Iterable[Operator], quorums: Quorums) -> Iterator[AtomPattern]:
+    def patterns_by_cost(self, quoted: Iterable[Operator], quorums: Quorums) -> Iterator[AtomPattern]:
         waiting: dict[int, list[AtomPattern]] = defaultdict(list)
         for each in quoted:
             waiting[each.cost].append(AtomPattern(with_holes(each), (each.cost, each.cost)))
@@ -97,17 +97,17 @@ class Atoms:
         for term in self._terms:
             is_quorum = term.operator is None and term.type in self._operators.quorums
             if term.type != ty.Bool() and not self._operators.is_message(term.type) and not is_quorum:
-                groups[ty.erased(_item(term.type))][term.cost].append(term)
+                groups[ty.erased(_strip_option(term.type))][term.cost].append(term)
         simple: list[AtomPattern] = []
-        tests = self._choices(self._tests, self._arguments, MOST_ATOM - ATOM)
-        for cost in range(MOST_ATOM - ATOM + 1):
-            found = [self._test(each) for each in _applications(tests, cost)]
+        tests = self._choices(self._tests, self._arguments, MAX_ATOM - ATOM)
+        for cost in range(MAX_ATOM - ATOM + 1):
+            found = [self._test_atom(each) for each in _applications(tests, cost)]
             for type_, by_cost in groups.items():
                 found += self._comparisons(type_, by_cost, cost)
-            if cost <= MOST_QUANTIFIED:
+            if cost <= MAX_QUANTIFIED:
                 simple += found
-            if cost == MOST_QUANTIFIED:
-                found += (*self._quantified(simple, quorums), *self._with_field())
+            if cost == MAX_QUANTIFIED:
+                found += (*self._existential_atoms(simple, quorums), *self._field_atoms())
             for atom in found:
                 waiting[min(atom.costs)].append(atom)
             for due in sorted(each for each in waiting if each <= ATOM + cost):
@@ -120,51 +120,55 @@ class Atoms:
         return all(each.type in self._operators.messages for each in operator.parameters)
 
     def _terms_of(self, operators: Iterable[Operator], terms: Sequence[Phrase]) -> list[Phrase]:
-        choices = self._choices(operators, terms, MOST_TERM)
-        return [term for cost in range(MOST_TERM + 1) for term in _applications(choices, cost)]
+        choices = self._choices(operators, terms, MAX_TERM)
+        return [term for cost in range(MAX_TERM + 1) for term in _applications(choices, cost)]
 
     def _choices(self, operators: Iterable[Operator], terms: Sequence[Phrase], most: int) -> _Choices:
         by_type: dict[ty.Type, list[Phrase]] = defaultdict(list)
         for term in terms:
-            by_type[ty.erased(_item(term.type))].append(term)
-        fitting = cache(lambda type_, place: self._fitting(type_, place, by_type[ty.erased(_item(type_))], most))
+            by_type[ty.erased(_strip_option(term.type))].append(term)
+        fitting = cache(
+            lambda type_, place: self._arguments_by_cost(type_, place, by_type[ty.erased(_strip_option(type_))], most)
+        )
         return [(o, [*map(fitting, self._operators.argument_types(o), o.places)]) for o in operators]
 
-    def _fitting(self, wanted: ty.Type, place: str, terms: Iterable[Phrase], most: int) -> _ByCost:
+    def _arguments_by_cost(self, wanted: ty.Type, place: str, terms: Iterable[Phrase], most: int) -> _ByCost:
         """The terms that can be in a place, by what they cost there."""
-        found = {0: [self._empty(wanted)]} if isinstance(wanted, ty.Option) else {}
+        found = {0: [self._empty_value(wanted)]} if isinstance(wanted, ty.Option) else {}
         for term in terms:
             usual = not term.head or self._usage.are_related(place, term.head)
             usual &= not (_is_constant(term) and term.cost)
             cost = term.cost + (0 if usual else 1 if term.cost == FIELD else UNUSUAL_PLACE)
-            in_range = not isinstance(_item(wanted), ty.Range) or _item(term.type) == _item(wanted)
+            in_range = not isinstance(_strip_option(wanted), ty.Range) or _strip_option(term.type) == _strip_option(
+                wanted
+            )
             if cost <= most and in_range:
-                argument = self._as(wanted, term)
+                argument = self._coerce(wanted, term)
                 found.setdefault(cost + argument.cost - term.cost, []).append(argument)
         return found
 
-    def _as(self, wanted: ty.Type, term: Phrase) -> Phrase:
+    def _coerce(self, wanted: ty.Type, term: Phrase) -> Phrase:
         if isinstance(wanted, ty.Option) == isinstance(term.type, ty.Option):
             return term
-        return applied((self._lift if isinstance(wanted, ty.Option) else self._unwrap)(term.type), (term,))
+        return apply_operator((self._lift if isinstance(wanted, ty.Option) else self._unwrap)(term.type), (term,))
 
-    def _lifting(self, type_: ty.Type) -> Operator:
+    def _lift_operator(self, type_: ty.Type) -> Operator:
         item, option = self._make.binder(type_), ty.Option(type_)
         return Operator(
-            (item,), ir.Lift(self._make.local(item), type=ty.erased(option), span=self._make.span), option, 0
+            (item,), ir.Lift(self._make.reference(item), type=ty.erased(option), span=self._make.span), option, 0
         )
 
-    def _unwrapping(self, type_: ty.Type) -> Operator:
+    def _unwrap_operator(self, type_: ty.Type) -> Operator:
         option = self._make.binder(type_)
-        item = build.unwrapped(self._make.local(option))
-        return Operator((option,), item, _item(type_), GUARD, self._make.guards(item))
+        item = build.unwrapped(self._make.reference(option))
+        return Operator((option,), item, _strip_option(type_), GUARD, self._make.guards(item))
 
-    def _empty(self, type_: ty.Type) -> Phrase:
+    def _empty_value(self, type_: ty.Type) -> Phrase:
         type_, span = ty.erased(type_), self._make.span
         value = build.set_of(type_, (), span) if isinstance(type_, ty.Set) else ir.NoneValue(type=type_, span=span)
-        return applied(Operator((), value, type_, 0))
+        return apply_operator(Operator((), value, type_, 0))
 
-    def _test(self, phrase: Phrase) -> AtomPattern:
+    def _test_atom(self, phrase: Phrase) -> AtomPattern:
         assert phrase.operator is not None
         expr, cost = phrase.operator.expr, ATOM + phrase.cost
         twice = isinstance(expr, ir.SentMatch) and ty.component_types(expr.messages.type)[0] in self._operators.messages
@@ -172,17 +176,20 @@ class Atoms:
 
     # --- comparisons
 
-    def _comparing(self, relation: ir.BinaryOperator, type_: ty.Type) -> Operator:
+    def _comparison_operator(self, relation: ir.BinaryOperator, type_: ty.Type) -> Operator:
         left, right = self._make.binder(type_), self._make.binder(type_)
         return Operator(
-            (left, right), build.compare(self._make.local(left), relation, self._make.local(right)), ty.Bool(), 0
+            (left, right),
+            build.compare(self._make.reference(left), relation, self._make.reference(right)),
+            ty.Bool(),
+            0,
         )
 
     def _comparisons(self, type_: ty.Type, by_cost: dict[int, list[Phrase]], cost: int) -> Iterator[AtomPattern]:
         """The comparisons of terms whose costs have this sum."""
         for term in by_cost[cost]:
             if isinstance(term.type, ty.Option | ty.Set):
-                yield self._compared("==", term, self._empty(term.type), ATOM + cost)
+                yield self._comparison_atom("==", term, self._empty_value(term.type), ATOM + cost)
         for low in range(cost // 2 + 1):
             lower, higher = by_cost[low], by_cost[cost - low]
             pairs = (
@@ -200,7 +207,7 @@ class Atoms:
             return None
         if a.operator is None and b.operator is None:
             return VARIABLES
-        if len(a.holes) + len(b.holes) > MOST_HOLES or (not a.holes and a is b):
+        if len(a.holes) + len(b.holes) > MAX_HOLES or (not a.holes and a is b):
             return None
         if not a.head and not b.head and a.operator is not None and b.operator is not None:
             return None
@@ -209,27 +216,29 @@ class Atoms:
         return ATOM + a.cost + b.cost + (0 if usual else more)
 
     def _relations(self, type_: ty.Type, a: Phrase, b: Phrase, cost: int) -> Iterator[AtomPattern]:
-        yield self._compared("==", a, b, cost)
+        yield self._comparison_atom("==", a, b, cost)
         if isinstance(type_, ty.Set) and not isinstance(a.type, ty.Option) and not isinstance(b.type, ty.Option):
             relation: ir.BinaryOperator = "subset"
         elif isinstance(type_, ty.Int) or (isinstance(type_, ty.Order) and not _is_constant(a) and not _is_constant(b)):
             relation = "<"
         else:
             return
-        yield self._compared(relation, a, b, cost)
+        yield self._comparison_atom(relation, a, b, cost)
         if a is not b:
-            yield self._compared(relation, b, a, cost)
+            yield self._comparison_atom(relation, b, a, cost)
 
-    def _compared(self, relation: ir.BinaryOperator, a: Phrase, b: Phrase, cost: int) -> AtomPattern:
+    def _comparison_atom(self, relation: ir.BinaryOperator, a: Phrase, b: Phrase, cost: int) -> AtomPattern:
         type_ = a.type if isinstance(a.type, ty.Option) else b.type
         twins = Twins.UNLIKE if a is not b else Twins.SYMMETRIC if relation == "==" else Twins.ORDERED
-        sides = self._as(type_, a), self._as(type_, b)
+        sides = self._coerce(type_, a), self._coerce(type_, b)
         compared = (a.operator is None) | (b.operator is None) << len(a.holes)
-        return AtomPattern(applied(self._comparison(relation, ty.erased(type_)), sides), (cost, cost), twins, compared)
+        return AtomPattern(
+            apply_operator(self._comparison(relation, ty.erased(type_)), sides), (cost, cost), twins, compared
+        )
 
     # --- quantifiers
 
-    def _quantified(self, simple: Sequence[AtomPattern], quorums: Quorums) -> Iterator[AtomPattern]:
+    def _existential_atoms(self, simple: Sequence[AtomPattern], quorums: Quorums) -> Iterator[AtomPattern]:
         """Atoms that say that something exists. They are only conclusions: as premises, they need no quantifier."""
         make = self._make
         simple = [a for a in simple if not a.phrase.messages and not a.twins and a.costs[0] > VARIABLES]
@@ -240,35 +249,35 @@ class Atoms:
         for kind in (*quorums.declared, *quorums.counted):
             member = make.binder(kind.of)
             for cost, parameters, formula in (each for atom in simple for each in self._literals(atom, member)):
-                atom = _conclusion(parameters, kind.some(member, formula), cost + BY_QUORUM)
+                atom = _conclusion_atom(parameters, kind.holds_in_some_quorum(member, formula), cost + BY_QUORUM)
                 yield atom if kind.is_enough is None else replace(atom, costs=(atom.costs[0], atom.costs[0]))
         for kind in {kind.whole.type: kind for kind in quorums.declared}.values():
             whole = make.binder(kind.whole.type)
-            member = make.binder(kind.of, make.local(whole))
+            member = make.binder(kind.of, make.reference(whole))
             literals = [each for atom in simple for each in self._literals(atom, member)]
             for cost, parameters, formula in literals:
-                yield _conclusion((whole, *parameters), _some(member, formula), cost + IN_QUORUM)
-            for (p, first, a), (q, second, b) in itertools.combinations(literals[:MOST_IN_QUORUMS], 2):
-                if len(first) + len(second) < MOST_HOLES and (not first or first != second):
-                    both = _some(member, build.all_of((a, b)))
-                    yield _conclusion((whole, *first, *second), both, p + q - PAIR_IN_QUORUM_DISCOUNT)
+                yield _conclusion_atom((whole, *parameters), _exists(member, formula), cost + IN_QUORUM)
+            for (p, first, a), (q, second, b) in itertools.combinations(literals[:MAX_IN_QUORUMS], 2):
+                if len(first) + len(second) < MAX_HOLES and (not first or first != second):
+                    both = _exists(member, build.all_of((a, b)))
+                    yield _conclusion_atom((whole, *first, *second), both, p + q - PAIR_IN_QUORUM_DISCOUNT)
         for sort in self._spec.sorts:
             element = make.binder(ty.Sort(sort.name))
             for atom in simple:
                 if atom.phrase.operator is not None and not isinstance(atom.phrase.operator.expr, ir.SentMatch):
                     for cost, parameters, formula in self._literals(atom, element):
-                        yield _conclusion(parameters, _some(element, formula), cost + FOR_SOME)
+                        yield _conclusion_atom(parameters, _exists(element, formula), cost + FOR_SOME)
 
-    def _with_field(self) -> Iterator[AtomPattern]:
+    def _field_atoms(self) -> Iterator[AtomPattern]:
         """The atoms `exists m in S: m.field == x`. With them, a lemma can say that an item is in transit."""
         make = self._make
         for kind, stored in self._operators.messages.items():
             for name, part in ty.fields(self._spec, kind) if isinstance(kind, ty.Record) else ():
                 if isinstance(part, ty.Sort):
                     item, value = make.binder(kind, make.read(stored)), make.binder(part)
-                    field = ir.FieldOf(make.local(item), name, type=part, span=make.span)
-                    has_it = _some(item, build.compare(field, "==", make.local(value)))
-                    yield _conclusion((value,), has_it, ATOM + FIELD + FOR_SOME)
+                    field = ir.FieldOf(make.reference(item), name, type=part, span=make.span)
+                    has_it = _exists(item, build.compare(field, "==", make.reference(value)))
+                    yield _conclusion_atom((value,), has_it, ATOM + FIELD + FOR_SOME)
 
     def _literals(self, atom: AtomPattern, bound: ir.Binder) -> Iterator[tuple[int, tuple[ir.Binder, ...], ir.Expr]]:
         """The atom and its negation with a bound name in one hole. Each has its cost and its other parameters."""
@@ -276,7 +285,7 @@ class Atoms:
         for place in (i for i, hole in enumerate(atom.phrase.holes) if hole == bound.type):
             binders = [bound if i == place else make.binder(hole) for i, hole in enumerate(atom.phrase.holes)]
             guards: list[ir.Expr] = []
-            formula = atom.phrase.filled(map(make.local, binders), guards)
+            formula = atom.phrase.fill_holes(map(make.reference, binders), guards)
             formula = build.all_of((*guards, formula))
             others = tuple(each for each in binders if each is not bound)
             yield from ((atom.costs[0], others, each) for each in (formula, build.negated(formula)))
@@ -285,10 +294,10 @@ class Atoms:
 def _applications(choices: _Choices, cost: int) -> Iterator[Phrase]:
     """The applications that have exactly this cost, and fields of at most one kind of messages."""
     for operator, places in choices:
-        for costs in _shares(places, cost - operator.cost):
+        for costs in _cost_splits(places, cost - operator.cost):
             for arguments in itertools.product(*(place[p] for place, p in zip(places, costs, strict=True))):
                 phrase = Phrase(operator.type, operator, arguments, cost)
-                if len(phrase.messages) <= 1 and len(phrase.holes) <= MOST_HOLES and not _is_contrived(phrase):
+                if len(phrase.messages) <= 1 and len(phrase.holes) <= MAX_HOLES and not _is_contrived(phrase):
                     yield phrase
 
 
@@ -299,25 +308,25 @@ def _is_contrived(phrase: Phrase) -> bool:
     return isinstance(phrase.operator.expr, ir.SentMatch) and extra_costs > 1
 
 
-def _shares(places: Sequence[_ByCost], total: int) -> Iterator[tuple[int, ...]]:
+def _cost_splits(places: Sequence[_ByCost], total: int) -> Iterator[tuple[int, ...]]:
     if not places:
         yield from [()] if total == 0 else ()
         return
     for cost in places[0]:
         if cost <= total:
-            yield from ((cost, *rest) for rest in _shares(places[1:], total - cost))
+            yield from ((cost, *rest) for rest in _cost_splits(places[1:], total - cost))
 
 
-def _some(binder: ir.Binder, body: ir.Expr) -> ir.Expr:
+def _exists(binder: ir.Binder, body: ir.Expr) -> ir.Expr:
     return build.quantified("exists", (binder,), body)
 
 
-def _conclusion(parameters: tuple[ir.Binder, ...], formula: ir.Expr, cost: int) -> AtomPattern:
+def _conclusion_atom(parameters: tuple[ir.Binder, ...], formula: ir.Expr, cost: int) -> AtomPattern:
     phrase = with_holes(Operator(parameters, formula, ty.Bool(), cost))
     return AtomPattern(phrase, (cost + (0 if parameters else UNUSUAL_PLACE), NEVER))
 
 
-def _item(type_: ty.Type) -> ty.Type:
+def _strip_option(type_: ty.Type) -> ty.Type:
     return type_.item if isinstance(type_, ty.Option) else type_
 
 

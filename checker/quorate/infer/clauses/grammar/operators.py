@@ -30,9 +30,9 @@ SOME_ENTRY = 3
 IN_TRANSIT = 4
 """The cost of an atom about the copies or the order of messages."""
 
-MOST_GIVEN = 4
+MAX_GIVEN = 4
 """A pattern for messages gives at most this number of fields, or all."""
-MOST_CALLS = 4
+MAX_CALLS = 4
 """The most choices of variables for the maps that one definition takes."""
 
 _UNWRITTEN = ("limit", "observer")
@@ -54,12 +54,16 @@ class Operators:
         sets = [(v, v.type.item) for v in self._stored if v.holds_messages and isinstance(v.type, ty.Set | ty.Bag)]
         self._networks = [(v, kind) for v, kind in sets if isinstance(kind, ty.Message)]
         self.messages: dict[ty.Type, ir.VariableDecl] = {
-            kind: v for v, kind in self._networks if v.kind == "sent" and self._is_long(kind)
+            kind: v for v, kind in self._networks if v.kind == "sent" and self._has_many_fields(kind)
         }
         self.in_transit = {kind: v for v, kind in self._networks if isinstance(v.type, ty.Bag)}
         self.messages.update(self.in_transit.items())
         for v in self._stored:
-            if isinstance(v.type, ty.Set) and isinstance(item := v.type.item, ty.Record) and self._is_long(item):
+            if (
+                isinstance(v.type, ty.Set)
+                and isinstance(item := v.type.item, ty.Record)
+                and self._has_many_fields(item)
+            ):
                 self.messages.setdefault(item, v)
         roles = {"", *(role.name for role in self.spec.roles)}
         self._names = {each.name for each in self.spec.definitions if each.name.rpartition(".")[0] in roles}
@@ -81,41 +85,41 @@ class Operators:
         self.sets: dict[ty.Type, ir.VariableDecl | ir.ConstantDecl] = {**self.messages, **self.quorums}
         self.variables += self.sets
 
-    def all(self) -> Iterator[Operator]:
+    def all_operators(self) -> Iterator[Operator]:
         make = self._make
         yield from self._constants()
         for path in self._definitions():
-            yield from self._parts(path)
+            yield from self._path_operators(path)
         declared: list[ir.VariableDecl | ir.ConstantDecl] = [v for v in self._stored if not v.holds_messages]
         declared += (each for each in self._given if each not in self.quorums.values())
         for each in declared:
             if each.name in self._tables.roots and not any(isinstance(t, ty.Message) for t in ty.types_in(each.type)):
-                yield from self._parts(Operator((), make.read(each), each.type, READ))
+                yield from self._path_operators(Operator((), make.read(each), each.type, READ))
         for kind in self.messages:
             message = make.binder(kind)
-            yield from self._fields(Operator((message,), make.local(message), kind, FIELD))
+            yield from self._field_operators(Operator((message,), make.reference(message), kind, FIELD))
         for quorum in self.spec.quorums:
             item, whole = make.binder(quorum.of), make.binder(ty.Quorum(quorum.name))
-            inside = build.compare(make.local(item), "in", make.local(whole))
+            inside = build.compare(make.reference(item), "in", make.reference(whole))
             yield self._with_heads(Operator((item, whole), inside, ty.Bool(), 1))
         for type_ in self.quorums:
             item, whole = make.binder(ty.component_types(type_)[0]), make.binder(type_)
-            inside = build.compare(make.local(item), "in", make.local(whole))
+            inside = build.compare(make.reference(item), "in", make.reference(whole))
             yield self._with_heads(Operator((item, whole), inside, ty.Bool(), 1))
         for record in self.spec.records:
             if not isinstance(record, ir.UnionDecl) and all(is_scalar(part) for _, part in record.fields):
                 fields, type_ = tuple(make.binder(part) for _, part in record.fields), ty.Record(record.name)
-                built = ir.Construct(tuple(map(make.local, fields)), type=type_, span=make.span)
+                built = ir.Construct(tuple(map(make.reference, fields)), type=type_, span=make.span)
                 yield self._with_heads(Operator(fields, built, type_, 1))
         for variable, kind in self._networks:
-            yield from self._patterns(variable, kind)
+            yield from self._sent_patterns(variable, kind)
 
-    def of_copies(self) -> Iterator[Operator]:
+    def transit_atoms(self) -> Iterator[Operator]:
         """The atoms `copies(m) <= 1` and `ahead(m, n)`, and that `m` is the last of its kind in its queue."""
         make, stores = self._make, self._tables.stores
         for first, second in itertools.product(self.in_transit, repeat=2):
             binders = make.binder(first), make.binder(second)
-            m, n = (copies_of(self.spec, make.local(each)) for each in binders)
+            m, n = (copies_of(self.spec, make.reference(each)) for each in binders)
             if m.store == n.store and stores[m.kind].kind == "channels":
                 yield Operator(binders, ir.Ahead(m, n, type=ty.Bool(), span=make.span), ty.Bool(), IN_TRANSIT)
             if first == second and stores[m.kind].kind == "flying":
@@ -147,10 +151,10 @@ class Operators:
         union = ty.union(self.spec, type_)
         return isinstance(type_, ty.Message) or (type_ in self.messages and union is not None and union.untagged)
 
-    def _is_long(self, kind: ty.Message | ty.Record) -> bool:
+    def _has_many_fields(self, kind: ty.Message | ty.Record) -> bool:
         """Whether one variable for an item is better than one for each field."""
         if union := ty.union(self.spec, kind):
-            return any(isinstance(each, ty.Record) and self._is_long(each) for each in union.members.values())
+            return any(isinstance(each, ty.Record) and self._has_many_fields(each) for each in union.members.values())
         return len(ty.fields(self.spec, kind)) > 2
 
     def _with_heads(self, path: Operator) -> Operator:
@@ -179,7 +183,7 @@ class Operators:
         for each in self.spec.definitions:
             if each.name in self._names and not is_alias(each):
                 names = [self._make.binder(binder.type) for binder in each.parameters]
-                for arguments in itertools.islice(itertools.product(*map(self._arguments, names)), MOST_CALLS):
+                for arguments in itertools.islice(itertools.product(*map(self._arguments, names)), MAX_CALLS):
                     call = ir.Call(each.name, arguments, type=ty.erased(each.type), span=self._make.span)
                     yield Operator(tuple(name for name in names if name.uid in free(call)), call, each.type, READ)
 
@@ -187,55 +191,59 @@ class Operators:
         """The parameter itself, or for a map the variables of its type, because no other term is a whole map."""
         maps = (v for v in self._stored if isinstance(v.type, ty.Map) and v.role is None)
         fitting = [self._make.read(v) for v in maps if ty.erased(v.type) == ty.erased(parameter.type)]
-        return fitting or [self._make.local(parameter)]
+        return fitting or [self._make.reference(parameter)]
 
     # --- the parts of values
 
-    def _parts(self, path: Operator) -> Iterator[Operator]:
+    def _path_operators(self, path: Operator) -> Iterator[Operator]:
         if not isinstance(path.type, ty.Map | ty.Seq):
             yield self._with_heads(path)
-        yield from self._inside(path)
+        yield from self._inner_operators(path)
 
-    def _inside(self, path: Operator) -> Iterator[Operator]:
+    def _inner_operators(self, path: Operator) -> Iterator[Operator]:
         make, type_, span = self._make, path.type, self._make.span
         if isinstance(type_, ty.Option):
             item = build.unwrapped(path.expr)
             guards = (*path.guards, *make.guards(item))
-            yield from self._inside(Operator(path.parameters, item, type_.item, path.cost + GUARD, guards))
+            yield from self._inner_operators(Operator(path.parameters, item, type_.item, path.cost + GUARD, guards))
         elif isinstance(type_, ty.Record):
-            yield from self._fields(path)
+            yield from self._field_operators(path)
         elif isinstance(type_, ty.Map | ty.Seq):
             key_type, item_type = ty.component_types(type_)
             key = make.binder(key_type)
             if isinstance(type_, ty.Seq):
                 length = ir.Length(path.expr, type=ty.erased(key_type), span=span)
                 yield self._with_heads(replace(path, expr=length, type=key_type))
-                yield from self._in_queue(path, length, item_type) if isinstance(key_type, ty.Range) else ()
-            entry = ir.At(path.expr, make.local(key), type=ty.erased(item_type), span=span)
+                yield from (
+                    self._sequence_member_tests(path, length, item_type) if isinstance(key_type, ty.Range) else ()
+                )
+            entry = ir.At(path.expr, make.reference(key), type=ty.erased(item_type), span=span)
             guards = (*path.guards, *make.guards(entry))
-            yield from self._parts(Operator((*path.parameters, key), entry, item_type, path.cost, guards))
+            yield from self._path_operators(Operator((*path.parameters, key), entry, item_type, path.cost, guards))
         elif isinstance(type_, ty.Set):
             quorums = [ty.Quorum(each.name) for each in self.spec.quorums if each.of == type_.item]
             for part in map(make.binder, (type_.item, *quorums)):
-                test = build.compare(make.local(part), "in" if part.type == type_.item else "subset", path.expr)
+                test = build.compare(make.reference(part), "in" if part.type == type_.item else "subset", path.expr)
                 yield self._with_heads(Operator((*path.parameters, part), test, ty.Bool(), path.cost, path.guards))
-            yield from self._in_some_item(path, type_.item)
+            yield from self._some_item_tests(path, type_.item)
         elif isinstance(type_, ty.Quorum):
             member = make.binder(next(each.of for each in self.spec.quorums if each.name == type_.name))
-            test = build.compare(make.local(member), "in", path.expr)
+            test = build.compare(make.reference(member), "in", path.expr)
             yield self._with_heads(Operator((*path.parameters, member), test, ty.Bool(), path.cost, path.guards))
 
-    def _in_some_item(self, path: Operator, type_: ty.Type) -> Iterator[Operator]:
+    def _some_item_tests(self, path: Operator, type_: ty.Type) -> Iterator[Operator]:
         """The tests of a set or a sequence, for some item of a set: `exists a in sets: x in a`."""
         if not isinstance(type_, ty.Set | ty.Seq):
             return
         item = self._make.binder(type_, path.expr)
-        for inner in self._inside(Operator(path.parameters, self._make.local(item), type_, path.cost + GUARD)):
+        for inner in self._inner_operators(
+            Operator(path.parameters, self._make.reference(item), type_, path.cost + GUARD)
+        ):
             tests = [inner]
             if inner.type != ty.Bool() and is_scalar(inner.type):
                 value = self._make.binder(inner.type)
                 is_value = build.compare(
-                    self._make.local(value), "<=" if isinstance(inner.expr, ir.Length) else "==", inner.expr
+                    self._make.reference(value), "<=" if isinstance(inner.expr, ir.Length) else "==", inner.expr
                 )
                 tests = [replace(inner, parameters=(*inner.parameters, value), expr=is_value, type=ty.Bool())]
             for each in (each for each in tests if each.type == ty.Bool()):
@@ -243,27 +251,27 @@ class Operators:
                     some = build.quantified("exists", (item,), build.all_of((*each.guards, test)))
                     yield self._with_heads(Operator(each.parameters, some, ty.Bool(), each.cost, path.guards))
 
-    def _in_queue(self, path: Operator, length: ir.Expr, type_: ty.Type) -> Iterator[Operator]:
+    def _sequence_member_tests(self, path: Operator, length: ir.Expr, type_: ty.Type) -> Iterator[Operator]:
         """Yield `x in s` for a sequence, in the form that the elaborator gives it, and the same for each field."""
         make, span = self._make, self._make.span
         place = make.binder(ty.Int(), ir.Interval(make.constant(ty.Int(), 1), length, type=ty.Set(ty.Int()), span=span))
-        entry = ir.At(path.expr, make.local(place), type=ty.erased(type_), span=span)
+        entry = ir.At(path.expr, make.reference(place), type=ty.erased(type_), span=span)
         parts: list[tuple[ir.Expr, ty.Type, int]] = [(entry, type_, path.cost)]
         if isinstance(type_, ty.Record) and not ty.union(self.spec, type_):
             for name, part in ty.fields(self.spec, type_):
                 parts.append((ir.FieldOf(entry, name, type=ty.erased(part), span=span), part, path.cost + SOME_ENTRY))
         for stored, part, cost in parts:
             value = make.binder(part)
-            test = build.quantified("exists", (place,), build.compare(stored, "==", make.local(value)))
+            test = build.quantified("exists", (place,), build.compare(stored, "==", make.reference(value)))
             yield self._with_heads(Operator((*path.parameters, value), test, ty.Bool(), cost, path.guards))
 
-    def _fields(self, path: Operator) -> Iterator[Operator]:
+    def _field_operators(self, path: Operator) -> Iterator[Operator]:
         assert isinstance(path.type, ty.Record | ty.Message)
         make, union, fields = self._make, ty.union(self.spec, path.type), ty.fields(self.spec, path.type)
         parts = {name: ir.FieldOf(path.expr, name, type=ty.erased(part), span=make.span) for name, part in fields}
         if union is None:
             for name, part in fields:
-                yield from self._parts(replace(path, expr=parts[name], type=part))
+                yield from self._path_operators(replace(path, expr=parts[name], type=part))
             return
         is_message = self.is_message(path.type) and isinstance(path.expr, ir.Local)
         cost = path.cost + (0 if is_message else GUARD)
@@ -273,17 +281,21 @@ class Operators:
             for name, part in case:
                 value = parts[name] if isinstance(part, ty.Option) else build.unwrapped(parts[name])
                 inner = Operator(path.parameters, value, part, cost, (*path.guards, test))
-                yield from self._fields(inner) if is_message and isinstance(part, ty.Record) else self._parts(inner)
+                yield from (
+                    self._field_operators(inner)
+                    if is_message and isinstance(part, ty.Record)
+                    else self._path_operators(inner)
+                )
 
-    def _patterns(self, variable: ir.VariableDecl, kind: ty.Message) -> Iterator[Operator]:
+    def _sent_patterns(self, variable: ir.VariableDecl, kind: ty.Message) -> Iterator[Operator]:
         """`sent M(x, _) from y` and its like. Those that leave out fields of long messages cost more."""
         make, fields = self._make, ty.fields(self.spec, kind)
         if any(isinstance(part, ty.Map | ty.Seq | ty.Set) for part in ty.types_in(kind, self.spec)):
             return  # the prover can seldom show that a message with some unknown collection exists
-        for count in (n for n in range(len(fields) + 1) if n <= MOST_GIVEN or n == len(fields)):
+        for count in (n for n in range(len(fields) + 1) if n <= MAX_GIVEN or n == len(fields)):
             for given in itertools.combinations(range(len(fields)), count):
                 parameters = {i: make.binder(fields[i][1]) for i in given}
-                values = tuple(make.local(parameters[i]) if i in given else None for i in range(len(fields)))
+                values = tuple(make.reference(parameters[i]) if i in given else None for i in range(len(fields)))
                 test = ir.SentMatch(make.read(variable), values, type=ty.Bool(), span=make.span)
                 cost = READ + (min(2, len(fields) - count) + max(0, len(fields) - 3) if count < len(fields) else 0)
                 cost += 2 * (count == 0 < len(fields))

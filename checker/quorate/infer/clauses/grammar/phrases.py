@@ -57,22 +57,22 @@ class Phrase:
             self.holes += argument.holes
             self.messages |= argument.messages
 
-    def filled(self, values: Iterator[ir.Expr], guards: list[ir.Expr]) -> ir.Expr:
+    def fill_holes(self, values: Iterator[ir.Expr], guards: list[ir.Expr]) -> ir.Expr:
         """The expression with these values in its holes. Its guards are added to the list, the innermost first."""
         if self.operator is None:
             return next(values)
         pairs = zip(self.operator.parameters, self.arguments, strict=True)
-        given = {binder.uid: argument.filled(values, guards) for binder, argument in pairs}
+        given = {binder.uid: argument.fill_holes(values, guards) for binder, argument in pairs}
         guards += (substitute(guard, given) for guard in self.operator.guards)
         return substitute(self.operator.expr, given)
 
 
-def applied(operator: Operator, arguments: Sequence[Phrase] = ()) -> Phrase:
+def apply_operator(operator: Operator, arguments: Sequence[Phrase] = ()) -> Phrase:
     return Phrase(operator.type, operator, arguments, operator.cost + sum(a.cost for a in arguments))
 
 
 def with_holes(operator: Operator) -> Phrase:
-    return applied(operator, [Phrase(each.type) for each in operator.parameters])
+    return apply_operator(operator, [Phrase(each.type) for each in operator.parameters])
 
 
 class ExpressionMaker:
@@ -84,7 +84,7 @@ class ExpressionMaker:
     def binder(self, type_: ty.Type, domain: ir.Expr | None = None) -> ir.Binder:
         return ir.Binder("x", type_, domain, self.span)
 
-    def local(self, binder: ir.Binder) -> ir.Expr:
+    def reference(self, binder: ir.Binder) -> ir.Expr:
         return ir.Local(binder.name, binder.uid, type=ty.erased(binder.type), span=self.span)
 
     def read(self, declared: ir.VariableDecl | ir.ConstantDecl) -> ir.Expr:

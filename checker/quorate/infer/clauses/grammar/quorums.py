@@ -31,7 +31,7 @@ class QuorumKind:
     whole: ir.Binder
     is_enough: ir.Expr | None = None
 
-    def some(self, member: ir.Binder, formula: ir.Expr) -> ir.Expr:
+    def holds_in_some_quorum(self, member: ir.Binder, formula: ir.Expr) -> ir.Expr:
         """The formula is true for all members of some quorum. `member` has no domain."""
         if self.is_enough is not None:
             return substitute(self.is_enough, {self.whole.uid: build.where(member, formula)})
@@ -52,7 +52,7 @@ class Quorums:
         self._sets: dict[ty.Type, ir.Binder] = {
             each: make.binder(ty.Set(each)) for each in variables if isinstance(each, ty.Sort)
         }
-        self._counts = list(self._counting())
+        self._counts = list(self._size_threshold_tests())
         self.declared = [QuorumKind(q.of, make.binder(ty.Quorum(q.name))) for q in spec.quorums]
         for each in find_assumed_quorums(spec):
             self.declared.append(QuorumKind(each.of, make.binder(ty.Set(each.of), make.read(each.constant))))
@@ -62,39 +62,41 @@ class Quorums:
         """For each kind: the members of some quorum have done something, or satisfy a guard of a step that does it."""
         paths = [path for action in self._make.spec.actions for path in cp.paths(self._make.spec, action)]
         for kind in (*self.declared, *self.counted):
-            for member, done in self._deeds(kind):
-                if (found := self._abstracted(done)) is None or build.use(member) not in found[1]:
+            for member, done in self._member_conditions(kind):
+                if (found := self._abstract_free_names(done)) is None or build.use(member) not in found[1]:
                     continue
                 (deed, parameters), reads = found, self._analysis.reads(done)
                 own, others = parameters.pop(build.use(member)), tuple(parameters.values())
                 guards = dict.fromkeys(g for path in paths if not reads.isdisjoint(path.writes) for g in _guards(path))
                 for guard in (each for each in guards if reads.isdisjoint(self._analysis.reads(each))):
-                    for can in self._matched(guard, own, others):
-                        yield Operator(others, kind.some(own, build.any_of((deed, can))), ty.Bool(), POSSIBLE)
+                    for can in self._instantiate_guard(guard, own, others):
+                        yield Operator(
+                            others, kind.holds_in_some_quorum(own, build.any_of((deed, can))), ty.Bool(), POSSIBLE
+                        )
 
-    def _counting(self) -> Iterator[tuple[QuorumKind, ir.Expr]]:
+    def _size_threshold_tests(self) -> Iterator[tuple[QuorumKind, ir.Expr]]:
         """Each test whether a set is large enough, and this set. It compares the size only with constants."""
         bodies = {each.name: each.body for each in self._make.spec.definitions if len(each.parameters) == 1}
         called = {bodies[p.name] for p in self._parts if isinstance(p, ir.Call) and self._is_of_a_set(p, bodies)}
         test: ir.Expr
         for part in self._parts:
             if isinstance(part, ir.Call) and self._is_of_a_set(part, bodies):
-                if (bound := lower_bound(bodies[part.name])) is None or bound[0] != bodies[part.name]:
+                if (bound := size_lower_bound(bodies[part.name])) is None or bound[0] != bodies[part.name]:
                     continue
                 test, counted = part, part.arguments[0]
-            elif part not in called and (bound := lower_bound(part)) is not None:
+            elif part not in called and (bound := size_lower_bound(part)) is not None:
                 test, counted = bound
             else:
                 continue
             if isinstance(counted.type, ty.Set) and (whole := self._sets.get(counted.type.item)):
-                test = _replaced(test, counted, build.use(whole))
+                test = _replace_subterm(test, counted, build.use(whole))
                 if free(test) == {whole.uid} and not self._analysis.reads(test):
                     yield QuorumKind(counted.type.item, whole, test), counted
 
     def _is_of_a_set(self, call: ir.Call, bodies: dict[str, ir.Expr]) -> bool:
         return call.name in bodies and isinstance(call.arguments[0].type, ty.Set)
 
-    def _deeds(self, kind: QuorumKind) -> Iterator[tuple[ir.Binder, ir.Expr]]:
+    def _member_conditions(self, kind: QuorumKind) -> Iterator[tuple[ir.Binder, ir.Expr]]:
         """The conditions on the state that the spec puts on each member of a quorum."""
         sets = [counted for each, counted in self._counts if each == kind]
 
@@ -106,36 +108,36 @@ class Quorums:
                 if len(part.binders) == 1:
                     yield from ((part.binders[0], each) for each in conjuncts(part.body))
             elif isinstance(part, ir.Binary) and part.operator == "subset" and is_quorum(part.left):
-                yield from self._members(part.right)
+                yield from self._membership_conditions(part.right)
             elif part in sets:
-                yield from self._members(part)
+                yield from self._membership_conditions(part)
 
-    def _members(self, group: ir.Expr) -> Iterator[tuple[ir.Binder, ir.Expr]]:
+    def _membership_conditions(self, group: ir.Expr) -> Iterator[tuple[ir.Binder, ir.Expr]]:
         if isinstance(group, ir.SetOf) and group.where is not None and len(group.binders) == 1:
             yield from ((group.binders[0], each) for each in conjuncts(group.where))
         elif isinstance(group.type, ty.Set):
             member = self._make.binder(group.type.item)
             yield member, build.compare(build.use(member), "in", group)
 
-    def _abstracted(self, formula: ir.Expr) -> tuple[ir.Expr, dict[ir.Expr, ir.Binder]] | None:
+    def _abstract_free_names(self, formula: ir.Expr) -> tuple[ir.Expr, dict[ir.Expr, ir.Binder]] | None:
         """A formula about the state with a parameter for each free name, or field of one. None if that fails."""
         outer, parameters = free(formula), dict[ir.Expr, ir.Binder]()
 
         def abstracted(part: ir.Expr) -> ir.Expr:
             if _is_part_of_name(part) and free(part) <= outer and (type_ := self._variables.get(ty.erased(part.type))):
-                return self._make.local(parameters.setdefault(part, self._make.binder(type_)))
+                return self._make.reference(parameters.setdefault(part, self._make.binder(type_)))
             return rebuild(part, [abstracted(each) for each in children(part)])
 
         found = abstracted(formula)
         return (found, parameters) if self._analysis.reads(found) and free(found).isdisjoint(outer) else None
 
-    def _matched(self, guard: ir.Expr, member: ir.Binder, others: tuple[ir.Binder, ...]) -> Iterator[ir.Expr]:
+    def _instantiate_guard(self, guard: ir.Expr, member: ir.Binder, others: tuple[ir.Binder, ...]) -> Iterator[ir.Expr]:
         """The guard for a member, with some of the other names in place of its own."""
-        if (found := self._abstracted(guard)) is not None:
+        if (found := self._abstract_free_names(guard)) is not None:
             formula, own = found[0], found[1].values()
             for names in itertools.permutations((member, *others), len(own)):
                 if member in names and [each.type for each in names] == [each.type for each in own]:
-                    yield substitute(formula, {a.uid: self._make.local(b) for a, b in zip(own, names, strict=True)})
+                    yield substitute(formula, {a.uid: self._make.reference(b) for a, b in zip(own, names, strict=True)})
 
 
 def _is_part_of_name(expr: ir.Expr) -> bool:
@@ -148,7 +150,7 @@ def _is_part_of_name(expr: ir.Expr) -> bool:
     return isinstance(expr, ir.Local)
 
 
-def lower_bound(test: ir.Expr) -> tuple[ir.Expr, ir.Expr] | None:
+def size_lower_bound(test: ir.Expr) -> tuple[ir.Expr, ir.Expr] | None:
     """A comparison of the size of one set, or its negation, whichever is true for large sets; and this set."""
     if not isinstance(test, ir.Binary) or test.operator not in ("<", "<=", ">", ">="):
         return None
@@ -159,7 +161,7 @@ def lower_bound(test: ir.Expr) -> tuple[ir.Expr, ir.Expr] | None:
     return test if (counted[0] in left) == (test.operator in (">", ">=")) else build.negated(test), counted[0]
 
 
-def _replaced(expr: ir.Expr, old: ir.Expr, new: ir.Expr) -> ir.Expr:
+def _replace_subterm(expr: ir.Expr, old: ir.Expr, new: ir.Expr) -> ir.Expr:
     return bottom_up(expr, lambda part: new if part == old else part)
 
 

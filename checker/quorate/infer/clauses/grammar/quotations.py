@@ -47,9 +47,9 @@ class Quotations:
         }
         for part, _ in self._parts:
             if isinstance(part, ir.Size | ir.Binary) and isinstance(part.type, ty.Int) and id(part) not in bounded:
-                yield from (replace(each, head="?") for each in self._quoted(part, NUMBER))
+                yield from (replace(each, head="?") for each in self._as_operator(part, NUMBER))
             elif isinstance(part, ir.Construct) and ty.union(self._operators.spec, part.type):
-                yield from self._quoted(part, CONSTRUCTED)
+                yield from self._as_operator(part, CONSTRUCTED)
 
     def atoms(self) -> Iterator[Operator]:
         for part, cost in self._parts:
@@ -57,9 +57,9 @@ class Quotations:
                 yield from self._comparisons(part, cost)
             elif isinstance(part, ir.Quantified):
                 nested = sum(isinstance(each, ir.Quantified) for each in subterms(part)) if cost == IN_STEP else 0
-                yield from self._quoted(part, cost + COMPOUND + NESTED * max(0, nested - 2))
+                yield from self._as_operator(part, cost + COMPOUND + NESTED * max(0, nested - 2))
             elif _is_test(part):
-                yield from self._quoted(part, cost)
+                yield from self._as_operator(part, cost)
 
     def _comparisons(self, written: ir.Binary, cost: int) -> Iterator[Operator]:
         left, right = written.left, written.right
@@ -67,15 +67,15 @@ class Quotations:
             return
         others = [build.compare(left, "==", right)]
         if isinstance(left.type, ty.Order) and any(isinstance(side, ir.Const) for side in (left, right)):
-            yield from self._quoted(others[0], cost)
+            yield from self._as_operator(others[0], cost)
             return
         if ty.is_ordered(left.type) and not isinstance(right, ir.NoneValue):
             others += (build.compare(left, "<", right), build.compare(right, "<", left))
         own = 0 if written.operator not in _ORDERINGS else 1 if written.operator in ("<", ">=") else 2
         for i, each in enumerate(others):
-            yield from self._quoted(each, cost + VARIED * (i != own))
+            yield from self._as_operator(each, cost + VARIED * (i != own))
 
-    def _quoted(self, expr: ir.Expr, cost: int) -> Iterator[Operator]:
+    def _as_operator(self, expr: ir.Expr, cost: int) -> Iterator[Operator]:
         """The expression as an operator, if a clause can have it."""
         make, parts = self._make, list(subterms(expr))
         uids = dict.fromkeys(part.uid for part in parts if isinstance(part, ir.Local) and part.uid in free(expr))
@@ -84,7 +84,7 @@ class Quotations:
             return
         if not self._operators.can_quote(expr) or any(isinstance(part, _GENERATED) for part in parts):
             return
-        names = {uid: make.local(binder) for uid, binder in zip(uids, parameters, strict=True)}
+        names = {uid: make.reference(binder) for uid, binder in zip(uids, parameters, strict=True)}
         guards = [guard for part in reversed(parts) if free(part) <= uids.keys() for guard in make.guards(part)]
         guarded = tuple(dict.fromkeys(substitute(guard, names) for guard in guards))
         yield Operator(parameters, substitute(expr, names), expr.type, cost, guarded, places=("?",) * len(parameters))

@@ -9,7 +9,7 @@ from contextlib import suppress
 from functools import cache
 from typing import NamedTuple
 
-from quorate.infer.clauses.gates import MOST_HOLES, TRUE, Gate, GateList, OptionWires, Wires
+from quorate.infer.clauses.gates import MAX_HOLES, TRUE, Gate, GateList, OptionWires, Wires
 from quorate.infer.clauses.grammar.atoms import AtomPattern, Atoms, Twins
 from quorate.infer.clauses.grammar.key_guards import guard_keys
 from quorate.infer.clauses.grammar.operators import Operators
@@ -17,8 +17,8 @@ from quorate.infer.clauses.grammar.phrases import ExpressionMaker, Operator, Phr
 from quorate.infer.clauses.grammar.quorums import Quorums
 from quorate.infer.clauses.grammar.quotations import Quotations
 from quorate.infer.clauses.grammar.usage import Usage
-from quorate.infer.clauses.tables import Untabulated, is_scalar
-from quorate.infer.clauses.wiring import Wiring
+from quorate.infer.clauses.tables import NoTableFormError, is_scalar
+from quorate.infer.clauses.wiring import CircuitTranslator
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis
@@ -28,16 +28,16 @@ from quorate.language.ir import build
 from quorate.language.traverse import free, freshened, substitute, subterms
 from quorate.support.frozen import frozen_by_identity
 
-MOST_FAMILIES = 10_000
+MAX_FAMILIES = 10_000
 """Only the cheapest families are kept. More allow more lemmas, but each needs a circuit."""
 
 VARIABLE, REPEATED = 4, 1
 """The cost of a variable, and the extra cost for each earlier one of its type."""
 MESSAGE, SECOND_MESSAGE = 6, 4
 """The cost of a variable for a message, and the extra cost if an earlier one is for another kind."""
-MOST_TEMPLATE = 30
+MAX_TEMPLATE = 30
 """The greatest cost of all variables of a clause. Each variable multiplies the work to test it."""
-MOST_MESSAGES, MOST_QUORUMS, MOST_OF_TYPE = 2, 1, 4
+MAX_MESSAGES, MAX_QUORUMS, MAX_OF_TYPE = 2, 1, 4
 """The most variables for messages, for one kind of quorums, and for each other type."""
 
 
@@ -81,18 +81,18 @@ class ClauseGrammar:
         self._wired: dict[tuple[Phrase, int], tuple[Wires, int, frozenset[str]]] = {}
         self._reads = cache(lambda operator: analysis.reads(operator.expr))
         quoted = Quotations(self.operators, self._make)
-        operators = [guard_keys(each, analysis) for each in (*self.operators.all(), *quoted.terms())]
+        operators = [guard_keys(each, analysis) for each in (*self.operators.all_operators(), *quoted.terms())]
         usable = [each for each in operators if self._is_usable(each)]
         atoms = Atoms(self.operators, usable, self._make, usage)
         quorums = Quorums(self._make, self.operators.variables)
         possible = (
-            each for each in (*quorums.atoms(), *self.operators.of_copies()) if self.operators.can_quote(each.expr)
+            each for each in (*quorums.atoms(), *self.operators.transit_atoms()) if self.operators.can_quote(each.expr)
         )
         tests = (guard_keys(each, analysis) for each in (*quoted.atoms(), *possible))
-        found = self._families(atoms.in_order(filter(self._is_usable, tests), quorums))
-        offered, used = (_definitions(each) for each in (operators, usable))
+        found = self._families(atoms.patterns_by_cost(filter(self._is_usable, tests), quorums))
+        offered, used = (_called_definitions(each) for each in (operators, usable))
         self.left_out = [name for name in offered if name not in used]
-        self.families = list(itertools.islice(found, MOST_FAMILIES))
+        self.families = list(itertools.islice(found, MAX_FAMILIES))
         self.is_complete = next(found, None) is None
         self.templates = sorted(self._templates((), 0, self.operators.variables), key=lambda each: each.cost)
         self._wired.clear()
@@ -112,7 +112,7 @@ class ClauseGrammar:
 
     # --- clauses
 
-    def canonical(self, types: Sequence[ty.Type], cube: Sequence[CubeLiteral]) -> tuple[CubeLiteral, ...]:
+    def canonical_cube(self, types: Sequence[ty.Type], cube: Sequence[CubeLiteral]) -> tuple[CubeLiteral, ...]:
         """The least of the ways to name the variables of a cube."""
         groups = [itertools.permutations(same) for _, same in itertools.groupby(range(len(types)), types.__getitem__)]
 
@@ -130,18 +130,18 @@ class ClauseGrammar:
         make, messages = self._make, self.operators.sets
         binders = [make.binder(each, make.read(messages[each]) if each in messages else None) for each in types]
         ranges = (each for each in binders if isinstance(each.type, ty.Range))
-        known = [bound for each in ranges for bound in within(make.local(each), each.type, make.spec)]
+        known = [bound for each in ranges for bound in within(make.reference(each), each.type, make.spec)]
         literals: list[ir.Expr] = []
         for fact in sorted(cube, key=lambda fact: not fact.is_true):
             guards: list[ir.Expr] = []
-            atom = self.families[fact.family].pattern.phrase.filled(
-                (make.local(binders[v]) for v in fact.variables), guards
+            atom = self.families[fact.family].pattern.phrase.fill_holes(
+                (make.reference(binders[v]) for v in fact.variables), guards
             )
             guards = [g for g in guards if not (isinstance(g, ir.Binary) and g.operator == "<=" and g.left == g.right)]
             guards = [guard for guard in guards if guard not in known]
             literals += (*map(build.negated, guards), build.negated(atom) if fact.is_true else atom)
         for binder in tuple(binders):
-            if (shorter := _without(binder, literals)) is not None:
+            if (shorter := _eliminate_variable(binder, literals)) is not None:
                 literals = shorter
                 binders.remove(binder)
         clause = build.any_of(list(dict.fromkeys(literals)) or [build.truth(False, make.span)])
@@ -151,33 +151,33 @@ class ClauseGrammar:
 
     def _is_usable(self, operator: Operator) -> bool:
         """Whether the operator has a circuit, and is defined if its guards are true."""
-        with suppress(Untabulated):
+        with suppress(NoTableFormError):
             names = {
-                each.uid: self._any(each.type, itertools.count(i * MOST_HOLES))
+                each.uid: self._unknown_value(each.type, itertools.count(i * MAX_HOLES))
                 for i, each in enumerate(operator.parameters)
             }
-            wiring = Wiring(self._gates, names, frozenset())
+            wiring = CircuitTranslator(self._gates, names, frozenset())
             for guard in operator.guards:
-                wiring = wiring.given(wiring.of(guard))
-            value = wiring.of(operator.expr)
+                wiring = wiring.assume(wiring.wire(guard))
+            value = wiring.wire(operator.expr)
             if not is_scalar(operator.type):
                 self._gates.equal(ty.erased(operator.type), value, value)
             return True
         return False
 
-    def _any(self, type_: ty.Type, registers: Iterator[int]) -> Wires:
+    def _unknown_value(self, type_: ty.Type, registers: Iterator[int]) -> Wires:
         """An unknown value. It is only for analysis, as it may have more registers than a circuit."""
         if is_scalar(type_) or type_ in self.operators.messages:
-            return self.hole(type_, next(registers))[0]
+            return self.wire_hole(type_, next(registers))[0]
         if isinstance(type_, ty.Option):
-            return OptionWires(self._any(ty.Bool(), registers), self._any(type_.item, registers))
+            return OptionWires(self._unknown_value(ty.Bool(), registers), self._unknown_value(type_.item, registers))
         if isinstance(type_, ty.Record):
-            return tuple(self._any(part, registers) for _, part in ty.fields(self._gates.spec, type_))
+            return tuple(self._unknown_value(part, registers) for _, part in ty.fields(self._gates.spec, type_))
         if isinstance(type_, ty.Set):
-            return self._gates.bit_set(type_.item, self._any(ty.Bool(), registers))
-        raise Untabulated
+            return self._gates.bit_set(type_.item, self._unknown_value(ty.Bool(), registers))
+        raise NoTableFormError
 
-    def hole(self, type_: ty.Type, register: int) -> tuple[Wires, int, frozenset[str]]:
+    def wire_hole(self, type_: ty.Type, register: int) -> tuple[Wires, int, frozenset[str]]:
         """The value of a variable in a register, its guard, and what it reads."""
         gate, messages = self._gates.gate(Gate.REGISTER, register), self.operators.sets.get(type_)
         if messages is None:
@@ -190,22 +190,22 @@ class ClauseGrammar:
         if (known := self._wired.get((phrase, first))) is not None:
             return known
         if (operator := phrase.operator) is None:
-            return self._wired.setdefault((phrase, first), self.hole(phrase.type, first))
+            return self._wired.setdefault((phrase, first), self.wire_hole(phrase.type, first))
         names, guard, reads, register = {}, TRUE, self._reads(operator), first
         for binder, argument in zip(operator.parameters, phrase.arguments, strict=True):
             names[binder.uid], inner, more = self._wire(argument, register)
-            guard, reads, register = self._gates.both(guard, inner), reads | more, register + len(argument.holes)
-        wiring = Wiring(self._gates, names)
-        guard = self._gates.every((guard, *map(wiring.of, operator.guards)))
-        return self._wired.setdefault((phrase, first), (wiring.of(operator.expr), guard, reads))
+            guard, reads, register = self._gates.and_gate(guard, inner), reads | more, register + len(argument.holes)
+        wiring = CircuitTranslator(self._gates, names)
+        guard = self._gates.and_all((guard, *map(wiring.wire, operator.guards)))
+        return self._wired.setdefault((phrase, first), (wiring.wire(operator.expr), guard, reads))
 
     def _families(self, patterns: Iterable[AtomPattern]) -> Iterator[AtomFamily]:
         seen = set()
         for pattern in patterns:
-            with suppress(Untabulated):
+            with suppress(NoTableFormError):
                 gate, guard, reads = self._wire(pattern.phrase, 0)
-                key = min(gate, self._gates.negated(gate)), guard, pattern.phrase.holes
-                if self._gates.inputs(gate) and key not in seen and len(pattern.phrase.holes) <= MOST_HOLES:
+                key = min(gate, self._gates.not_gate(gate)), guard, pattern.phrase.holes
+                if self._gates.inputs(gate) and key not in seen and len(pattern.phrase.holes) <= MAX_HOLES:
                     seen.add(key)
                     yield AtomFamily(pattern, guard, gate, reads)
 
@@ -217,21 +217,21 @@ class ClauseGrammar:
             earlier = types.count(type_)
             if type_ in self.operators.messages:
                 earlier = sum(each in self.operators.messages for each in types)
-                more, most = MESSAGE + earlier * (0 if type_ in types else SECOND_MESSAGE), MOST_MESSAGES
+                more, most = MESSAGE + earlier * (0 if type_ in types else SECOND_MESSAGE), MAX_MESSAGES
             else:
                 more, most = (
                     VARIABLE + earlier * REPEATED,
-                    MOST_QUORUMS if isinstance(type_, ty.Quorum) or type_ in self.operators.quorums else MOST_OF_TYPE,
+                    MAX_QUORUMS if isinstance(type_, ty.Quorum) or type_ in self.operators.quorums else MAX_OF_TYPE,
                 )
-            if earlier < most and cost + more <= MOST_TEMPLATE:
+            if earlier < most and cost + more <= MAX_TEMPLATE:
                 yield from self._templates((*types, type_), cost + more, rest[i:])
 
 
-def _definitions(operators: Iterable[Operator]) -> dict[str, None]:
+def _called_definitions(operators: Iterable[Operator]) -> dict[str, None]:
     return dict.fromkeys(part.name for each in operators for part in subterms(each.expr) if isinstance(part, ir.Call))
 
 
-def _without(variable: ir.Binder, literals: Sequence[ir.Expr]) -> list[ir.Expr] | None:
+def _eliminate_variable(variable: ir.Binder, literals: Sequence[ir.Expr]) -> list[ir.Expr] | None:
     """The literals with a term in place of a variable, if a premise equates them. The term has no guards."""
     for premise in literals:
         if isinstance(premise, ir.Not) and isinstance(test := premise.operand, ir.Binary) and test.operator == "==":
