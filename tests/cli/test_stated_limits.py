@@ -24,7 +24,7 @@ LIMITS = [
     ("Q0902", "prove.counting.thresholds", "MOST_SETS"),
     ("Q0902", "prove.counting.sums", "_MOST_SUMS _MOST_POINTS"),
     ("Q1001", "history.values", "_MAX_DEPTH"),
-    ("Q1021", "interpret.instance", "MOST_ELEMENTS"),
+    ("Q1021", "interpret.instance", "MAX_ELEMENTS"),
     ("limits", "native.kernels", "MOST_CAPACITY"),
     ("limits", "native.fair_goals", "MOST_GOALS"),
     ("limits", "native.fair_runs", "MOST_FAIR_STEPS MOST_STATES"),

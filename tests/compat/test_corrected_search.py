@@ -61,7 +61,7 @@ def test_a_resumed_search_has_the_findings_of_a_new_one(case, tmp_path, monkeypa
     with monkeypatch.context() as earlier:
         earlier.setattr(resuming, "MEANING", 1)
         earlier.setattr(ir.ActionDecl, "prevents_deadlock", True)
-        earlier.setattr(Interpreter, "beyond", None)
+        earlier.setattr(Interpreter, "cut_interpreter", None)
         assert verdict("--disk", "states", "--memory", "1M", "--depth", "15")["assurance"] == "bounded"
     found, new = verdict("--disk", "states", "--resume", "--depth", "18"), verdict("--depth", "18")
     assert (found["census"], found["properties"]) == (new["census"], new["properties"])

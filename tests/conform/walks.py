@@ -80,7 +80,7 @@ class EventWriter:
 
     def header(self, state: State) -> Json:
         domains = self.driver.domains(state)
-        constants = self.driver.instance.worlds[self.driver.world(state)].constants
+        constants = self.driver.instance.valuations[self.driver.valuation_index(state)].constants
         sets = [*(ty.Sort(s.name) for s in self.spec.sorts), *(ty.Order(o.name) for o in self.spec.orders)]
         return {
             "trace": 1,
@@ -147,7 +147,7 @@ class EventWriter:
 
     def sent(self, before: State, done: TakenStep) -> Sequence[tuple[str, Value]]:
         sets = {m.name for m in self.spec.messages if self.spec.network_of(m.name).kind == "set"}
-        carried = TraceWriter(self.driver, before).sent_by(before, done.taken) if self.spec.has_transit else ()
+        carried = TraceWriter(self.driver, before).messages_sent_by(before, done.taken) if self.spec.has_transit else ()
         recorded = ((str(self.spec.variables[i].message), message) for i, message in done.sent)
         return [*(each for each in carried if each[0] not in sets), *(each for each in recorded if each[0] in sets)]
 

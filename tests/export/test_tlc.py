@@ -60,7 +60,7 @@ def configurations(spec: Spec, decl: InstanceDecl) -> list[tuple[ExportedModule,
 
 
 def possible_messages(spec: Spec, decl: InstanceDecl) -> int:
-    domains = instantiate(spec, decl).worlds[0].domains
+    domains = instantiate(spec, decl).valuations[0].domains
     return sum(domains.size(Message(each.name)) for each in spec.messages)
 
 

@@ -171,7 +171,7 @@ class Case:
     @cached_property
     def worlds(self) -> int:
         """The number of interpretations of the constants in the instance as written."""
-        return len(instantiate(self.spec, self.decl).worlds)
+        return len(instantiate(self.spec, self.decl).valuations)
 
     @property
     def has_proofs(self) -> bool:

@@ -17,7 +17,7 @@ from unittest.mock import patch
 
 from quorate.export import terms as tla
 from quorate.interpret.execute import Executor
-from quorate.interpret.instance import _Worlds
+from quorate.interpret.instance import _ValuationSearch
 from quorate.language.control_paths import _Lowering
 from quorate.language.elaborate.system.network import Networking
 from quorate.native.compiler.lower import quantifiers
@@ -92,7 +92,7 @@ FAULTS = {
     ),
     "choices_of_one_name": fault("steps_agree", 110, (_Taking.parameter, "(binder.name, count,", "(binder.name, 1,")),
     "constant_without_element": fault(
-        "constants_exist", 14, (_Worlds._must_fit, "sorted(value, key=domains.key(item))", "()")
+        "constants_exist", 14, (_ValuationSearch._check_fits, "sorted(value, key=domains.key(item))", "()")
     ),
     "disabled_but_undefined": fault(
         "induction_agrees", 2545, (_Lowering.disabled, "if not at.items", "if True or not at.items")
@@ -118,7 +118,7 @@ FAULTS = {
     "history_stops_nothing": fault(
         "history_changes_nothing",
         34,
-        (Executor.step, "_uncut(self.block(action.ghost_updates))", "self.block(action.ghost_updates)"),
+        (Executor.compile_action, "_uncut(self.block(action.ghost_updates))", "self.block(action.ghost_updates)"),
         (ActionSteps.under, "if is_ghost", "if False"),
         (_Taking.must_be_defined, "if is_ghost", "if False"),
     ),

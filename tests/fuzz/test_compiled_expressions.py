@@ -10,7 +10,7 @@ from pathlib import Path
 from random import Random
 
 import pytest
-from quorate.interpret.interpreter import CutStep, Interpreter, State, Taken
+from quorate.interpret.interpreter import CutStep, EnabledStep, Interpreter, State
 from quorate.native.build import SOURCES, find_compiler
 from quorate.native.compiler.program import generate
 from quorate.native.compiler.state_packing import Layout
@@ -32,13 +32,13 @@ def interpreted(interpreter: Interpreter, layout: Layout, random: Random, count:
     """The results in random states. Each takes its variables from an initial state and from the last successors."""
     found: dict[State, Results] = {}
     recent: list[State] = []
-    for fresh in interpreter.some_initial(count, random):
+    for fresh in interpreter.sample_initial(count, random):
         others = random.sample(recent, min(len(recent), 12))
         grown = (max(values, key=lambda value: len(repr(value))) for values in zip(fresh, *others, strict=True))
         state = tuple(random.choice(pair) for pair in zip(fresh, grown, strict=True))
         found[state], recent = set(), []
         for step in interpreter.steps(state):
-            if isinstance(step, Taken):
+            if isinstance(step, EnabledStep):
                 recent.append(step.state)
                 result = layout.encode(step.state[:-1]).hex()
             else:

@@ -8,8 +8,8 @@ from quorate.check.engines import has_compiler
 from quorate.check.instance import check_instance
 from quorate.interpret.evaluate import OLD, Evaluator
 from quorate.interpret.execute import Executor
-from quorate.interpret.interpreter import Interpreter, Machine, reads
-from quorate.interpret.replay import text
+from quorate.interpret.interpreter import CompiledSpec, Interpreter, state_readers
+from quorate.interpret.replay import span_text
 from quorate.language import ir
 from quorate.language.load import load_source
 from quorate.language.passes.branches import marked
@@ -24,7 +24,7 @@ LOG = "log"
 
 def bare(span):
     """The position and the text of a condition without its parentheses."""
-    return span.line, span.column + span.text.index(text(span)), text(span)
+    return span.line, span.column + span.text.index(span_text(span)), span_text(span)
 
 
 def logged(test, span):
@@ -48,24 +48,24 @@ class LoggingEvaluator(Evaluator):
 
 
 class LoggingExecutor(Executor):
-    def _statement(self, statement):
+    def _compile_statement(self, statement):
         def as_if(test):
             values = (ir.Const(each, type=test.type, span=test.span) for each in (True, False))
             return ir.If(test, *values, type=test.type, span=test.span)
 
         if isinstance(statement, ir.Choice):
             statement = replace(statement, branches=tuple((as_if(test), body) for test, body in statement.branches))
-        return super()._statement(statement)
+        return super()._compile_statement(statement)
 
-    def step(self, action):
-        code = super().step(action)
+    def compile_action(self, action):
+        code = super().compile_action(action)
         return replace(code, run=lambda s, e: e.update({LOG: ()}) or code.run(s, e))
 
 
 class LoggingInterpreter(Interpreter):
-    def _compiled(self, domains):
-        evaluator = LoggingEvaluator(domains, reads(self.instance))
-        return Machine(self.spec, evaluator, LoggingExecutor(evaluator, self.spec))
+    def _compile_spec(self, domains):
+        evaluator = LoggingEvaluator(domains, state_readers(self.instance))
+        return CompiledSpec(self.spec, evaluator, LoggingExecutor(evaluator, self.spec))
 
     def outcomes(self, states):
         found = set()
@@ -78,7 +78,7 @@ class LoggingInterpreter(Interpreter):
 def compare(source, engine):
     """Returns the branches that were compared."""
     spec = load_source(Source("random.spec", source)).spec
-    written = {(b.kind, text(b.condition), b.span.line, b.span.column): b.condition for b in marked(spec).branches}
+    written = {(b.kind, span_text(b.condition), b.span.line, b.span.column): b.condition for b in marked(spec).branches}
     if not written:
         return []
     kept, decl, options = [], spec.instances[0], Options(depth=5, states=300, stop_at_first=False, symmetry=False)

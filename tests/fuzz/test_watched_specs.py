@@ -27,7 +27,7 @@ def compared_ghosts(spec):
     except SpecError:  # the random assumptions contradict each other
         return 0
     steps = []
-    while len(steps) < 12 and (enabled := list(interpreter.taken(state))):
+    while len(steps) < 12 and (enabled := list(interpreter.enabled_steps(state))):
         steps.append(chance.choice(enabled))
         state = steps[-1].state
     whole = trace_of_steps(interpreter, start, steps)
@@ -35,7 +35,7 @@ def compared_ghosts(spec):
     kept = tuple(v for v in values if not v.ghost or v.arbitrary)
     trace = replace(whole, variables=kept, states=tuple(zip(*map(values.get, kept), strict=True)))
     named = [v for v in values if v.name.isidentifier() and not v.network]
-    watched = Watcher(spec, [v.name for v in named]).trace(trace).watched
+    watched = Watcher(spec, [v.name for v in named]).annotate_trace(trace).watched
     assert [(each.values, each.undefined) for each in watched] == [(values[v], ()) for v in named]
     return sum(v not in kept and len(set(values[v])) > 1 for v in named)
 

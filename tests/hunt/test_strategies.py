@@ -50,7 +50,7 @@ def walks(invariant, field, **changes):
     """A walker, the task of a round, and a plain strategy that sees one field of each node."""
     spec = spec_of(replaced(LOCKS, ("{invariant}", f"Safe\n    {invariant}")))
     question = instance_problem(spec, first(spec), Options())
-    starts = question.interpreter.few_initial(1)
+    starts = question.interpreter.initial_if_few(1)
     views = (FeatureView(ViewScope.SINGLES, frozenset({field})),)
     plain = Strategy(views, (), (10,) * 5, length=8, step_penalty=0, ranks=False, candidates=4, imitation=0, trimming=0)
     return NoveltyWalker.compiled(question, 8, starts), WalkTask(starts, 1, 20_000, 1 << 24), replace(plain, **changes)

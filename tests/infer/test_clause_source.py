@@ -185,7 +185,7 @@ def test_the_states_in_the_world_of_a_counterexample_refute_clauses():
     source, five = ClauseSource(spec), instantiate(spec, spec.instances[0])
     clauses = [Conjecture(f"copy {i}", spec.properties[0].clauses[0], 0) for i in range(3)]
     assert all(map(source.survives_sample, clauses))
-    source.sample_instance(replace(five, worlds=tuple(w for w in five.worlds if len(w.constants["keys"]) == 5)))
+    source.sample_instance(replace(five, valuations=tuple(w for w in five.valuations if len(w.constants["keys"]) == 5)))
     assert not any(map(source.survives_sample, clauses)) and texts(source, changed(source)) == []
 
 
@@ -208,7 +208,7 @@ def test_instances_are_as_large_as_the_assumptions_allow_and_satisfy_them():
     instance = next(small_instances(circuit_of(RING), random.Random(0)))
     assert dict(instance.decl.sizes) == {"Node": 3, "Keeper": 1}  # `beyond` has 2^27 values
     interpreter, assumed = Interpreter(instance), [clause for p in instance.spec.properties for clause in p.clauses]
-    assert len(instance.worlds) == 2 and all(interpreter.holds(assumed, state) for state in interpreter.initial())
+    assert len(instance.valuations) == 2 and all(interpreter.holds(assumed, state) for state in interpreter.initial())
 
 
 NUMBERS = """

@@ -111,8 +111,8 @@ def test_assumed_quorums_are_chosen_and_not_listed(tmp_path):
     circuit = LoadedCircuit(GateList(Tables(proof_spec(tmp_path, BALLOTS))))
     majorities, lopsided, *_ = instances = [*small_instances(circuit, random.Random(0))]
     assert all("Quorum" in dict(each.decl.constants) for each in instances)
-    assert {len(quorum) for quorum in majorities.worlds[0].constants["Quorum"]} == {2}
-    assert {len(quorum) for quorum in lopsided.worlds[0].constants["Quorum"]} == {1, 2}
+    assert {len(quorum) for quorum in majorities.valuations[0].constants["Quorum"]} == {2}
+    assert {len(quorum) for quorum in lopsided.valuations[0].constants["Quorum"]} == {1, 2}
 
 
 def test_a_reported_vote_bounds_the_votes_before_the_report(tmp_path):

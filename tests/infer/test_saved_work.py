@@ -10,7 +10,7 @@ from quorate.infer.repair import repair
 from quorate.infer.search.fallbacks import Fallbacks
 from quorate.infer.search.sizes import ScopeSizes
 from quorate.infer.verifier import Verifier
-from quorate.interpret.metered import first_worlds
+from quorate.interpret.metered import instantiate_metered
 from quorate.language import types as ty
 from quorate.prove.prove import planned, prove
 from quorate.prove.solver.budget import Budget
@@ -139,7 +139,7 @@ def test_the_hunt_does_not_try_to_list_more_after_it_has_given_up():
     text = METERS + "constant rate: Map[Meter, 0..9]\nassume forall m, n in Meter: rate[m] + rate[n] < 15\n"
     searches = growing.ShortSearches(spec(text + "instance two\n    Meter = 2\n"), 0, listing_work=100)
     (decl,) = searches.usable_instances(["Each"])
-    with mock.patch("quorate.hunt.growing.first_worlds", side_effect=first_worlds) as listing:
+    with mock.patch("quorate.hunt.growing.instantiate_metered", side_effect=instantiate_metered) as listing:
         assert searches.grow_instance(decl) == searches.grow_instance(decl, {"Meter": 2}) == decl
     assert listing.call_count == 1
 

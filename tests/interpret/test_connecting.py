@@ -22,8 +22,8 @@ START = (frozenset(), 0, 0)
 
 
 def test_the_work_of_a_replay_does_not_follow_the_number_of_choices(monkeypatch):
-    bodies, ends = [], connecting.ends
-    monkeypatch.setattr(connecting, "ends", lambda *arguments: (bodies.append(1), ends(*arguments))[1])
+    bodies, ends = [], connecting.run_body
+    monkeypatch.setattr(connecting, "run_body", lambda *arguments: (bodies.append(1), ends(*arguments))[1])
     run = [START, (frozenset(), 1, 0), (frozenset({37, 38, 39}), 1, 0)]
     assert [step.action for step in trace_from_states(interpreter_of(WIDE), run).steps] == ["grow", "report"]
     assert len(bodies) < 5 * MANY_CHOICES
@@ -46,5 +46,5 @@ def test_the_steps_are_those_of_the_interpreter():
             x := x + 1
     """)
     for after in range(4):
-        expected = [step for step in interpreter.taken((0, 0)) if step.state == (after, 0)]
+        expected = [step for step in interpreter.enabled_steps((0, 0)) if step.state == (after, 0)]
         assert expected and list(steps_between(interpreter, (0, 0), (after, 0))) == expected

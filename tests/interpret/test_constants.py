@@ -73,13 +73,13 @@ instance few
 def test_map_constant_is_given_by_keys() -> None:
     given = "    weight = [n1 -> 1, n0 -> 2]\n    likes = [1 -> [a -> n0, b -> none], 2 -> [a -> n1, b -> n1]]\n"
     spec = spec_of(MAPS + given)
-    (world,) = instantiate(spec, first(spec)).worlds
+    (world,) = instantiate(spec, first(spec)).valuations
     assert world.constants == {"weight": (2, 1), "likes": ((0, None), (1, 1))}
 
 
 def test_map_constant_may_have_one_value_for_all_keys() -> None:
     spec = spec_of(MAPS + "    weight = [n in Node -> 2]\n")
-    assert {world.constants["weight"] for world in instantiate(spec, first(spec)).worlds} == {(2, 2)}
+    assert {world.constants["weight"] for world in instantiate(spec, first(spec)).valuations} == {(2, 2)}
 
 
 @pytest.mark.parametrize(
@@ -110,7 +110,7 @@ instance any_two
 def test_constant_given_by_size_ranges_over_all_sets_of_that_size() -> None:
     spec = spec_of(CHOSEN)
     instance = instantiate(spec, first(spec))
-    assert [set(world.constants["liars"]) for world in instance.worlds] == [
+    assert [set(world.constants["liars"]) for world in instance.valuations] == [
         {0, 1}, {0, 2}, {0, 3}, {1, 2}, {1, 3}, {2, 3},
     ]  # fmt: skip
     assert ("liars", "most of Node") in instance.sizes and instance.open == {"liars"}

@@ -6,7 +6,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 from quorate.interpret.display import from_value, to_value
-from quorate.interpret.domains import HUGE, MOST_VALUES, Domains
+from quorate.interpret.domains import HUGE, MAX_VALUES, Domains
 from quorate.language import types as ty
 from quorate.language.ir import Const
 from quorate.source import SpecError
@@ -62,7 +62,7 @@ def test_values_are_distinct_sorted_and_match_the_computed_size(type_: ty.Type) 
         return
     values = DOMAINS.values(type_, SPEC.span)
     assert len(values) == len(set(values)) == DOMAINS.size(type_)
-    assert sorted(values, key=DOMAINS.key(type_)) == list(values)
+    assert sorted(values, key=DOMAINS.optional_sort_key(type_)) == list(values)
 
 
 @given(types)
@@ -77,7 +77,7 @@ def test_from_value_inverts_to_value(type_: ty.Type) -> None:
 
 @given(keys)
 def test_position_is_the_index_of_the_key(type_: ty.Type) -> None:
-    place = DOMAINS.position(type_, SPEC.span)
+    place = DOMAINS.position_finder(type_, SPEC.span)
     values = DOMAINS.values(type_, SPEC.span)
     assert [place(value) for value in values] == list(range(len(values)))
 
@@ -88,11 +88,13 @@ def test_a_domain_has_only_its_own_values(type_: ty.Type) -> None:
     smaller = Domains(SPEC, {"Node": 3, "Name": 1, "Rank": 2}, FAMILIES, bounds)
     if DOMAINS.size(type_) <= 2000:
         values = {*DOMAINS.values(type_, SPEC.span), *smaller.values(type_, SPEC.span)}
-        assert {value for value in values if smaller.has(type_, value)} == set(smaller.values(type_, SPEC.span))
+        assert {value for value in values if smaller.contains_value(type_, value)} == set(
+            smaller.values(type_, SPEC.span)
+        )
 
 
 def test_key_outside_its_range_has_no_position() -> None:
-    assert DOMAINS.position(ty.Range(integer(2), integer(4)), SPEC.span)(5) is None
+    assert DOMAINS.position_finder(ty.Range(integer(2), integer(4)), SPEC.span)(5) is None
 
 
 @pytest.mark.parametrize("shown", ["n3", "x0", 0, None, True])
@@ -117,7 +119,7 @@ def test_huge_sizes_are_capped() -> None:
 
 def test_large_domain_is_rejected_where_it_must_be_listed() -> None:
     large = ty.Set(ty.Map(ty.Sort("Node"), ty.Set(ty.Sort("Node"))))
-    assert DOMAINS.size(large) > MOST_VALUES
+    assert DOMAINS.size(large) > MAX_VALUES
     with pytest.raises(SpecError) as error:
         DOMAINS.values(large, SPEC.span)
     assert [d.code for d in error.value.diagnostics] == ["Q0508"]
@@ -126,11 +128,11 @@ def test_large_domain_is_rejected_where_it_must_be_listed() -> None:
 def test_out_of_range_integers_are_found_in_nested_values() -> None:
     small = ty.Range(integer(0), integer(2))
     deep = ty.Map(ty.Sort("Name"), ty.Option(ty.Seq(ty.Order("Rank"), ty.Set(small))))
-    outside = DOMAINS.outside(deep)
+    outside = DOMAINS.range_checker(deep)
     assert outside is not None
     assert outside((None, (frozenset({0}), frozenset({1, 2})))) is None
     assert outside((None, (frozenset({0}), frozenset({2, 7, 5})))) == (5, 0, 2)
-    assert DOMAINS.outside(ty.Map(ty.Sort("Name"), ty.Bool())) is None
+    assert DOMAINS.range_checker(ty.Map(ty.Sort("Name"), ty.Bool())) is None
 
 
 @pytest.mark.parametrize(

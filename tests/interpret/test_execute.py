@@ -6,7 +6,7 @@ from dataclasses import replace
 
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.instance import instantiate
-from quorate.interpret.interpreter import CutStep, FailedStep, Interpreter, Taken
+from quorate.interpret.interpreter import CutStep, EnabledStep, FailedStep, Interpreter
 from quorate.language import ir
 
 from tests.search.exploring import first, interpreter_of, spec_of
@@ -18,7 +18,7 @@ def outcomes(text: str) -> list[object]:
     found: list[object] = []
     for end in interpreter.steps(next(interpreter.initial())):
         match end:
-            case Taken(state=state):
+            case EnabledStep(state=state):
                 found.append(state[:-1])
             case CutStep(bound=bound):
                 found.append(str(bound))
@@ -89,7 +89,7 @@ def test_procedure_with_a_pick_can_run_twice_in_one_step() -> None:
     two = replace(call, arguments=(replace(call.arguments[0], value=2),))
     spec = replace(spec, actions=(replace(action, body=(call, two)),))
     interpreter = Interpreter(instantiate(spec, first(spec)))
-    found = [end.state[:-1] for end in interpreter.steps(next(interpreter.initial())) if isinstance(end, Taken)]
+    found = [end.state[:-1] for end in interpreter.steps(next(interpreter.initial())) if isinstance(end, EnabledStep)]
     assert found == [(10, 20), (10, 21), (11, 20), (11, 21)]
 
 
@@ -214,7 +214,7 @@ def test_old_in_ghost_updates_is_the_state_before_the_step() -> None:
         """
     )
     [step] = interpreter.steps(next(interpreter.initial()))
-    assert isinstance(step, Taken)
+    assert isinstance(step, EnabledStep)
     assert step.state[:-1] == (4, 6)
 
 
@@ -228,5 +228,5 @@ def test_choices_of_a_step_are_parameters_then_picks() -> None:
         """
     )
     [step] = interpreter.steps(next(interpreter.initial()))
-    assert isinstance(step, Taken)
+    assert isinstance(step, EnabledStep)
     assert [(binder.name, value) for binder, value in step.choices] == [("i", 1), ("j", 4)]

@@ -91,7 +91,7 @@ def test_errors(text: str, code: str) -> None:
 def test_random_and_replayed_states_satisfy_the_predicate() -> None:
     text = "state x: 0..9 = any\nstate y: 0..9 = any\nstate free: Bool = any\ninitially x + y == 1"
     interpreter = interpreter_of(text)
-    assert set(interpreter.some_initial(60, Random(0))) == set(interpreter.initial())
+    assert set(interpreter.sample_initial(60, Random(0))) == set(interpreter.initial())
     assert interpreter.is_initial((0, 1, True, 0)) and not interpreter.is_initial((1, 1, True, 0))
 
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from quorate.interpret.evaluation_errors import shallow
+from quorate.interpret.evaluation_errors import guard_recursion
 from quorate.interpret.instance import default_instance, find_instance, instantiate
 from quorate.language import ir
 from quorate.source import Diagnostic, SpecError
@@ -160,7 +160,7 @@ def test_spec_without_instances_gets_sizes_from_overrides() -> None:
 
 
 def families(text: str, name: str = "Q") -> tuple[frozenset[int], ...]:
-    return interpreter_of(text).instance.worlds[0].domains.families[name]
+    return interpreter_of(text).instance.valuations[0].domains.families[name]
 
 
 @pytest.mark.parametrize(("size", "members"), [(1, 1), (2, 2), (3, 2), (4, 3), (5, 3)])
@@ -217,7 +217,7 @@ instance i
 @pytest.mark.parametrize(("size", "derangements"), [(2, 1), (3, 2), (4, 9)])
 def test_open_constants_have_all_values_that_the_assumptions_allow(size: int, derangements: int) -> None:
     interpreter = interpreter_of(replaced(RING, ("{size}", str(size))))
-    assert len(interpreter.instance.worlds) == derangements
+    assert len(interpreter.instance.valuations) == derangements
     verdict = verdict_of(replaced(RING, ("{size}", str(size))))
     assert (verdict.census.states, verdict.assurance) == (derangements * size, Assurance.EXHAUSTIVE)
 
@@ -290,11 +290,11 @@ def test_instance_with_all_constants_has_one_world() -> None:
     instance = instantiate(spec, first(spec))
     assert instance.open == frozenset()
     assert isinstance(instance.decl, ir.InstanceDecl)
-    assert instance.worlds[0].constants == {"limit": 2, "leader": 1, "color": 1, "fast": True, "top": 1}
+    assert instance.valuations[0].constants == {"limit": 2, "leader": 1, "color": 1, "fast": True, "top": 1}
 
 
 def test_deeply_nested_expressions_are_an_error() -> None:
-    with pytest.raises(SpecError) as error, shallow(spec_of(QUORUMS)):
+    with pytest.raises(SpecError) as error, guard_recursion(spec_of(QUORUMS)):
         raise RecursionError
     assert [d.code for d in error.value.diagnostics] == ["Q0508"]
 

@@ -8,7 +8,7 @@ from quorate.interpret.interpreter import Interpreter
 from quorate.interpret.replay import trace_from_states
 from quorate.interpret.slicing import key_steps, results
 from quorate.interpret.slicing.writes import Writes
-from quorate.interpret.witness import why_false
+from quorate.interpret.witness import explain_false
 from quorate.language.load import load_source
 from quorate.language.passes.pipelines import for_instance
 from quorate.search.check import check
@@ -66,10 +66,10 @@ def slice_of_relay(body):
     spec = load_source(Source("slice.spec", replaced(RELAY, ("BODY", body)))).spec
     interpreter = Interpreter(instantiate(for_instance(spec, spec.instances[0]), spec.instances[0]))
     states = [next(interpreter.initial())]
-    while following := [each.state for each in interpreter.taken(states[-1]) if each.state != states[-1]]:
+    while following := [each.state for each in interpreter.enabled_steps(states[-1]) if each.state != states[-1]]:
         states.append(following[0])
-    clauses = why_false(interpreter, interpreter.spec.properties[0].clauses, states[-1])
-    return named(results.sliced_trace(trace_from_states(interpreter, states), clauses, interpreter, states))
+    clauses = explain_false(interpreter, interpreter.spec.properties[0].clauses, states[-1])
+    return named(results.add_key_steps_to_trace(trace_from_states(interpreter, states), clauses, interpreter, states))
 
 
 @pytest.mark.parametrize(

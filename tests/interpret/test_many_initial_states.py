@@ -106,7 +106,7 @@ def test_solutions_on_demand_are_those_of_the_list_also_in_compiled_code(lines, 
     monkeypatch.setattr(initial_solutions, "FEW_TRIES", 0)
     interpreter, spec = interpreter_of(text + INSTANCE), spec_of(text + INSTANCE)
     assert interpreter.initial_solutions(0).rest and list(interpreter.initial()) == listed
-    assert set(interpreter.some_initial(50, Random(0))) <= set(listed)
+    assert set(interpreter.sample_initial(50, Random(0))) <= set(listed)
     interpreted, compiled = both(spec, first(spec), stop_at_first=False)
     assert interpreted == compiled and compiled.states >= len(listed) > 10
 
@@ -162,7 +162,7 @@ def test_a_lookup_that_can_fail_is_not_left_for_later(line, monkeypatch) -> None
     ["exists k in 1..30: m[i] * 10 == k + 60\n    x == 0", "m[i] + m[1] + m[2] == 0\n    x in {k for k in 0..29}"],
 )
 def test_a_test_with_an_unknown_key_is_neither_split_nor_delayed(lines, monkeypatch) -> None:
-    monkeypatch.setattr(initial_solutions, "MOST_TRIES", 500)
+    monkeypatch.setattr(initial_solutions, "MAX_TRIES", 500)
     text = "sort Node\nstate m: Map[1..2, 0..7] = any\nstate i: 1..2 = any\nstate x: 0..29 = any\n"
     assert len(outcome(f"{text}initially\n    {lines}\n    x / i >= 0")) == (16 if "exists" in lines else 60)
 

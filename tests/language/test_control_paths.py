@@ -5,7 +5,7 @@ from itertools import permutations, product
 import pytest
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.instance import instantiate
-from quorate.interpret.interpreter import CutStep, Interpreter, Taken
+from quorate.interpret.interpreter import CutStep, EnabledStep, Interpreter
 from quorate.language import control_paths as cp
 from quorate.language.load import load_source
 from quorate.language.passes.pipelines import for_instance
@@ -71,7 +71,11 @@ def assert_same_ends(bodies, constraint=""):
     seen = set()
     for state in STATES:
         steps = {
-            step.action: step.state if isinstance(step, Taken) else "cut" if isinstance(step, CutStep) else "undefined"
+            step.action: step.state
+            if isinstance(step, EnabledStep)
+            else "cut"
+            if isinstance(step, CutStep)
+            else "undefined"
             for step in interpreter.steps(state)
         }
         seen |= {end if isinstance(end, str) else "taken" for end in steps.values()}

@@ -6,7 +6,7 @@ from itertools import combinations, permutations
 
 import pytest
 from quorate.interpret.instance import instantiate
-from quorate.interpret.interpreter import FailedStep, Interpreter, Taken
+from quorate.interpret.interpreter import EnabledStep, FailedStep, Interpreter
 
 from tests.language.typed import spec
 
@@ -74,8 +74,10 @@ def outcomes(statements):
     typed = spec(TEXT + "".join(f"action go{i}\n    {statement}\n" for i, statement in enumerate(statements)))
     interpreter = Interpreter(instantiate(typed, typed.instances[0]))
     (state,) = interpreter.initial()
-    steps = (step for step in interpreter.steps(state) if isinstance(step, Taken | FailedStep))
-    found = {typed.actions[step.action].name: "taken" if isinstance(step, Taken) else "undefined" for step in steps}
+    steps = (step for step in interpreter.steps(state) if isinstance(step, EnabledStep | FailedStep))
+    found = {
+        typed.actions[step.action].name: "taken" if isinstance(step, EnabledStep) else "undefined" for step in steps
+    }
     return {statement: found.get(f"go{i}", "disabled") for i, statement in enumerate(statements)}
 
 

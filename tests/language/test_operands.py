@@ -7,7 +7,7 @@ from itertools import pairwise, permutations
 import pytest
 import quorate
 from quorate.interpret.instance import instantiate
-from quorate.interpret.interpreter import FailedStep, Interpreter, Taken
+from quorate.interpret.interpreter import EnabledStep, FailedStep, Interpreter
 
 from tests.language.typed import diagnostics, spec
 
@@ -63,7 +63,7 @@ def outcome(statement, network="fifo", seen="declared", variable="sent M"):
     """`undefined`, `disabled`, or the value of the variable after the step."""
     typed, interpreter, state = started(statement, network, seen)
     for step in interpreter.steps(state):
-        if isinstance(step, Taken | FailedStep) and typed.actions[step.action].name == "go":
+        if isinstance(step, EnabledStep | FailedStep) and typed.actions[step.action].name == "go":
             position = [v.name for v in typed.variables].index(variable)
             return "undefined" if isinstance(step, FailedStep) else step.state[position]
     return "disabled"

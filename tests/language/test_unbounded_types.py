@@ -112,13 +112,15 @@ instance i
     Count <= 1
 """
     spec = load_source(Source("watched.spec", text)).spec
-    (violation,) = Watcher(spec, ["ticks + length(log)"]).verdict(check(spec, spec.instances[0], Options())).violations
+    (violation,) = (
+        Watcher(spec, ["ticks + length(log)"]).annotate_verdict(check(spec, spec.instances[0], Options())).violations
+    )
     assert violation.trace is not None and violation.trace.watched[0].values[:4] == (0, 2, 4, 6)
 
 
 @pytest.mark.parametrize(("first", "operator"), [("n + 2", "*"), ("append(q, true)", "+")])
 def test_a_value_that_explodes_is_an_error(first: str, operator: str, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("quorate.interpret.operations.partial_operations._MOST_ITEMS", 1000)
+    monkeypatch.setattr("quorate.interpret.operations.partial_operations._MAX_ITEMS", 1000)
     lets = "".join(f"    let x{i + 1} = x{i} {operator} x{i}\n" for i in range(40))
     action = f"action a\n    let x0 = {first}\n{lets}    require x40 != x0"
     spec = loaded(f"state q: Seq[Count, Bool] = []\n{action}\ninstance i\n    Count <= 1")

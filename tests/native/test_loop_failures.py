@@ -6,7 +6,7 @@ import pytest
 from quorate.check.engines import engine
 from quorate.conform.stepping.sparse_evaluation import NarrowEvaluator
 from quorate.interpret.evaluation_errors import EvaluationError
-from quorate.interpret.interpreter import reads
+from quorate.interpret.interpreter import state_readers
 from quorate.native.compiler.interchangeable_sorts import permuted_sorts
 from quorate.native.compiler.lower.encoding import encoding_of
 from quorate.verdict import Outcome
@@ -125,6 +125,6 @@ def test_the_evaluation_for_traces_agrees():
     text = replaced(spec_with(step, "true"), ("Round = 1", "Round = 2"))
     interpreter = interpreter_of(text)
     (start,) = interpreter.initial()
-    evaluator = NarrowEvaluator(interpreter.instance.worlds[0].domains, reads(interpreter.instance))
+    evaluator = NarrowEvaluator(interpreter.instance.valuations[0].domains, state_readers(interpreter.instance))
     with pytest.raises(EvaluationError, match="answer"):
         evaluator.compile(interpreter.spec.actions[1].body[1].condition)(start, {})

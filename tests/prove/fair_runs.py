@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from quorate.interpret.instance import instantiate
-from quorate.interpret.interpreter import Interpreter, State, Taken
+from quorate.interpret.interpreter import EnabledStep, Interpreter, State
 from quorate.language import ir
 
 Group = tuple[int, tuple[Any, ...]]
@@ -40,7 +40,7 @@ class Runs:
 
     def steps(self, state: State) -> Iterator[Edge]:
         for taken in self.interpreter.steps(state):
-            assert isinstance(taken, Taken)
+            assert isinstance(taken, EnabledStep)
             action = self.spec.actions[taken.action]
             if taken.state != state:
                 parameters = taken.choices[: len(action.parameters)]

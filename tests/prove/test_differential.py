@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 from quorate.interpret.evaluation_errors import EvaluationError
-from quorate.interpret.interpreter import Interpreter, Taken
+from quorate.interpret.interpreter import EnabledStep, Interpreter
 from quorate.language.ir import Expr
 from quorate.language.load import load
 from quorate.prove.logic.structure import Decoder, Structure
@@ -103,7 +103,7 @@ def test_prover_and_interpreter_agree_after_steps(planned: ProofPlan) -> None:
                 taken = [
                     s
                     for s in interpreter.steps(state)
-                    if isinstance(s, Taken) and interpreter.spec.actions[s.action].qualified == name
+                    if isinstance(s, EnabledStep) and interpreter.spec.actions[s.action].qualified == name
                 ]
                 assert taken, f"{name} should be enabled"
                 for o in goals:

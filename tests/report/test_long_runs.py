@@ -113,7 +113,7 @@ def test_the_values_are_those_that_decide_the_clause(formula, expected):
 
 
 def test_a_clause_that_takes_too_much_work_reads_whole_variables(monkeypatch):
-    monkeypatch.setattr(reads, "MOST_VISITS", 3)
+    monkeypatch.setattr(reads, "MAX_VISITS", 3)
     assert values("exists i in 1..2: stock[i] == 1") == {"stock = [0 -> 1, 1 -> 0, 2 -> 0]": 2}
 
 

@@ -265,7 +265,7 @@ def test_an_initial_state_outside_of_a_constraint_is_checked(name, monkeypatch):
 
 
 def test_too_many_initial_states_outside_of_a_constraint_are_an_error(monkeypatch):
-    monkeypatch.setattr("quorate.interpret.initial.solutions.MOST_VALUES", 5)
+    monkeypatch.setattr("quorate.interpret.initial.solutions.MAX_VALUES", 5)
     monkeypatch.setattr("quorate.interpret.initial.solutions.FEW_TRIES", 5)
     with pytest.raises(SpecError, match="leave out too many"):
         found(STARTS.format(most=9))

@@ -50,8 +50,8 @@ JUMPS = f"{COUNTER}action jump\n    n := 2\ninstance i\n    constraint n <= old(
 def test_an_error_after_a_state_counts_only_if_the_step_to_it_is_not_cut() -> None:
     model = interpreter_of(f"{JUMPS}action fail\n    assert n < 2\n")
     question, (start,) = problem(model, Options()), model.initial()
-    one = next(model.taken(start)).state
-    two = next(model.taken(one)).state
+    one = next(model.enabled_steps(start)).state
+    two = next(model.enabled_steps(one)).state
     assert question.error_after((start, one, two)) is not None
     assert question.error_after((start, two)) is None
 

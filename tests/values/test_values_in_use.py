@@ -121,7 +121,7 @@ def symmetric(chosen: bool) -> Options:
 
 def test_the_values_of_a_union_are_shown_as_they_are_written() -> None:
     case = Case(replaced(SETTING, ("{}", "skip")))
-    domains, place = instantiate(case.spec, case.decl).worlds[0].domains, ty.Record("Place")
+    domains, place = instantiate(case.spec, case.decl).valuations[0].domains, ty.Record("Place")
     values = domains.values(place, case.spec.span)
     shown = [to_value(domains, place, value) for value in values]
     assert [show(each).partition("(")[0] for each in shown] == ["floor", "floor", "waiting", "waiting", "outside"]

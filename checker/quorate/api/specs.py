@@ -89,7 +89,7 @@ class Spec:
         """
         from quorate.interpret.watching import Watcher
 
-        return Watcher(self.typed, expressions).verdict(verdict)
+        return Watcher(self.typed, expressions).annotate_verdict(verdict)
 
     def check(
         self,

@@ -112,6 +112,6 @@ class TranslatedCheck:
             names = self._import.runs.property_names
             known = options.known | {in_spec for in_spec, in_module in names.items() if in_module in options.known}
             verdict = search(spec, decl, replace(options, known=known))
-            return self._watcher.verdict(verdict) if self._watcher else verdict
+            return self._watcher.annotate_verdict(verdict) if self._watcher else verdict
 
         return replace(self._import.checked(search_with_spec_names), instance=self._instance_name)

@@ -177,7 +177,7 @@ def outline_of(file: str, cache: VerdictCache) -> Outline:
     key = cache.key("outline", file)
     if (stored := cache.read(key)) is not None and (cached := Outline.from_json(stored)).is_current:
         return cached
-    from quorate.interpret.replay import place
+    from quorate.interpret.replay import span_place
     from quorate.language.analyses.liveness import checked_liveness
     from quorate.language.load import load
     from quorate.search.liveness.assumptions import assumes_delivery
@@ -197,7 +197,7 @@ def outline_of(file: str, cache: VerdictCache) -> Outline:
         tuple(
             LivenessOutline(
                 p.name,
-                place(p.span),
+                span_place(p.span),
                 tuple(d for d, name in checked if name == p.name),
                 p.name in ranked,
                 assumes_delivery(spec, p),

@@ -47,7 +47,7 @@ def _explore_with_watches(
     explore: Explore, watcher: Watcher | None, spec: Spec, decl: InstanceDecl, budget: Budget, progress: Any
 ) -> Verdict:
     verdict = explore(spec, decl, budget, progress)
-    return watcher.verdict(verdict) if watcher else verdict
+    return watcher.annotate_verdict(verdict) if watcher else verdict
 
 
 @frozen

@@ -13,7 +13,7 @@ from quorate.cli.output.output_files import save_document
 from quorate.cli.output.progress import SearchProgress
 from quorate.debugger.session import Session
 from quorate.debugger.walk import NamedStep, Walk, command_error
-from quorate.interpret.evaluation_errors import shallow
+from quorate.interpret.evaluation_errors import guard_recursion
 from quorate.interpret.instance import selected_instances
 from quorate.interpret.watching import Watcher
 from quorate.language.ir import InstanceDecl, Spec
@@ -97,7 +97,7 @@ class Commands:
         self.console.diagnose(loaded.warnings)
         spec = Watcher(loaded.spec, self.setup.watches).spec
         decl = self.setup.select_instance(spec)
-        with shallow(spec):
+        with guard_recursion(spec):
             return Session(spec, decl)
 
     def greeting_text(self) -> str:

@@ -67,7 +67,7 @@ class SearchesBeyond:
         if self.run.watches and verdict.look is not None:
             from quorate.interpret.watching import Watcher
 
-            return Watcher(search.spec, self.run.watches).verdict(verdict)
+            return Watcher(search.spec, self.run.watches).annotate_verdict(verdict)
         return verdict
 
     def _print(self, verdict: Verdict, before: Verdict) -> None:

@@ -111,7 +111,7 @@ def _prove(path: str, loaded: Loaded, request: ProofRequest, console: Console, w
     verdict, is_cached = _cached_or_new_verdict(
         digests((*loaded.sources, *loaded.spec.source.invariants)), request, new_verdict
     )
-    _print_verdict(verdict := verdict if watcher is None else watcher.verdict(verdict), request, console)
+    _print_verdict(verdict := verdict if watcher is None else watcher.annotate_verdict(verdict), request, console)
     return replace(of_verdict(verdict, path), cached=is_cached)
 
 

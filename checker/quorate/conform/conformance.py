@@ -24,7 +24,7 @@ from quorate.conform.resolve.map_file import NameMap
 from quorate.conform.stepping.action_bodies import later_assertions
 from quorate.conform.stepping.foldable import FoldingAnalysis
 from quorate.conform.stepping.undecided_guards import undecided_guards
-from quorate.interpret.instance import MOST_ELEMENTS
+from quorate.interpret.instance import MAX_ELEMENTS
 from quorate.language import ir
 from quorate.language.analyses.first_elements import ordered_sorts
 from quorate.language.passes.peeks import peeked
@@ -168,7 +168,7 @@ def _check_whole_trace(job: PieceJob) -> Conformance | None:
         answer = _build_result(job, check_piece(whole, Findings()), finished=True)
     except TooManyElements as name:
         if _why_indivisible(job):
-            why = f"the trace needs more than {MOST_ELEMENTS:,} elements of {name}, too many for one piece"
+            why = f"the trace needs more than {MAX_ELEMENTS:,} elements of {name}, too many for one piece"
             raise _indivisible_error(job, why) from None
         return None
     job.trace.check_unchanged()
@@ -243,7 +243,7 @@ def _check_or_halve(job: PieceJob, before: Findings, piece: Sequence[Event], las
         return check_piece(job, before, piece, last)
     except TooManyElements as name:
         if len(piece) < 2:
-            reason = f"the state and the next event have more than {MOST_ELEMENTS:,} elements of {name}"
+            reason = f"the state and the next event have more than {MAX_ELEMENTS:,} elements of {name}"
             return replace(before, stopped=reason, end=None)
     middle = _check_or_halve(job, before, piece[: len(piece) // 2], False)
     return middle if middle.end is None else _check_or_halve(job, middle, piece[len(piece) // 2 :], last)

@@ -18,12 +18,12 @@ from quorate.debugger.until import search_nearest
 from quorate.debugger.walk import DisabledSteps, NamedStep, StepReasons, Walk, command_error
 from quorate.debugger.why import explain_action
 from quorate.interpret.display import to_value
-from quorate.interpret.evaluation_errors import EvaluationError, shallow
+from quorate.interpret.evaluation_errors import EvaluationError, guard_recursion
 from quorate.interpret.instance import instantiate
-from quorate.interpret.interpreter import CutStep, FailedStep, Interpreter, State, Taken
-from quorate.interpret.replay import TraceWriter, place, trace_of_steps
+from quorate.interpret.interpreter import CutStep, EnabledStep, FailedStep, Interpreter, State
+from quorate.interpret.replay import TraceWriter, span_place, trace_of_steps
 from quorate.interpret.watching import Watcher, property_named
-from quorate.interpret.witness import why_false, why_stuck, why_true
+from quorate.interpret.witness import deadlock_note, explain_false, explain_true
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.load import expressions_about
@@ -37,7 +37,7 @@ from quorate.verdict import Clause, PropertyResult, ShownValue, Status, Trace
 from quorate.verdict.values import sizes_text
 
 
-class Session(Walk[Taken]):
+class Session(Walk[EnabledStep]):
     """A run of a spec."""
 
     def __init__(self, spec: ir.Spec, decl: ir.InstanceDecl) -> None:
@@ -47,7 +47,7 @@ class Session(Walk[Taken]):
         bounded = without_liveness(for_stepping(spec, decl))
         self._interpreter = Interpreter(instantiate(bounded, decl))
         self._start = first_state(self._interpreter)
-        self._cut_off: tuple[State, tuple[Taken, ...]] | None = None
+        self._cut_off: tuple[State, tuple[EnabledStep, ...]] | None = None
 
     @property
     def sizes(self) -> tuple[tuple[str, str], ...]:
@@ -60,7 +60,7 @@ class Session(Walk[Taken]):
 
     def recursion_guard(self) -> AbstractContextManager[object]:
         """The block for a command, in which too deep a recursion is an error."""
-        return shallow(self.spec)
+        return guard_recursion(self.spec)
 
     @property
     def names(self) -> frozenset[str]:
@@ -78,7 +78,7 @@ class Session(Walk[Taken]):
     @property
     def watched_trace(self) -> Trace:
         """The run up to the current position, with the values of the watched expressions."""
-        return Watcher(self.spec, self.watched).trace(self.trace)
+        return Watcher(self.spec, self.watched).annotate_trace(self.trace)
 
     @property
     def _state(self) -> State:
@@ -95,13 +95,13 @@ class Session(Walk[Taken]):
 
     # --- steps --------------------------------------------------------------------------------------
 
-    def steps(self) -> tuple[NamedStep[Taken], ...]:
+    def steps(self) -> tuple[NamedStep[EnabledStep], ...]:
         """The enabled steps, always in the same order."""
         if self._is_cut_off:
             return ()
         state = self._state
         writer = TraceWriter(self._interpreter, state)
-        return tuple(NamedStep(each, writer.step(state, each)) for each in self._interpreter.taken(state))
+        return tuple(NamedStep(each, writer.show_step(state, each)) for each in self._interpreter.enabled_steps(state))
 
     def disabled_steps(self) -> DisabledSteps:
         """The steps that would be enabled in a larger instance, and those that are undefined."""
@@ -109,7 +109,7 @@ class Session(Walk[Taken]):
         bounds = dict.fromkeys(each.bound for each in found if isinstance(each, CutStep))
         return DisabledSteps(tuple(bounds), tuple(each.error for each in found if isinstance(each, FailedStep)))
 
-    def preview(self, step: NamedStep[Taken]) -> Trace:
+    def preview(self, step: NamedStep[EnabledStep]) -> Trace:
         """The trace of this step alone, from the current state."""
         return trace_of_steps(self._interpreter, self._state, [step.taken], from_anywhere=True)
 
@@ -139,7 +139,7 @@ class Session(Walk[Taken]):
             shown = to_value(self._interpreter.domains(state), expr.type, value)
             if not isinstance(expr.type, ty.Bool):
                 return shown, ()
-            explain = why_true if value else why_false
+            explain = explain_true if value else explain_false
             return shown, explain(self._interpreter, [expr], state)
         except EvaluationError as error:
             raise SpecError([error.diagnostic]) from None
@@ -174,14 +174,14 @@ class Session(Walk[Taken]):
             status = Status.HOLDS if self._interpreter.may_stop(self._state) else Status.VIOLATED
         except EvaluationError as error:
             return PropertyResult("Deadlock", "deadlock", Status.UNKNOWN, message=error.message)
-        return PropertyResult("Deadlock", "deadlock", status, message=why_stuck(self._interpreter, self._state))
+        return PropertyResult("Deadlock", "deadlock", status, message=deadlock_note(self._interpreter, self._state))
 
     def _property_result(self, declared: ir.Property) -> PropertyResult:
         old = self._taken[self.position - 2].state if self.position > 1 else self._start
         before = old if declared.kind == "step" else None
-        at = place(declared.span)
+        at = span_place(declared.span)
         try:
-            clauses = why_false(self._interpreter, declared.clauses, self._state, before)
+            clauses = explain_false(self._interpreter, declared.clauses, self._state, before)
         except EvaluationError as error:
             return PropertyResult(declared.name, declared.kind, Status.UNKNOWN, at, message=error.message)
         status = Status.VIOLATED if clauses else Status.HOLDS

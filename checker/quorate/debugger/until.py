@@ -7,7 +7,7 @@ from dataclasses import replace
 from quorate.check.engines import engine, has_compiler
 from quorate.check.steering.route import interpreter_for
 from quorate.check.steering.waypoints import names_elements
-from quorate.interpret.interpreter import Interpreter, State, Taken
+from quorate.interpret.interpreter import EnabledStep, Interpreter, State
 from quorate.interpret.replay import NotARun
 from quorate.interpret.runs import Run
 from quorate.language import ir
@@ -21,7 +21,7 @@ COMPILED_STATES, INTERPRETED_STATES = 10_000_000, 100_000
 
 def search_nearest(
     spec: ir.Spec, full: Interpreter, start: State, condition: ir.Expr, most: int | None, progress: OnProgress
-) -> tuple[Answer, tuple[Taken, ...]]:
+) -> tuple[Answer, tuple[EnabledStep, ...]]:
     """The answer of a search of about `most` states at most, and the steps of `full` to the state that it has found.
 
     The search has only the variables on which the steps and the condition depend, so it has fewer states.
@@ -39,7 +39,7 @@ def search_nearest(
     options = Options(states=most, symmetry=False if names_elements(goals) else None)
     answer = engine("auto").answer(problem, options, progress)
     states = next((found.run[1:] for found in answer.found if found.subject == 0), ())
-    run = Run.following(full, start, states, lambda step: reduced(step.state))
+    run = Run.from_marks(full, start, states, lambda step: reduced(step.state))
     if run is None:
         raise NotARun("the run of the search is none with all variables")
     return answer, run.steps

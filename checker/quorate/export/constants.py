@@ -8,7 +8,7 @@ from typing import assert_never
 from quorate.export.names import Names
 from quorate.export.unsupported import export_error
 from quorate.interpret.closures import Eval
-from quorate.interpret.display import element
+from quorate.interpret.display import element_name
 from quorate.interpret.domains import Domains, Value
 from quorate.interpret.evaluate import Evaluator
 from quorate.interpret.instance import Instance
@@ -45,7 +45,7 @@ class ConstantValues:
             yield from ("", f"{name} == {value}")
 
     def _assignments(self, instance: Instance) -> Iterator[str]:
-        spec, valuation, names = instance.spec, instance.worlds[0], self.names
+        spec, valuation, names = instance.spec, instance.valuations[0], self.names
         simple = _Literals(valuation.domains, names, None)
         for sort in spec.sorts:
             every = frozenset(range(valuation.domains.sizes[sort.name]))
@@ -72,7 +72,7 @@ class ConstantValues:
 
     def _order_assignments(self, instance: Instance) -> Iterator[str]:
         """The assignments of the sequences that give `choose` the order of sorts and quorums."""
-        domains, span = instance.worlds[0].domains, instance.spec.span
+        domains, span = instance.valuations[0].domains, instance.spec.span
         literals = _Literals(domains, self.names, self)
         for (kind, of), name in self.names.given.items():
             if kind == "listing":
@@ -106,7 +106,7 @@ class _Literals:
                 _check_integer(value, span)
                 return str(value)
             case ty.Sort():
-                name = element(domains.spec, type_, value)
+                name = element_name(domains.spec, type_, value)
                 return name if self.elements is None else self.elements.declare_element(name)
             case ty.Enum(name):
                 return f'"{domains.enumerators(name)[value]}"'
@@ -117,9 +117,7 @@ class _Literals:
                 none = "-1" if isinstance(item, ty.Order) else "None"
                 return none if value is None else self.to_text(item, value, span)
             case ty.Set(item):
-                return (
-                    f"{{{', '.join(self.to_text(item, each, span) for each in sorted(value, key=domains.key(item)))}}}"
-                )
+                return f"{{{', '.join(self.to_text(item, each, span) for each in sorted(value, key=domains.optional_sort_key(item)))}}}"
             case ty.Seq(_, item):
                 return f"<<{', '.join(self.to_text(item, each, span) for each in value)}>>"
             case ty.Map(key, item):
@@ -140,7 +138,7 @@ class _Literals:
 
 def check_integers(instance: Instance) -> None:
     """Raise SpecError (Q0751) for an integer that is too large for TLC and does not depend on the state."""
-    spec, valuation = instance.spec, instance.worlds[0]
+    spec, valuation = instance.spec, instance.valuations[0]
     analysis = Analysis(spec)
     evaluator = Evaluator(
         valuation.domains, {name: _constant_reader(value) for name, value in valuation.constants.items()}

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 
-from quorate.interpret.interpreter import Interpreter, State, Taken
+from quorate.interpret.interpreter import EnabledStep, Interpreter, State
 from quorate.interpret.replay import TraceWriter
-from quorate.interpret.restored_runs import columns, first_states, instance_of
+from quorate.interpret.restored_runs import first_states, instance_from_origin, trace_columns
 from quorate.language import ir
 from quorate.language.load import as_written
 from quorate.language.passes.unbounded import with_any_bounds
@@ -23,9 +23,9 @@ def impossible_step(spec: ir.Spec, trace: Trace, *, fails: bool = False) -> Impo
     """
     assert trace.origin is not None
     with suppress(SpecError):
-        interpreter = Interpreter(instance_of(with_any_bounds(as_written(spec)), trace.origin))
+        interpreter = Interpreter(instance_from_origin(with_any_bounds(as_written(spec)), trace.origin))
         runs: dict[State, tuple[Step, ...]]
-        runs = dict.fromkeys(first_states(interpreter, columns(interpreter.instance, trace)), ())
+        runs = dict.fromkeys(first_states(interpreter, trace_columns(interpreter.instance, trace)), ())
         for number, step in enumerate(trace.steps if runs else (), start=1):
             longer = {
                 end: (*run, taken)
@@ -46,8 +46,8 @@ def _matching_steps(step: Step, interpreter: Interpreter, state: State) -> Itera
     Before them, a lossy queue may lose what is in the way.
     """
     spec, writer, choices = interpreter.spec, TraceWriter(interpreter, state), dict(step.arguments)
-    for taken in (step for step in interpreter.steps(state) if isinstance(step, Taken)):
-        candidate = writer.step(state, taken)
+    for taken in (step for step in interpreter.steps(state) if isinstance(step, EnabledStep)):
+        candidate = writer.show_step(state, taken)
         if (candidate.action, candidate.node, candidate.received) == (step.action, step.node, step.received):
             ours = dict(candidate.arguments)  # each network has some choices of its own
             if all(ours[name] == choices[name] for name in ours.keys() & choices.keys()):

@@ -9,7 +9,7 @@ from quorate.failed_proofs.growing import ROUNDS, ShortSearches
 from quorate.failed_proofs.spurious import SpuriousSearch, with_spurious_runs
 from quorate.failed_proofs.unproved_liveness import find_liveness_refutation
 from quorate.hunt.growing import second_element_advice
-from quorate.interpret.replay import place, text
+from quorate.interpret.replay import span_place, span_text
 from quorate.language import ir
 from quorate.language.analyses.sizes import all_sizes
 from quorate.language.analyses.unbounded import given_bounds
@@ -153,7 +153,7 @@ def _as_prover_verdict(
     if not violated:
         return None
     properties = tuple(
-        violated.get(p.name) or PropertyResult(p.name, p.kind, Status.UNKNOWN, place(p.span))
+        violated.get(p.name) or PropertyResult(p.name, p.kind, Status.UNKNOWN, span_place(p.span))
         for p in searches.spec.provable
     )
     return Verdict(
@@ -180,5 +180,5 @@ def _refutation_notes(spec: ir.Spec, declared: ir.InstanceDecl, decl: ir.Instanc
     fact = "a proof failed, and a short hunt found this run"
     yield note_text(Note(NoteKind.OTHER, fact, f"to hunt in the same instance: {command}"))
     for constraint in (formula for formula in declared.constraints if formula not in decl.constraints):
-        yield f"this run ignores the instance's constraint `{text(constraint.span)}`; delete it before you hunt"
+        yield f"this run ignores the instance's constraint `{span_text(constraint.span)}`; delete it before you hunt"
     yield from second_element_advice(spec, grown)

@@ -7,7 +7,7 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 
 from quorate.interpret.instance import instantiate
-from quorate.interpret.metered import first_worlds
+from quorate.interpret.metered import instantiate_metered
 from quorate.language import ir
 from quorate.language.analyses.sizes import all_sizes, resized
 from quorate.source import SpecError
@@ -47,7 +47,7 @@ class AllowedSizes:
                 all(sizes.get(name, 0) >= n for name, n in large_sizes.items()) for large_sizes in self._too_large
             ):
                 with suppress(TooCostly):
-                    return bool(first_worlds(self.spec, decl, {}, Meter(self.listing_work), self.listing_work))
+                    return bool(instantiate_metered(self.spec, decl, {}, Meter(self.listing_work), self.listing_work))
                 self._too_large.append(sizes)
         return False
 

@@ -9,7 +9,7 @@ from collections.abc import Collection
 from dataclasses import replace
 
 from quorate.hunt.rounds import Hunt, run_rounds
-from quorate.interpret.evaluation_errors import shallow
+from quorate.interpret.evaluation_errors import guard_recursion
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter
 from quorate.language import ir
@@ -78,7 +78,7 @@ def run_hunt(
     liveness: frozenset[str],
 ) -> tuple[Verdict, LivenessResults]:
     """The verdict, and its part about fair runs. `liveness` has all liveness properties of the instance, or none."""
-    with shallow(spec):
+    with guard_recursion(spec):
         problem = instance_problem(spec, decl, options, witnesses, liveness)
         try:
             if liveness:

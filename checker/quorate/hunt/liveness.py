@@ -106,12 +106,12 @@ class _FairGraph:
 
     @cached_property
     def _all_starts(self) -> list[State] | None:
-        return self.interpreter.few_initial(MAX_STARTS)
+        return self.interpreter.initial_if_few(MAX_STARTS)
 
     def starts(self, property_: ir.Liveness, chance: Random) -> Sequence[State]:
         """Initial states. If possible, only those from which a run can violate the property."""
         if self._all_starts is None:
-            return self._relevant_starts(property_, self.interpreter.some_initial(SAMPLED_STARTS, chance))
+            return self._relevant_starts(property_, self.interpreter.sample_initial(SAMPLED_STARTS, chance))
         if property_.name not in self._starts:
             self._starts[property_.name] = self._relevant_starts(property_, self._all_starts)
         return self._starts[property_.name]

@@ -314,14 +314,14 @@ class _ProblemHunter(Hunter):
     ) -> None:
         super().__init__(plan, options, report, after_round)
         self.problem, self.compilers = question, ExitStack()
-        self.starts = question.starts or question.interpreter.few_initial(MAX_STARTS)
+        self.starts = question.starts or question.interpreter.initial_if_few(MAX_STARTS)
         self.taken = self.discovered = (0,) * len(question.interpreter.spec.actions)
 
     def prepare(self) -> None:
         self._compile(first_capacity(self.problem.interpreter.spec))
 
     def sample_starts(self, chance: random.Random) -> Sequence[State]:
-        return self.problem.interpreter.some_initial(SAMPLED_STARTS, chance)
+        return self.problem.interpreter.sample_initial(SAMPLED_STARTS, chance)
 
     def has_enough(self) -> bool:
         return self.problem.last_level(dict.fromkeys(self.found, ())) is not None

@@ -11,7 +11,7 @@ from quorate.infer.guesses import GuessFile
 from quorate.infer.repair import repair
 from quorate.infer.results import Repair, RepairOptions, RepairProgress
 from quorate.infer.text.formulas import INDENT, clause_texts
-from quorate.interpret.replay import place
+from quorate.interpret.replay import span_place
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis
@@ -113,7 +113,7 @@ def _verdict_without_patch(spec: ir.Spec, found: Repair) -> Verdict:
     texts = () if change is None else (*(lemma.text for lemma in change.lemmas), *change.proofs)
     messages = {p.name: "proved with the repair" for p in verdict.properties if p.status is Status.HOLDS}
     rows = (
-        PropertyResult(p.name, p.kind, Status.UNKNOWN, place(p.span), message=messages.get(p.name, ""))
+        PropertyResult(p.name, p.kind, Status.UNKNOWN, span_place(p.span), message=messages.get(p.name, ""))
         for p in spec.provable
     )
     proved = {p.name: p for p in found.proved_as_it_is}

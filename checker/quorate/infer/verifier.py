@@ -17,7 +17,7 @@ from quorate.infer.results import RepairOptions
 from quorate.infer.search.fallbacks import Additions
 from quorate.infer.text.patch import Patch, Premises, make_patch
 from quorate.infer.violations import RunFinder
-from quorate.interpret.replay import place
+from quorate.interpret.replay import span_place
 from quorate.language import ir
 from quorate.language.load import requested_invariants
 from quorate.prove.planning.known_start import needs_transit
@@ -205,7 +205,7 @@ class Verifier:
         if self.may_hunt and (names := {p.name for p in self.spec.liveness} - holding - self.hunted):
             self.hunted.update(names)
             # A quick proof is not validated, so its results are not reported.
-            rows = tuple(PropertyResult(p.name, p.kind, Status.UNKNOWN, place(p.span)) for p in self.spec.provable)
+            rows = tuple(PropertyResult(p.name, p.kind, Status.UNKNOWN, span_place(p.span)) for p in self.spec.provable)
             blank, options = replace(self.verdict, properties=rows, notes=()), self.options
             if found := find_liveness_refutation(
                 self.spec, blank, options.engine, options.total, lambda _: self.tick()

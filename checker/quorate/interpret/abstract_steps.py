@@ -14,8 +14,8 @@ from quorate.interpret.interpreter import Interpreter, State
 from quorate.language import ir
 from quorate.support.frozen import frozen
 
-_MOST_CHOICES = 2_000  # that are tried for one path through an action
-_MOST_SHOWN = 3
+_MAX_CHOICES = 2_000  # that are tried for one path through an action
+_MAX_SHOWN = 3
 
 
 @frozen
@@ -32,20 +32,22 @@ class AbstractAttempt:
     distance: tuple[int, int]
 
 
-def closest(interpreter: Interpreter, refinement: ir.Refinement, old: State, state: State) -> list[AbstractAttempt]:
+def closest_attempts(
+    interpreter: Interpreter, refinement: ir.Refinement, old: State, state: State
+) -> list[AbstractAttempt]:
     """The attempts with the least distance: for each action, the one with the fewest false guards."""
-    trying = _Trying(interpreter, old, state, [image for _, image in refinement.images])
-    attempts = [a for step in refinement.steps for a in islice(trying.attempts(step), _MOST_CHOICES)]
+    trying = _AbstractStepper(interpreter, old, state, [image for _, image in refinement.images])
+    attempts = [a for step in refinement.steps for a in islice(trying.attempts(step), _MAX_CHOICES)]
     least = min((attempt.distance for attempt in attempts), default=None)
     best: dict[str, AbstractAttempt] = {}
     for attempt in sorted(attempts, key=lambda attempt: len(attempt.blocked)):
         if attempt.distance == least:
             best.setdefault(attempt.step.name, attempt)
-    return [*best.values()][:_MOST_SHOWN]
+    return [*best.values()][:_MAX_SHOWN]
 
 
 @frozen
-class _Trying:
+class _AbstractStepper:
     """Tries abstract steps, also past a false guard, to see their effect. A guard that is then undefined is false."""
 
     interpreter: Interpreter
@@ -55,13 +57,13 @@ class _Trying:
 
     def attempts(self, step: ir.AbstractStep) -> Iterator[AbstractAttempt]:
         before, after = ([self.interpreter.evaluate(e, state) for e in self.images] for state in (self.old, self.state))
-        start = _parts(tuple(before))
-        real = start ^ _parts(tuple(after))
+        start = _leaf_values(tuple(before))
+        real = start ^ _leaf_values(tuple(after))
         for names, blocked in self._choices(step.body, {}, ()):
             with suppress(EvaluationError):
-                results = [self._value(result(effect), names) for effect in step.effects]
+                results = [self._value(effect_value(effect), names) for effect in step.effects]
                 missed = tuple(e for e, one, other in zip(step.effects, results, after, strict=True) if one != other)
-                own = start ^ _parts(tuple(results))
+                own = start ^ _leaf_values(tuple(results))
                 yield AbstractAttempt(step, names, blocked, missed, (len(real - own), len(own - real)))
 
     def _choices(
@@ -95,14 +97,14 @@ class _Trying:
         return self.interpreter.evaluate(expr, self.state, dict(names), self.old)
 
 
-def result(effect: ir.Expr) -> ir.Expr:
+def effect_value(effect: ir.Expr) -> ir.Expr:
     """The value that an effect of an abstract step gives its variable."""
     assert isinstance(effect, ir.Binary)
     return effect.right
 
 
-def _parts(value: Value, at: tuple[int, ...] = ()) -> frozenset[tuple[tuple[int, ...], Value]]:
+def _leaf_values(value: Value, at: tuple[int, ...] = ()) -> frozenset[tuple[tuple[int, ...], Value]]:
     """The scalars and the elements of sets in a value, each with its position."""
     if isinstance(value, tuple):
-        return frozenset(part for i, item in enumerate(value) for part in _parts(item, (*at, i)))
+        return frozenset(part for i, item in enumerate(value) for part in _leaf_values(item, (*at, i)))
     return frozenset((at, item) for item in (value if isinstance(value, frozenset) else (value,)))

@@ -18,7 +18,7 @@ class Opaque:
     """A value that is not known, such as an entry from before the start of a trace. Reports show it as `?`."""
 
 
-def element(spec: Spec, of: ty.Type, position: int) -> str:
+def element_name(spec: Spec, of: ty.Type, position: int) -> str:
     """The name of an element of a sort or order."""
     if isinstance(of, ty.Sort) and position == 0 and of.name in spec.fixed_sizes:
         return of.name
@@ -37,14 +37,14 @@ def to_value(domains: Domains, type_: ty.Type, value: Value) -> ShownValue:
             shown: ShownValue = value
             return shown
         case ty.Sort(name):
-            return domains.names[name][value] if name in domains.names else element(domains.spec, type_, value)
+            return domains.names[name][value] if name in domains.names else element_name(domains.spec, type_, value)
         case ty.Enum(name):
             return domains.enumerators(name)[value]
         case ty.Quorum(name):
             of = next(q.of for q in domains.spec.quorums if q.name == name)
             return SetValue(tuple(to_value(domains, of, x) for x in domains.members(name)[value]))
         case ty.Record() if union := ty.union(domains.spec, type_):
-            name, own = domains.case(union, value)
+            name, own = domains.union_case(union, value)
             if union.untagged:
                 return to_value(domains, *own[0][1:])
             return RecordValue(name, tuple((field, to_value(domains, t, x)) for field, t, x in own)) if own else name
@@ -59,11 +59,11 @@ def to_value(domains: Domains, type_: ty.Type, value: Value) -> ShownValue:
             return MapValue(tuple((to_value(domains, key, k), to_value(domains, item, x)) for k, x in pairs))
         case ty.Set(ty.Entry(key=key, value=item) as entry):
             entries = (
-                (to_value(domains, key, k), to_value(domains, item, x)) for k, x in _in_order(domains, entry, value)
+                (to_value(domains, key, k), to_value(domains, item, x)) for k, x in _sort_items(domains, entry, value)
             )
             return MapValue(tuple(entries), sparse=not entry.complete)
         case ty.Set(item):
-            return SetValue(tuple(to_value(domains, item, x) for x in _in_order(domains, item, value)))
+            return SetValue(tuple(to_value(domains, item, x) for x in _sort_items(domains, item, value)))
         case ty.Seq(_, item):
             return SeqValue(tuple(to_value(domains, item, x) for x in value))
         case ty.Bag(item):
@@ -74,9 +74,9 @@ def to_value(domains: Domains, type_: ty.Type, value: Value) -> ShownValue:
             assert_never(type_)
 
 
-def _in_order(domains: Domains, item: ty.Type, items: Value) -> list[Value]:
+def _sort_items(domains: Domains, item: ty.Type, items: Value) -> list[Value]:
     try:
-        return sorted(items, key=domains.key(item))
+        return sorted(items, key=domains.optional_sort_key(item))
     except EvaluationError:  # opaque values cannot be compared
         return sorted(items, key=lambda x: show(to_value(domains, item, x)))
 
@@ -90,15 +90,15 @@ def from_value(domains: Domains, type_: ty.Type, shown: ShownValue) -> Value:
             return shown
         case ((ty.Order() | ty.Range()), int()) if not isinstance(shown, bool):
             low, high = domains.bounds(type_) if isinstance(type_, ty.Range) else (0, domains.size(type_) - 1)
-            return low + _position(shown, range(low, high + 1), type_)
+            return low + _require_position(shown, range(low, high + 1), type_)
         case ty.Sort(name), str():
-            names = [element(domains.spec, type_, i) for i in range(domains.sizes[name])]
-            return _position(shown, names, type_)
+            names = [element_name(domains.spec, type_, i) for i in range(domains.sizes[name])]
+            return _require_position(shown, names, type_)
         case ty.Enum(name), str():
-            return _position(shown, domains.enumerators(name), type_)
+            return _require_position(shown, domains.enumerators(name), type_)
         case ty.Quorum(name), SetValue(items):
             of = next(q.of for q in domains.spec.quorums if q.name == name)
-            return _position(tuple(from_value(domains, of, x) for x in items), domains.members(name), type_)
+            return _require_position(tuple(from_value(domains, of, x) for x in items), domains.members(name), type_)
         case ty.Record(), _ if (union := ty.union(domains.spec, type_)) and union.untagged:
             return _from_member(domains, union, shown)
         case ty.Record(), str() | RecordValue() if union := ty.union(domains.spec, type_):
@@ -158,7 +158,7 @@ def _from_collection(domains: Domains, type_: ty.Type, shown: ShownValue) -> Val
             raise ValueError(f"not a value of {ty.show(type_)}: {shown!r}")
 
 
-def _position(value: Value, values: Sequence[Value], type_: ty.Type) -> int:
+def _require_position(value: Value, values: Sequence[Value], type_: ty.Type) -> int:
     if value not in values:
         raise ValueError(f"not a value of {ty.show(type_)}: {value!r}")
     return values.index(value)

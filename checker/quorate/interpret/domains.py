@@ -25,10 +25,10 @@ from quorate.support.frozen import frozen_by_identity
 # message). An enum with fields is a record, see `ir.UnionDecl`.
 Value: TypeAlias = Any
 
-MOST_VALUES = 10**6
+MAX_VALUES = 10**6
 """A domain with more values than this is never listed."""
 
-_CACHED = 4096  # sorted sets that each `ordered` function keeps
+_MAX_CACHED = 4096  # sorted sets that each `set_sorter` function keeps
 
 
 @frozen_by_identity
@@ -56,14 +56,14 @@ class Domains:
     def enumerators(self, name: str) -> tuple[str, ...]:
         return next(e.values for e in self.spec.enums if e.name == name)
 
-    def case(self, union: UnionDecl, value: Value) -> tuple[str, list[tuple[str, ty.Type, Value]]]:
+    def union_case(self, union: UnionDecl, value: Value) -> tuple[str, list[tuple[str, ty.Type, Value]]]:
         """The name of the case of a value, and the name, type and value of each of its fields."""
         names, enum = [name for name, _ in union.fields], union.fields[0][1]
         assert isinstance(enum, ty.Enum)
         fields = [(name, type_, value[names.index(name)]) for name, type_ in union.cases[value[0]]]
         return self.enumerators(enum.name)[value[0]], fields
 
-    def longest(self, type_: ty.Seq) -> int:
+    def max_length(self, type_: ty.Seq) -> int:
         """The greatest length of a sequence."""
         return self.bounds(type_.index)[1] if isinstance(type_.index, ty.Range) else self.size(type_.index) - 1
 
@@ -99,11 +99,11 @@ class Domains:
             case ty.Option(item):
                 return min(HUGE, 1 + self.size(item))
             case ty.Map(key, value):
-                return _power(self.size(value), self.size(key))
+                return _capped_power(self.size(value), self.size(key))
             case ty.Set(item):
-                return _power(2, self.size(item))
+                return _capped_power(2, self.size(item))
             case ty.Seq(_, item):
-                return _sequences(self.size(item), self.longest(type_))
+                return _count_sequences(self.size(item), self.max_length(type_))
             case ty.Int() | ty.Bag() | ty.Queue():
                 return HUGE
             case _:
@@ -116,25 +116,25 @@ class Domains:
         found = self._listed.get(type_)
         if found is None:
             size = self.size(type_)
-            if size > MOST_VALUES:
-                error = too_many(f"`{ty.show(type_)}` has {shown_size(size)} values", span)
+            if size > MAX_VALUES:
+                error = too_many_diagnostic(f"`{ty.show(type_)}` has {shown_size(size)} values", span)
                 subsets = "to choose from the subsets of one set, write `in subsets(…)`; or choose smaller sizes"
                 error = replace(error, hint=subsets) if isinstance(type_, ty.Set) else error
                 for name in unbounded_in(type_, self.spec)[:1]:
                     small = f"--set {name}={bound_offsets(self.spec)[name] + 100}"
                     hint = f"give a small bound, as in `{small}`; in a trace, log the value in `args` instead"
                     error = replace(error, hint=hint)
-                raise SpecError([self.with_cause(error, type_)])
-            found = self._listed[type_] = tuple(self._list(type_, span)) if size else ()
+                raise SpecError([self.add_sparse_notes(error, type_)])
+            found = self._listed[type_] = tuple(self._enumerate(type_, span)) if size else ()
         return found
 
-    def with_cause(self, error: Diagnostic, *listed: ty.Type) -> Diagnostic:
+    def add_sparse_notes(self, error: Diagnostic, *listed: ty.Type) -> Diagnostic:
         """The error about too many values, with a note if they are the keys of a map that is not sparse."""
         notes = tuple(why for type_ in dict.fromkeys(listed) if (why := why_not_sparse(self.spec, type_)))
         hint = "choose a smaller key type, or build each such map from `[]` or `[k in s -> e]`"
         return replace(error, hint=hint, notes=notes) if notes else error
 
-    def _list(self, type_: ty.Type, span: Span) -> Iterator[Value] | Sequence[Value]:
+    def _enumerate(self, type_: ty.Type, span: Span) -> Iterator[Value] | Sequence[Value]:
         match type_:
             case ty.Bool():
                 return (False, True)
@@ -158,7 +158,7 @@ class Domains:
             case ty.Set(item):
                 return all_subsets(self.values(item, span))
             case ty.Seq(_, item):
-                lengths = range(self.longest(type_) + 1)
+                lengths = range(self.max_length(type_) + 1)
                 items = self.values(item, span) if len(lengths) > 1 else ()
                 return itertools.chain.from_iterable(itertools.product(items, repeat=n) for n in lengths)
             case ty.Int() | ty.Bag() | ty.Queue():
@@ -166,7 +166,7 @@ class Domains:
             case _:
                 assert_never(type_)
 
-    def has(self, type_: ty.Type, value: Value) -> bool:
+    def contains_value(self, type_: ty.Type, value: Value) -> bool:
         """Whether the type contains the value, decided without listing its values."""
         match type_:
             case ty.Range():
@@ -177,23 +177,25 @@ class Domains:
             case ty.Record() if union := ty.union(self.spec, type_):
                 layouts = dict(enumerate(ty.case_layouts(union)))
                 return value[0] in layouts and all(
-                    part is None if item is None else self.has(item, part)
+                    part is None if item is None else self.contains_value(item, part)
                     for item, part in zip(layouts[value[0]], value[1:], strict=True)
                 )
             case ty.Record() | ty.Message():
-                return all(self.has(item, part) for (_, item), part in zip(self.fields(type_), value, strict=True))
+                return all(
+                    self.contains_value(item, part) for (_, item), part in zip(self.fields(type_), value, strict=True)
+                )
             case ty.Option(item):
-                return value is None or self.has(item, value)
+                return value is None or self.contains_value(item, value)
             case ty.Map(key, item):
-                return len(value) == self.size(key) and all(self.has(item, part) for part in value)
+                return len(value) == self.size(key) and all(self.contains_value(item, part) for part in value)
             case ty.Set(item):
-                return all(self.has(item, part) for part in value)
+                return all(self.contains_value(item, part) for part in value)
             case ty.Seq(_, item):
-                return len(value) <= self.longest(type_) and all(self.has(item, part) for part in value)
+                return len(value) <= self.max_length(type_) and all(self.contains_value(item, part) for part in value)
             case ty.Bag(item):
-                return all(self.has(item, part) for part, _ in value)
+                return all(self.contains_value(item, part) for part, _ in value)
             case ty.Queue():
-                return all(self.has(ty.Message(kind), part) for kind, part in value)
+                return all(self.contains_value(ty.Message(kind), part) for kind, part in value)
             case ty.Int():
                 return True
             case _:
@@ -205,7 +207,7 @@ class Domains:
 
     # --- order --------------------------------------------------------------------------------------
 
-    def key(self, type_: ty.Type) -> Callable[[Value], Any] | None:
+    def optional_sort_key(self, type_: ty.Type) -> Callable[[Value], Any] | None:
         """A sort key for the order of `values`; None if that is Python's own order."""
         match type_:
             case ty.Bool() | ty.Int() | ty.Range() | ty.Sort() | ty.Order() | ty.Quorum() | ty.Enum():
@@ -214,10 +216,10 @@ class Domains:
                 inner = self.sort_key(item)
                 return lambda v: () if v is None else (inner(v),)
             case ty.Record() | ty.Message():
-                keys = [self.key(item) for _, item in self.fields(type_)]
+                keys = [self.optional_sort_key(item) for _, item in self.fields(type_)]
                 if all(k is None for k in keys):
                     return None
-                each = [k or _same for k in keys]
+                each = [k or _identity for k in keys]
                 return lambda v: tuple([k(x) for k, x in zip(each, v, strict=True)])
             case ty.Map(_, value):
                 inner = self.sort_key(value)
@@ -239,24 +241,24 @@ class Domains:
                 assert_never(type_)
 
     def sort_key(self, type_: ty.Type) -> Callable[[Value], Any]:
-        return self.key(type_) or _same
+        return self.optional_sort_key(type_) or _identity
 
-    def ordered(self, item: ty.Type) -> Callable[[Collection[Value]], tuple[Value, ...]]:
+    def set_sorter(self, item: ty.Type) -> Callable[[Collection[Value]], tuple[Value, ...]]:
         """A function that sorts a set of `item`s. It caches recent sets."""
-        key = self.key(item)
+        key = self.optional_sort_key(item)
         seen: dict[Collection[Value], tuple[Value, ...]] = {}
 
         def listed(items: Collection[Value]) -> tuple[Value, ...]:
             found = seen.get(items)
             if found is None:
-                if len(seen) >= _CACHED:
+                if len(seen) >= _MAX_CACHED:
                     seen.clear()
                 found = seen[items] = tuple(sorted(items, key=key))
             return found
 
         return listed
 
-    def position(self, type_: ty.Type, span: Span) -> Callable[[Value], int | None]:
+    def position_finder(self, type_: ty.Type, span: Span) -> Callable[[Value], int | None]:
         """A function from a value to its position in `values`, or to None if the type does not contain it."""
         match type_:
             case ty.Sort() | ty.Order() | ty.Quorum() | ty.Enum() | ty.Bool():
@@ -269,17 +271,17 @@ class Domains:
 
     # --- ranges -------------------------------------------------------------------------------------
 
-    def without_default(self, type_: ty.Type) -> ty.Range | None:
+    def range_without_default(self, type_: ty.Type) -> ty.Range | None:
         """The empty range, such as `0..n` for a negative n, that the default value of the type is outside of."""
         match type_:
             case ty.Set(ty.Entry(key=key, value=value, complete=False)) | ty.Map(key, value):
-                return self.without_default(value) if self.size(key) else None
+                return self.range_without_default(value) if self.size(key) else None
             case ty.Seq(index):
-                return self.without_default(index)
+                return self.range_without_default(index)
             case _:
                 return type_ if isinstance(type_, ty.Range) and not self.size(type_) else None
 
-    def outside(self, type_: ty.Type) -> Callable[[Value], tuple[int, int, int] | None] | None:
+    def range_checker(self, type_: ty.Type) -> Callable[[Value], tuple[int, int, int] | None] | None:
         """A function that finds an integer or a length outside its range, as (integer, low, high), or returns None.
 
         The result is None instead of a function if the type has no ranges.
@@ -289,30 +291,32 @@ class Domains:
                 low, high = self.bounds(type_)
                 return lambda v: None if low <= v <= high else (v, low, high)
             case ty.Option(item):
-                inner = self.outside(item)
-                return inner and _if_some(inner)
+                inner = self.range_checker(item)
+                return inner and _check_optional(inner)
             case ty.Record() | ty.Message():
-                parts = [(i, f) for i, (_, t) in enumerate(self.fields(type_)) if (f := self.outside(t)) is not None]
-                return (lambda v: _least(f(v[i]) for i, f in parts)) if parts else None
-            case ty.Set(ty.Entry()) if empty := self.without_default(type_):
+                parts = [
+                    (i, f) for i, (_, t) in enumerate(self.fields(type_)) if (f := self.range_checker(t)) is not None
+                ]
+                return (lambda v: _least_violation(f(v[i]) for i, f in parts)) if parts else None
+            case ty.Set(ty.Entry()) if empty := self.range_without_default(type_):
                 return lambda _: (0, *self.bounds(empty))
             case ty.Seq(_, item) if ty.is_unbounded_sequence(type_):
-                longest, items = self.longest(type_), _in_all(self.outside(item), lambda v: v)
+                longest, items = self.max_length(type_), _check_items(self.range_checker(item), lambda v: v)
                 return lambda v: (len(v), 0, longest) if len(v) > longest else None if items is None else items(v)
             case ty.Map(_, item) | ty.Set(item) | ty.Seq(_, item):
-                return _in_all(self.outside(item), lambda v: v)
+                return _check_items(self.range_checker(item), lambda v: v)
             case ty.Bag(item):
-                return _in_all(self.outside(item), lambda v: (x for x, _ in v))
+                return _check_items(self.range_checker(item), lambda v: (x for x, _ in v))
             case ty.Queue(kinds):
-                by_kind = {kind: f for kind in kinds if (f := self.outside(ty.Message(kind))) is not None}
-                return (lambda v: _least(by_kind[k](x) for k, x in v if k in by_kind)) if by_kind else None
+                by_kind = {kind: f for kind in kinds if (f := self.range_checker(ty.Message(kind))) is not None}
+                return (lambda v: _least_violation(by_kind[k](x) for k, x in v if k in by_kind)) if by_kind else None
             case ty.Bool() | ty.Int() | ty.Sort() | ty.Order() | ty.Quorum() | ty.Enum():
                 return None
             case _:
                 assert_never(type_)
 
 
-def too_many(what: str, span: Span | None, limit: int = MOST_VALUES) -> Diagnostic:
+def too_many_diagnostic(what: str, span: Span | None, limit: int = MAX_VALUES) -> Diagnostic:
     """The diagnostic for a domain that has to be listed but is too large."""
     message = f"{what}, too many to enumerate: the limit is {limit:,}"
     return Diagnostic("Q0508", message, span, "choose smaller sizes or a narrower type")
@@ -322,17 +326,17 @@ def shown_size(size: int) -> str:
     return f"{size:,}" if size < HUGE else "more than a million million million"
 
 
-def _same(value: Value) -> Any:
+def _identity(value: Value) -> Any:
     return value
 
 
-def _power(base: int, exponent: int) -> int:
+def _capped_power(base: int, exponent: int) -> int:
     if base <= 1:
         return 1 if exponent == 0 else base
     return min(HUGE, base**exponent) if exponent < 64 else HUGE
 
 
-def _sequences(items: int, longest: int) -> int:
+def _count_sequences(items: int, longest: int) -> int:
     """The number of sequences of at most this length."""
     if items <= 1:
         return 1 + items * longest
@@ -345,16 +349,16 @@ def all_subsets(items: Sequence[Value]) -> Iterator[frozenset[Value]]:
         yield frozenset(item for i, item in enumerate(items) if mask >> i & 1)
 
 
-_Outside: TypeAlias = Callable[[Value], tuple[int, int, int] | None]
+_RangeChecker: TypeAlias = Callable[[Value], tuple[int, int, int] | None]
 
 
-def _if_some(inner: _Outside) -> _Outside:
+def _check_optional(inner: _RangeChecker) -> _RangeChecker:
     return lambda v: None if v is None else inner(v)
 
 
-def _in_all(inner: _Outside | None, items: Callable[[Value], Any]) -> _Outside | None:
-    return None if inner is None else lambda v: _least(inner(x) for x in items(v))
+def _check_items(inner: _RangeChecker | None, items: Callable[[Value], Any]) -> _RangeChecker | None:
+    return None if inner is None else lambda v: _least_violation(inner(x) for x in items(v))
 
 
-def _least(found: Iterator[tuple[int, int, int] | None]) -> tuple[int, int, int] | None:
+def _least_violation(found: Iterator[tuple[int, int, int] | None]) -> tuple[int, int, int] | None:
     return min((f for f in found if f is not None), default=None)

@@ -44,7 +44,9 @@ class CutOff(Exception):
         return EvaluationError("Q0607", message, self.span)
 
 
-def try_the_rest(rest: Iterator[Value], uid: int, e: Env, body: Callable[..., object], *arguments: object) -> None:
+def evaluate_remaining(
+    rest: Iterator[Value], uid: int, e: Env, body: Callable[..., object], *arguments: object
+) -> None:
     """Evaluate the body of a loop for the elements after one that was cut off. Raises EvaluationError if one is
     undefined.
 
@@ -56,7 +58,7 @@ def try_the_rest(rest: Iterator[Value], uid: int, e: Env, body: Callable[..., ob
 
 
 @contextmanager
-def shallow(spec: ir.Spec) -> Iterator[None]:
+def guard_recursion(spec: ir.Spec) -> Iterator[None]:
     """Turn a RecursionError during evaluation into a SpecError. Long chains of definitions can cause one."""
     try:
         yield

@@ -24,7 +24,7 @@ BodyEnd: TypeAlias = tuple[WorkingState, Env] | CutOff | EvaluationError
 
 
 @frozen
-class Straight:
+class StraightCode:
     """A statement with one outcome.
 
     `run` returns False if the step is disabled; it may raise CutOff or EvaluationError.
@@ -34,13 +34,13 @@ class Straight:
 
 
 @frozen
-class Branching:
+class BranchingCode:
     """A statement that contains a `pick`, and so may have several outcomes. `run` yields exceptions as outcomes."""
 
     run: Callable[[WorkingState, Env], Iterator[BodyEnd]]
 
 
-CompiledBody: TypeAlias = Straight | Branching
+CompiledBody: TypeAlias = StraightCode | BranchingCode
 
 
 class Executor:
@@ -54,41 +54,46 @@ class Executor:
         self._procedures = {p.name: p for p in spec.procedures}
         self._bodies: dict[str, CompiledBody] = {}
 
-    def step(self, action: ir.ActionDecl) -> CompiledBody:
+    def compile_action(self, action: ir.ActionDecl) -> CompiledBody:
         """The code of an action: its body, then its ghost updates."""
-        body = [self._statement(statement) for statement in action.body]
-        return _in_turn([*body, _uncut(self.block(action.ghost_updates))] if action.ghost_updates else body)
+        body = [self._compile_statement(statement) for statement in action.body]
+        return _sequence_code(
+            [*body, _forbid_cutoff(self.compile_block(action.ghost_updates))] if action.ghost_updates else body
+        )
 
-    def block(self, statements: Sequence[ir.Statement]) -> CompiledBody:
+    def compile_block(self, statements: Sequence[ir.Statement]) -> CompiledBody:
         """The code that runs the statements in order."""
-        return _in_turn([self._statement(statement) for statement in statements])
+        return _sequence_code([self._compile_statement(statement) for statement in statements])
 
-    def _statement(self, statement: ir.Statement) -> CompiledBody:
+    def _compile_statement(self, statement: ir.Statement) -> CompiledBody:
         compiled = self._compiled
         match statement:
             case ir.Require(condition=condition):
-                return Straight(compiled(condition))
+                return StraightCode(compiled(condition))
             case ir.Within(condition=condition, bound=bound):
-                return _within(compiled(condition), CutOff(bound, statement.span))
+                return _bound_check(compiled(condition), CutOff(bound, statement.span))
             case ir.Let(binder=binder, value=value):
-                return _let(binder.uid, compiled(value))
+                return _let_code(binder.uid, compiled(value))
             case ir.Pick():
-                return self._pick(statement)
+                return self._compile_pick(statement)
             case ir.Assign():
-                return self._assign(statement)
+                return self._compile_assign(statement)
             case ir.Choice(branches=branches, otherwise=otherwise):
-                return _choice([(compiled(test), self.block(body)) for test, body in branches], self.block(otherwise))
+                return _if_code(
+                    [(compiled(test), self.compile_block(body)) for test, body in branches],
+                    self.compile_block(otherwise),
+                )
             case ir.Invoke(procedure=name, arguments=arguments):
-                return self._invoke(name, [compiled(argument) for argument in arguments])
+                return self._compile_invoke(name, [compiled(argument) for argument in arguments])
             case _:
                 assert_never(statement)
 
-    def _assign(self, statement: ir.Assign) -> CompiledBody:
+    def _compile_assign(self, statement: ir.Assign) -> CompiledBody:
         index, value = self._index[statement.variable], self._compiled(statement.value)
         domains = self._evaluator.domains
-        outside = domains.outside(type_ := self._types[statement.variable])
+        outside = domains.range_checker(type_ := self._types[statement.variable])
         # A search cuts a step before a ghost exceeds a bound. A fair run can go further, and `--watch` follows it.
-        is_error = domains.without_bounds().outside(type_) if statement.variable in self._ghosts else None
+        is_error = domains.without_bounds().range_checker(type_) if statement.variable in self._ghosts else None
 
         def assign(s: WorkingState, e: Env) -> bool:
             s[index] = value(s, e)
@@ -101,11 +106,11 @@ class Executor:
             s[index] = new
             return True
 
-        return Straight(assign_inside if outside else assign)
+        return StraightCode(assign_inside if outside else assign)
 
-    def _pick(self, statement: ir.Pick) -> CompiledBody:
+    def _compile_pick(self, statement: ir.Pick) -> CompiledBody:
         binder = statement.binder
-        choices = self._evaluator.picked(statement)
+        choices = self._evaluator.pick_choices(statement)
         where = None if statement.where is None else self._compiled(statement.where)
 
         def pick(s: WorkingState, e: Env) -> Iterator[BodyEnd]:
@@ -123,26 +128,26 @@ class Executor:
                 except (CutOff, EvaluationError) as stop:
                     yield stop
 
-        return Branching(pick)
+        return BranchingCode(pick)
 
-    def _invoke(self, name: str, arguments: list[Eval]) -> CompiledBody:
+    def _compile_invoke(self, name: str, arguments: list[Eval]) -> CompiledBody:
         uids = [parameter.uid for parameter in self._procedures[name].parameters]
         body = self._bodies.get(name)
         if body is None:
-            body = self._bodies[name] = self.block(self._procedures[name].body)
+            body = self._bodies[name] = self.compile_block(self._procedures[name].body)
 
         def bind(s: WorkingState, e: Env) -> None:
             given = [argument(s, e) for argument in arguments]
             for uid, value in zip(uids, given, strict=True):
                 e[uid] = value
 
-        return preceded(bind, body)
+        return prepend_hook(bind, body)
 
 
-def _in_turn(codes: Sequence[CompiledBody]) -> CompiledBody:
-    straight = [code.run for code in codes if isinstance(code, Straight)]
+def _sequence_code(codes: Sequence[CompiledBody]) -> CompiledBody:
+    straight = [code.run for code in codes if isinstance(code, StraightCode)]
     if len(straight) < len(codes):
-        return Branching(lambda s, e: _walk(codes, 0, s, e))
+        return BranchingCode(lambda s, e: _run_from(codes, 0, s, e))
 
     def run(s: WorkingState, e: Env) -> bool:
         for each in straight:  # noqa: SIM110
@@ -150,12 +155,12 @@ def _in_turn(codes: Sequence[CompiledBody]) -> CompiledBody:
                 return False
         return True
 
-    return Straight(run)
+    return StraightCode(run)
 
 
-def _uncut(updates: CompiledBody) -> CompiledBody:
+def _forbid_cutoff(updates: CompiledBody) -> CompiledBody:
     """Ghost updates. They must not disable the step, so going past the end of an order is an error in them."""
-    assert isinstance(updates, Straight), "ghost updates have no `pick`"
+    assert isinstance(updates, StraightCode), "ghost updates have no `pick`"
     straight = updates.run
 
     def run(s: WorkingState, e: Env) -> bool:
@@ -164,19 +169,19 @@ def _uncut(updates: CompiledBody) -> CompiledBody:
         except CutOff as cut:
             raise cut.error from None
 
-    return Straight(run)
+    return StraightCode(run)
 
 
-def preceded(first: Callable[[WorkingState, Env], None], code: CompiledBody) -> CompiledBody:
+def prepend_hook(first: Callable[[WorkingState, Env], None], code: CompiledBody) -> CompiledBody:
     """The code with a function that runs before it. The function may raise CutOff or EvaluationError."""
-    if isinstance(code, Straight):
+    if isinstance(code, StraightCode):
         straight = code.run
 
         def run(s: WorkingState, e: Env) -> bool:
             first(s, e)
             return straight(s, e)
 
-        return Straight(run)
+        return StraightCode(run)
     branching = code.run
 
     def branches(s: WorkingState, e: Env) -> Iterator[BodyEnd]:
@@ -187,21 +192,21 @@ def preceded(first: Callable[[WorkingState, Env], None], code: CompiledBody) -> 
             return
         yield from branching(s, e)
 
-    return Branching(branches)
+    return BranchingCode(branches)
 
 
-def ends(code: CompiledBody, s: WorkingState, e: Env) -> Iterator[BodyEnd]:
+def run_body(code: CompiledBody, s: WorkingState, e: Env) -> Iterator[BodyEnd]:
     """All outcomes of the code for this state and these bound names."""
-    return _walk([code], 0, s, e)
+    return _run_from([code], 0, s, e)
 
 
-def _walk(codes: Sequence[CompiledBody], i: int, s: WorkingState, e: Env) -> Iterator[BodyEnd]:
+def _run_from(codes: Sequence[CompiledBody], i: int, s: WorkingState, e: Env) -> Iterator[BodyEnd]:
     while i < len(codes):
         code, i = codes[i], i + 1
-        if isinstance(code, Branching):
+        if isinstance(code, BranchingCode):
             for end in code.run(s, e):
                 if isinstance(end, tuple):
-                    yield from _walk(codes, i, *end)
+                    yield from _run_from(codes, i, *end)
                 else:
                     yield end
             return
@@ -214,7 +219,7 @@ def _walk(codes: Sequence[CompiledBody], i: int, s: WorkingState, e: Env) -> Ite
     yield s, e
 
 
-def _within(condition: Callable[[StateValues, Env], bool], cut: CutOff) -> CompiledBody:
+def _bound_check(condition: Callable[[StateValues, Env], bool], cut: CutOff) -> CompiledBody:
     def within(s: WorkingState, e: Env) -> bool:
         try:
             inside = condition(s, e)
@@ -226,29 +231,29 @@ def _within(condition: Callable[[StateValues, Env], bool], cut: CutOff) -> Compi
             raise CutOff(cut.bound, cut.span)
         return True
 
-    return Straight(within)
+    return StraightCode(within)
 
 
-def _let(uid: int, value: Eval) -> CompiledBody:
+def _let_code(uid: int, value: Eval) -> CompiledBody:
     def let(s: WorkingState, e: Env) -> bool:
         e[uid] = value(s, e)
         return True
 
-    return Straight(let)
+    return StraightCode(let)
 
 
-def _choice(branches: list[tuple[Eval, CompiledBody]], otherwise: CompiledBody) -> CompiledBody:
+def _if_code(branches: list[tuple[Eval, CompiledBody]], otherwise: CompiledBody) -> CompiledBody:
     def chosen(s: WorkingState, e: Env) -> CompiledBody:
         return next((body for test, body in branches if test(s, e)), otherwise)
 
-    if isinstance(otherwise, Straight) and all(isinstance(body, Straight) for _, body in branches):
+    if isinstance(otherwise, StraightCode) and all(isinstance(body, StraightCode) for _, body in branches):
 
         def run(s: WorkingState, e: Env) -> bool:
             body = chosen(s, e)
-            assert isinstance(body, Straight)
+            assert isinstance(body, StraightCode)
             return body.run(s, e)
 
-        return Straight(run)
+        return StraightCode(run)
 
     def branch(s: WorkingState, e: Env) -> Iterator[BodyEnd]:
         try:
@@ -256,9 +261,9 @@ def _choice(branches: list[tuple[Eval, CompiledBody]], otherwise: CompiledBody) 
         except (CutOff, EvaluationError) as stop:
             yield stop
             return
-        yield from ends(body, s, e)
+        yield from run_body(body, s, e)
 
-    return Branching(branch)
+    return BranchingCode(branch)
 
 
 def range_error(

@@ -11,8 +11,8 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import Any, TypeAlias, assert_never
 
 from quorate.interpret.closures import Eval
-from quorate.interpret.display import element, to_value
-from quorate.interpret.domains import MOST_VALUES, Domains, Value, shown_size, too_many
+from quorate.interpret.display import element_name, to_value
+from quorate.interpret.domains import MAX_VALUES, Domains, Value, shown_size, too_many_diagnostic
 from quorate.interpret.evaluate import Evaluator
 from quorate.interpret.evaluation_errors import CutOff, EvaluationError
 from quorate.interpret.overrides import with_overrides
@@ -27,18 +27,18 @@ from quorate.verdict.values import stored_text
 
 DEFAULT_NAME = "default"
 
-MOST_ELEMENTS = 10_000
+MAX_ELEMENTS = 10_000
 """The maximum size of a sort or order."""
 
-MOST_QUORUMS = 100_000
+MAX_QUORUMS = 100_000
 """The maximum number of quorums in a family."""
 
-_MOST_WORLDS = 100_000
+_MAX_VALUATIONS = 100_000
 
 
 @frozen_by_identity
-class World:
-    """One interpretation of all constants, with its domains. Worlds with equal domains share them."""
+class Valuation:
+    """One interpretation of all constants, with its domains. Valuations with equal domains share them."""
 
     constants: Mapping[str, Value]
     domains: Domains
@@ -46,18 +46,18 @@ class World:
 
 @frozen_by_identity
 class Instance:
-    """A spec in which everything is finite. `worlds` are the interpretations of the constants that satisfy `assume`, in
-    order; there is at least one. `open` names the constants to which the instance gives no value."""
+    """A spec in which everything is finite. `valuations` are the interpretations of the constants that satisfy
+    `assume`, in order; there is at least one. `open` names the constants to which the instance gives no value."""
 
     spec: ir.Spec
     decl: ir.InstanceDecl
-    worlds: tuple[World, ...]
+    valuations: tuple[Valuation, ...]
     open: frozenset[str]
 
     @property
     def sizes(self) -> tuple[tuple[str, str], ...]:
         """Sizes, quorum families, constants, limits and constraints as text, in order of declaration."""
-        domains, decl = self.worlds[0].domains, self.decl
+        domains, decl = self.valuations[0].domains, self.decl
         sized = sorted((*self.spec.sorts, *self.spec.orders), key=lambda d: (d.span.line, d.span.column))
         found = [(d.name, str(domains.sizes[d.name])) for d in sized if d.name not in self.spec.fixed_sizes]
         families = dict(decl.quorums)
@@ -67,7 +67,7 @@ class Instance:
         given = dict(decl.constants)
         for constant in self.spec.constants:
             if constant.name not in self.open:
-                value = to_value(domains, constant.type, self.worlds[0].constants[constant.name])
+                value = to_value(domains, constant.type, self.valuations[0].constants[constant.name])
                 found.append((constant.name, stored_text(value)))
             elif isinstance(of_size := given.get(constant.name), ir.OfSize):
                 assert isinstance(constant.type, ty.Set)
@@ -75,9 +75,9 @@ class Instance:
         found += ((name, str(most)) for name, most in decl.limits)
         return (*found, *(("constraint", " ".join(each.span.text.split())) for each in decl.constraints))
 
-    def constants(self, world: int) -> tuple[tuple[str, Value], ...]:
-        """The open constants and their values in a world."""
-        values = self.worlds[world].constants
+    def open_constants(self, valuation: int) -> tuple[tuple[str, Value], ...]:
+        """The open constants and their values in a valuation."""
+        values = self.valuations[valuation].constants
         return tuple((c.name, values[c.name]) for c in self.spec.constants if c.name in self.open)
 
 
@@ -128,20 +128,20 @@ def instantiate(
     """Make the spec finite. Raises SpecError with all problems found in the instance.
 
     `overrides` are values as text, by name, as given with `--set`; `computed` are constants given by a function.
-    With `most`, the instance has only so many of its worlds. The `evaluator` tests the assumptions.
+    With `most`, the instance has only so many of its valuations. The `evaluator` tests the assumptions.
     """
     decl = with_overrides(spec, decl, overrides or {})
-    sizes = _sizes(spec, decl)
+    sizes = _checked_sizes(spec, decl)
     given: dict[str, Given] = {**(computed or {}), **dict(decl.constants)}
-    worlds = _Worlds(spec, decl, sizes, given, evaluator).first(most)
+    valuations = _ValuationSearch(spec, decl, sizes, given, evaluator).find_valuations(most)
     known = {name for name, value in given.items() if not isinstance(value, ir.OfSize)}
-    return Instance(spec, decl, worlds, frozenset(c.name for c in spec.constants if c.name not in known))
+    return Instance(spec, decl, valuations, frozenset(c.name for c in spec.constants if c.name not in known))
 
 
 # --- sizes ------------------------------------------------------------------------------------------
 
 
-def _sizes(spec: ir.Spec, decl: ir.InstanceDecl) -> dict[str, int]:
+def _checked_sizes(spec: ir.Spec, decl: ir.InstanceDecl) -> dict[str, int]:
     given = spec.fixed_sizes | dict(decl.sizes)
     problems = []
     for each in (*spec.sorts, *spec.orders):
@@ -158,8 +158,8 @@ def _sizes(spec: ir.Spec, decl: ir.InstanceDecl) -> dict[str, int]:
         elif size != spec.fixed_sizes.get(each.name, size):
             message = f"`{each.name}` is a single role, so it cannot have {size} nodes"
             problems.append(Diagnostic("Q0440", message, each.span, f"give no size for `{each.name}`"))
-        elif size > MOST_ELEMENTS:
-            problems.append(too_many(f"`{each.name}` would have {size:,} elements", decl.span, MOST_ELEMENTS))
+        elif size > MAX_ELEMENTS:
+            problems.append(too_many_diagnostic(f"`{each.name}` would have {size:,} elements", decl.span, MAX_ELEMENTS))
     if problems:
         raise SpecError(problems)
     return given
@@ -168,7 +168,7 @@ def _sizes(spec: ir.Spec, decl: ir.InstanceDecl) -> dict[str, int]:
 # --- quorums ----------------------------------------------------------------------------------------
 
 
-def _families(
+def _quorum_families(
     spec: ir.Spec, decl: ir.InstanceDecl, sizes: Mapping[str, int], evaluator: Evaluator
 ) -> dict[str, tuple[frozenset[int], ...]]:
     choices = dict(decl.quorums)
@@ -176,14 +176,14 @@ def _families(
     for quorum in spec.quorums:
         assert isinstance(quorum.of, ty.Sort | ty.Order)
         size = sizes[quorum.of.name]
-        families[quorum.name] = _family(quorum, choices.get(quorum.name, ir.Majorities()), size, decl, evaluator)
+        families[quorum.name] = _quorum_family(quorum, choices.get(quorum.name, ir.Majorities()), size, decl, evaluator)
     for quorum in spec.quorums:
         for other in quorum.meets:
-            _check_meeting(spec, quorum, other, families, sizes, decl)
+            _check_intersection(spec, quorum, other, families, sizes, decl)
     return families
 
 
-def _family(
+def _quorum_family(
     quorum: ir.QuorumDecl,
     choice: ir.Majorities | ir.OfSize | ir.Listed,
     size: int,
@@ -195,7 +195,7 @@ def _family(
         case ir.Majorities():
             return _all_of_size(quorum, size // 2 + 1, size, decl.span)
         case ir.OfSize(size=expr):
-            return _all_of_size(quorum, _members(quorum.name, expr, of, 1, size, evaluator), size, expr.span)
+            return _all_of_size(quorum, _family_set_size(quorum.name, expr, of, 1, size, evaluator), size, expr.span)
         case ir.Listed(members=listed):
             for position in itertools.chain.from_iterable(listed):
                 if position >= size:
@@ -206,9 +206,9 @@ def _family(
             assert_never(choice)
 
 
-def _members(name: str, expr: ir.Expr, of: str, least: int, most: int, evaluator: Evaluator) -> int:
+def _family_set_size(name: str, expr: ir.Expr, of: str, least: int, most: int, evaluator: Evaluator) -> int:
     """The size of each set in a family that an instance gives as `2 of Node`."""
-    members: int = _constant(evaluator.compile(expr))
+    members: int = _evaluate_constant(evaluator.compile(expr))
     if not least <= members <= most:
         message = f"`{name}` cannot consist of sets of {members} elements: `{of}` has {shown_size(most)}"
         raise SpecError([Diagnostic("Q0511", message, expr.span, f"choose a number from {least} to {most}")])
@@ -217,12 +217,14 @@ def _members(name: str, expr: ir.Expr, of: str, least: int, most: int, evaluator
 
 def _all_of_size(quorum: ir.QuorumDecl, members: int, size: int, span: Span) -> tuple[frozenset[int], ...]:
     count = math.comb(size, members)
-    if count > MOST_QUORUMS:
-        raise SpecError([too_many(f"`{quorum.name}` would have {shown_size(count)} quorums", span, MOST_QUORUMS)])
+    if count > MAX_QUORUMS:
+        raise SpecError(
+            [too_many_diagnostic(f"`{quorum.name}` would have {shown_size(count)} quorums", span, MAX_QUORUMS)]
+        )
     return tuple(map(frozenset, itertools.combinations(range(size), members)))
 
 
-def _check_meeting(
+def _check_intersection(
     spec: ir.Spec,
     quorum: ir.QuorumDecl,
     other: str,
@@ -238,7 +240,9 @@ def _check_meeting(
     apart = next(((p, q) for p in ours for q in theirs if not p & q), None)
     if apart is None:
         return
-    first, second = ("{" + ", ".join(element(spec, quorum.of, i) for i in sorted(member)) + "}" for member in apart)
+    first, second = (
+        "{" + ", ".join(element_name(spec, quorum.of, i) for i in sorted(member)) + "}" for member in apart
+    )
     which = f"two quorums of `{quorum.name}`" if other == quorum.name else f"a `{quorum.name}` and a `{other}`"
     message = f"in `{decl.name}`, {which} do not intersect: {first} and {second}"
     note = (f"`{quorum.name}` is declared here; proofs rely on a common element", quorum.span)
@@ -256,7 +260,7 @@ def _family_text(domains: Domains, quorum: ir.QuorumDecl, family: ir.Majorities 
 # --- constants --------------------------------------------------------------------------------------
 
 
-class _Worlds:
+class _ValuationSearch:
     """Backtracking search for the interpretations of the constants that satisfy the assumptions."""
 
     def __init__(
@@ -272,8 +276,8 @@ class _Worlds:
         # The partial interpretation that the search is extending.
         self.values: dict[str, Value] = {}
         self.families: Mapping[str, tuple[frozenset[int], ...]] = {}
-        self.order = self._in_order()
-        # Constants that have the same value in every world.
+        self.order = self._sort_constants()
+        # Constants that have the same value in every valuation.
         self.fixed: frozenset[str] = frozenset()
         # The other constants that occur in the bounds of ranges. Only their values can make the domains differ.
         self.deciding: list[str] = []
@@ -283,8 +287,8 @@ class _Worlds:
         self.tried = 0
         self.first_failure: Diagnostic | None = None
 
-    def first(self, most: int | None) -> tuple[World, ...]:
-        """The first worlds in order, or all. Raises SpecError if there is none."""
+    def find_valuations(self, most: int | None) -> tuple[Valuation, ...]:
+        """The first valuations in order, or all. Raises SpecError if there is none."""
         for constant in self.order:
             value = self.given.get(constant.name)
             if value is not None and not isinstance(value, ir.OfSize) and self._is_known([constant.type]):
@@ -292,40 +296,40 @@ class _Worlds:
         self.fixed = frozenset(self.values)
         if self.fixed < self.names:
             self.deciding = sorted(
-                self._mentions(p for p in everything(self.spec) if isinstance(p, ty.Range)) - self.fixed
+                self._mentioned_constants(p for p in everything(self.spec) if isinstance(p, ty.Range)) - self.fixed
             )
         self.families = self._families()
-        self.shared = None if self.deciding else self._build(self.values)
-        found = list(itertools.islice(self._extend(0, self._due()), most))
+        self.shared = None if self.deciding else self._make_evaluator(self.values)
+        found = list(itertools.islice(self._extend(0, self._assumptions_by_depth()), most))
         if not found:
-            raise SpecError([self.first_failure or self._no_world()])
-        return self._with_domains(found)
+            raise SpecError([self.first_failure or self._no_valuation_error()])
+        return self._attach_domains(found)
 
     def _families(self) -> dict[str, tuple[frozenset[int], ...]]:
         for name, family in (*self.decl.quorums, *self.decl.constants):
             if isinstance(family, ir.OfSize) and not self._is_known([family.size]):
                 message = f"the size of `{name}` depends on a constant without a value"
                 raise SpecError([Diagnostic("Q0511", message, family.size.span, "give the constant a value")])
-        return _families(self.spec, self.decl, self.sizes, self._evaluator())
+        return _quorum_families(self.spec, self.decl, self.sizes, self._evaluator())
 
     def _is_known(self, roots: Iterable[object]) -> bool:
         """Whether parts of the spec depend only on sizes and on constants that already have a value."""
         roots = list(roots)
         quorums = any(isinstance(part, ty.Quorum) for root in roots for part in everything(root))
-        return not quorums and self._mentions(roots) <= self.values.keys()
+        return not quorums and self._mentioned_constants(roots) <= self.values.keys()
 
-    def _in_order(self) -> list[ir.ConstantDecl]:
+    def _sort_constants(self) -> list[ir.ConstantDecl]:
         """The constants in topological order: each follows those that its type mentions."""
         done: dict[str, ir.ConstantDecl] = {}
         waiting = list(self.spec.constants)
         while waiting:
-            ready = [c for c in waiting if self._mentions([c.type]) <= done.keys()]
+            ready = [c for c in waiting if self._mentioned_constants([c.type]) <= done.keys()]
             assert ready, "the elaborator rejects cyclic constants"
             done |= {c.name: c for c in ready}
             waiting = [c for c in waiting if c.name not in done]
         return list(done.values())
 
-    def _mentions(self, roots: Iterable[object]) -> frozenset[str]:
+    def _mentioned_constants(self, roots: Iterable[object]) -> frozenset[str]:
         """The constants that parts of the spec depend on, directly or through types and definitions."""
         found: set[str] = set()
         records: set[str] = set()
@@ -345,8 +349,8 @@ class _Worlds:
         if not isinstance(given, ir.Node | ir.Entries):
             return given(self._evaluator().domains)
         try:
-            value = self._evaluated(constant.type, given)
-            self._must_fit(constant.type, value)
+            value = self._evaluate_given(constant.type, given)
+            self._check_fits(constant.type, value)
         except ValueError as problem:
             message = f"`{constant.name}` cannot be `{given.span.text}`: {problem}"
             note = (f"`{constant.name}` is declared here", constant.span)
@@ -354,30 +358,30 @@ class _Worlds:
             raise SpecError([Diagnostic("Q0507", message, given.span, hint, (note,))]) from None
         return value
 
-    def _evaluated(self, type_: ty.Type, given: ir.Expr | ir.Entries) -> Value:
+    def _evaluate_given(self, type_: ty.Type, given: ir.Expr | ir.Entries) -> Value:
         """The value that an instance gives. Raises ValueError if a map does not have each key exactly once."""
         if not isinstance(given, ir.Entries):
-            return _constant(self._evaluator().compile(given))
+            return _evaluate_constant(self._evaluator().compile(given))
         assert isinstance(type_, ty.Map)
         found: dict[Value, Value] = {}
         domains = self._evaluator().domains
         for written, item in given.items:
-            key = self._evaluated(type_.key, written)
-            self._must_fit(type_.key, key)
+            key = self._evaluate_given(type_.key, written)
+            self._check_fits(type_.key, key)
             if key in found:
                 raise ValueError(f"it has two values for `{written.span.text}`")
-            found[key] = self._evaluated(type_.value, item)
+            found[key] = self._evaluate_given(type_.value, item)
         keys = domains.values(type_.key, given.span)
         if missing := [key for key in keys if key not in found]:
             raise ValueError(f"it has no value for `{show(to_value(domains, type_.key, missing[0]))}`")
         return tuple(found[key] for key in keys)
 
-    def _must_fit(self, type_: ty.Type, value: Value) -> None:
+    def _check_fits(self, type_: ty.Type, value: Value) -> None:
         """Raise ValueError if a part of the value is not of its type, such as an element that a sort does not have."""
         domains = self._evaluator().domains
         match type_:
             case ty.Sort(name) | ty.Order(name) if not 0 <= value < self.sizes[name]:
-                shown = element(self.spec, type_, value)
+                shown = element_name(self.spec, type_, value)
                 raise ValueError(f"`{shown}` is not among the {self.sizes[name]} elements of `{name}`")
             case ty.Range():
                 low, high = domains.bounds(type_)
@@ -385,16 +389,16 @@ class _Worlds:
                     raise ValueError(f"{value} is outside {low}..{high}")
             case ty.Option(item):
                 if value is not None:
-                    self._must_fit(item, value)
+                    self._check_fits(item, value)
             case ty.Record():
                 for (_, item), part in zip(domains.fields(type_), value, strict=True):
-                    self._must_fit(item, part)
+                    self._check_fits(item, part)
             case ty.Set(item):
-                for part in sorted(value, key=domains.key(item)):
-                    self._must_fit(item, part)
+                for part in sorted(value, key=domains.optional_sort_key(item)):
+                    self._check_fits(item, part)
             case ty.Seq(_, item) | ty.Map(_, item):
                 for part in value:
-                    self._must_fit(item, part)
+                    self._check_fits(item, part)
             case ty.Bool() | ty.Int() | ty.Sort() | ty.Order() | ty.Quorum() | ty.Enum():
                 pass
             case ty.Message() | ty.Bag() | ty.Queue():
@@ -407,8 +411,8 @@ class _Worlds:
 
         `due[i]` are the assumptions that can be evaluated as soon as these constants have values.
         """
-        if false := next((clause for clause in due[i] if not self._true(clause)), None):
-            self.first_failure = self.first_failure or self._no_world(false)
+        if false := next((clause for clause in due[i] if not self._assumption_holds(clause)), None):
+            self.first_failure = self.first_failure or self._no_valuation_error(false)
             return
         if i == len(self.order):
             yield dict(self.values)
@@ -420,29 +424,29 @@ class _Worlds:
                 self.values[constant.name] = self._given_value(constant, given)
             yield from self._extend(i + 1, due)
             return
-        for value in self._choices(constant):
+        for value in self._candidate_values(constant):
             self.tried += 1
-            if self.tried > MOST_VALUES:
+            if self.tried > MAX_VALUES:
                 raise SpecError(
-                    [too_many(f"the constants have at least {self.tried:,} candidate values", constant.span)]
+                    [too_many_diagnostic(f"the constants have at least {self.tried:,} candidate values", constant.span)]
                 )
             self.values[constant.name] = value
             yield from self._extend(i + 1, due)
         self.values.pop(constant.name, None)
 
-    def _no_world(self, false: ir.Expr | None = None) -> Diagnostic:
-        """The error if there is no world. The `false` assumption can be about the bound of an unbounded type."""
+    def _no_valuation_error(self, false: ir.Expr | None = None) -> Diagnostic:
+        """The error if there is no valuation. The `false` assumption can be about the bound of an unbounded type."""
         if false is None or not bounds_in(false):
             span = self.assumptions[0].span if self.assumptions else self.decl.span
             message = f"no interpretation of the constants in `{self.decl.name}` satisfies the assumptions"
             return Diagnostic("Q0509", message, span, "change the sizes or values of the instance")
         name, hint = bounds_in(false)[0], "give a greater bound"
         if isinstance(false, ir.Binary) and isinstance(false.right, ir.Read):
-            hint += f", such as `{name} <= {_constant(self._evaluator().compile(false.left)) + 3}`"
+            hint += f", such as `{name} <= {_evaluate_constant(self._evaluator().compile(false.left)) + 3}`"
         message = f"the bound `{name} <= {self.values[name]}` of `{self.decl.name}` is too small for this value"
         return Diagnostic("Q0509", message, false.span, hint)
 
-    def _choices(self, constant: ir.ConstantDecl) -> Sequence[Value]:
+    def _candidate_values(self, constant: ir.ConstantDecl) -> Sequence[Value]:
         if constant.origin is ir.Origin.BOUND:
             message = f"the instance `{self.decl.name}` has no bound for `{constant.name}`"
             most = bound_offsets(self.spec)[constant.name] + 3
@@ -460,40 +464,40 @@ class _Worlds:
         assert isinstance(constant.type, ty.Set)
         item, span = constant.type.item, given.size.span
         size = evaluator.domains.size(item)
-        members = _members(constant.name, given.size, ty.show(item), 0, size, evaluator)
-        if (count := math.comb(size, members)) > MOST_VALUES:
-            raise SpecError([too_many(f"`{constant.name}` has {shown_size(count)} values", span)])
+        members = _family_set_size(constant.name, given.size, ty.show(item), 0, size, evaluator)
+        if (count := math.comb(size, members)) > MAX_VALUES:
+            raise SpecError([too_many_diagnostic(f"`{constant.name}` has {shown_size(count)} values", span)])
         return tuple(map(frozenset, itertools.combinations(evaluator.domains.values(item, span), members)))
 
-    def _due(self) -> list[list[ir.Expr]]:
+    def _assumptions_by_depth(self) -> list[list[ir.Expr]]:
         """The assumptions, grouped by the number of constants that must have a value before they can be evaluated."""
         due: list[list[ir.Expr]] = [[] for _ in range(len(self.order) + 1)]
         place = {constant.name: i + 1 for i, constant in enumerate(self.order)}
         for clause in self.assumptions:
-            due[max((place[name] for name in self._mentions([clause])), default=0)].append(clause)
+            due[max((place[name] for name in self._mentioned_constants([clause])), default=0)].append(clause)
         return due
 
-    def _true(self, clause: ir.Expr) -> bool:
+    def _assumption_holds(self, clause: ir.Expr) -> bool:
         value = self.compiled.get(id(clause))
         if value is None:
             value = self._evaluator().compile(clause)
             if self.shared is not None:
                 self.compiled[id(clause)] = value
-        return bool(_constant(value))
+        return bool(_evaluate_constant(value))
 
     # --- domains ------------------------------------------------------------------------------------
 
     def _evaluator(self) -> Evaluator:
         """An evaluator for the current partial interpretation."""
-        return self.shared or self._build(self.values)
+        return self.shared or self._make_evaluator(self.values)
 
-    def _build(self, values: Mapping[str, Value]) -> Evaluator:
+    def _make_evaluator(self, values: Mapping[str, Value]) -> Evaluator:
         known: dict[ty.Range, tuple[int, int]] = {}
 
         def bounds(range_: ty.Range) -> tuple[int, int]:
             if range_ not in known:
                 low, high = evaluator.compile(range_.low), evaluator.compile(range_.high)
-                known[range_] = (_constant(low), _constant(high))
+                known[range_] = (_evaluate_constant(low), _evaluate_constant(high))
             return known[range_]
 
         def read(name: str) -> Eval:
@@ -504,23 +508,27 @@ class _Worlds:
         )
         return evaluator
 
-    def _with_domains(self, found: list[dict[str, Value]]) -> tuple[World, ...]:
-        """The worlds of these interpretations. Those that agree on the bounds of ranges share their domains."""
-        if len(found) > _MOST_WORLDS:
+    def _attach_domains(self, found: list[dict[str, Value]]) -> tuple[Valuation, ...]:
+        """The valuations of these interpretations. Those that agree on the bounds of ranges share their domains."""
+        if len(found) > _MAX_VALUATIONS:
             raise SpecError(
-                [too_many(f"the constants have {len(found):,} interpretations", self.decl.span, _MOST_WORLDS)]
+                [
+                    too_many_diagnostic(
+                        f"the constants have {len(found):,} interpretations", self.decl.span, _MAX_VALUATIONS
+                    )
+                ]
             )
         shared: dict[tuple[Value, ...], Domains] = {}
-        worlds = []
+        valuations = []
         for values in found:
             shape = tuple(values[name] for name in self.deciding)
             if shape not in shared:
-                shared[shape] = self._build(values).domains
-            worlds.append(World(values, shared[shape]))
-        return tuple(worlds)
+                shared[shape] = self._make_evaluator(values).domains
+            valuations.append(Valuation(values, shared[shape]))
+        return tuple(valuations)
 
 
-def _constant(value: Eval) -> Any:
+def _evaluate_constant(value: Eval) -> Any:
     """The value of a constant expression. Raises SpecError if it is undefined."""
     try:
         return value((), {})

@@ -18,7 +18,7 @@ from quorate.interpret.closures import Env, Eval
 from quorate.interpret.domains import Domains, Value
 from quorate.interpret.evaluate import OLD, PICKS, Evaluator
 from quorate.interpret.evaluation_errors import CutOff, EvaluationError
-from quorate.interpret.execute import CompiledBody, Executor, Straight, ends, range_error
+from quorate.interpret.execute import CompiledBody, Executor, StraightCode, range_error, run_body
 from quorate.interpret.expansion import Expansion
 from quorate.interpret.initial.solutions import Solutions
 from quorate.interpret.initial.states import InitialPredicate
@@ -30,12 +30,13 @@ from quorate.language.passes.constraints import on_states, on_steps, with_only_c
 from quorate.source import SpecError
 from quorate.support.frozen import frozen
 
-# The values of `spec.variables`, in order, then the number of the world, which is an interpretation of the constants.
+# The values of `spec.variables`, in order, then the number of the valuation, which is an interpretation of the
+# constants.
 State: TypeAlias = tuple[Value, ...]
 
 
 @frozen
-class Taken:
+class EnabledStep:
     """A step: the number of its action, its choices (parameters, then `pick`s in order), and the new state."""
 
     action: int
@@ -62,16 +63,16 @@ class FailedStep:
 
 
 # The outcome of a step: the new state, or the exception that stopped it.
-_Out: TypeAlias = list[Value] | CutOff | EvaluationError
+_Outcome: TypeAlias = list[Value] | CutOff | EvaluationError
 
 # Receives each outcome of an action: the number of the action, the outcome, and the bound names.
-_Emit: TypeAlias = Callable[[int, _Out, Env], None]
+_Emit: TypeAlias = Callable[[int, _Outcome, Env], None]
 
 # The most results that are cached for one clause.
-_CACHED = 1 << 14
+_MAX_CACHED = 1 << 14
 
 # Runs an action from a state for each choice of its parameters.
-_Enter: TypeAlias = Callable[[State, Env, _Emit], None]
+_ActionRunner: TypeAlias = Callable[[State, Env, _Emit], None]
 
 
 class Interpreter:
@@ -80,21 +81,21 @@ class Interpreter:
     def __init__(self, instance: Instance) -> None:
         self.instance = instance
         self.spec = instance.spec
-        self._world = len(self.spec.variables)
+        self._valuation_slot = len(self.spec.variables)
         self._analysis = Analysis(self.spec)
-        machines: dict[int, Machine] = {}
-        for world in instance.worlds:
-            if id(world.domains) not in machines:
-                machines[id(world.domains)] = self._compiled(world.domains)
-        self._machines = [machines[id(world.domains)] for world in instance.worlds]
+        machines: dict[int, CompiledSpec] = {}
+        for valuation in instance.valuations:
+            if id(valuation.domains) not in machines:
+                machines[id(valuation.domains)] = self._compile_spec(valuation.domains)
+        self._machines = [machines[id(valuation.domains)] for valuation in instance.valuations]
 
-    def _compiled(self, domains: Domains) -> Machine:
+    def _compile_spec(self, domains: Domains) -> CompiledSpec:
         """The spec compiled for these domains."""
-        evaluator = Evaluator(domains, reads(self.instance))
-        return Machine(self.spec, evaluator, Executor(evaluator, self.spec))
+        evaluator = Evaluator(domains, state_readers(self.instance))
+        return CompiledSpec(self.spec, evaluator, Executor(evaluator, self.spec))
 
     @cached_property
-    def beyond(self) -> Interpreter | None:
+    def cut_interpreter(self) -> Interpreter | None:
         """The initial states and the steps that the constraints of the instance cut off, if it has constraints."""
         spec = with_only_cut_steps(self.spec, self.instance.decl)
         if spec is None:
@@ -104,39 +105,41 @@ class Interpreter:
     # --- the model ----------------------------------------------------------------------------------
 
     def initial(self) -> Iterator[State]:
-        """All initial states, one world after the other. Raises SpecError if an initial value is undefined."""
-        for world, machine in enumerate(self._machines):
-            yield from machine.initial(world)
+        """All initial states, one valuation after the other. Raises SpecError if an initial value is undefined."""
+        for valuation, machine in enumerate(self._machines):
+            yield from machine.initial(valuation)
 
-    def few_initial(self, most: int) -> list[State] | None:
+    def initial_if_few(self, most: int) -> list[State] | None:
         """All initial states, or None if there are more than `most`."""
         states = list(itertools.islice(self.initial(), most + 1))
         return states if len(states) <= most else None
 
-    def initial_solutions(self, world: int) -> Solutions:
-        """The initial states of a world, with None for the `free_variables`. Raises SpecError."""
-        return self._machines[world].solutions(world)
+    def initial_solutions(self, valuation: int) -> Solutions:
+        """The initial states of a valuation, with None for the `free_variables`. Raises SpecError."""
+        return self._machines[valuation].solutions(valuation)
 
-    def some_patterns(self, count: int, chance: random.Random) -> list[State]:
-        """The `Solutions.some` of each world that has initial states."""
-        worlds = (self.initial_solutions(world).some(count, chance) for world in range(len(self._machines)))
-        return [each for some in worlds if some and all(self.machine(some[0]).pools(some[0])) for each in some]
+    def sample_patterns(self, count: int, chance: random.Random) -> list[State]:
+        """The `Solutions.sample` of each valuation that has initial states."""
+        samples = (self.initial_solutions(valuation).sample(count, chance) for valuation in range(len(self._machines)))
+        return [
+            each for some in samples if some and all(self.machine(some[0]).variable_values(some[0])) for each in some
+        ]
 
-    def initial_values(self, world: int) -> State:
-        """The declared initial values in a world, and None for `any`. Raises SpecError if one is undefined."""
-        return self._machines[world].given(world)
+    def initial_values(self, valuation: int) -> State:
+        """The declared initial values in a valuation, and None for `any`. Raises SpecError if one is undefined."""
+        return self._machines[valuation].initial_values(valuation)
 
-    def some_initial(self, count: int, chance: random.Random) -> list[State]:
+    def sample_initial(self, count: int, chance: random.Random) -> list[State]:
         """Random initial states, of which some can be equal. There are none if the instance has none."""
-        chosen = chance.choices(patterns, k=count) if (patterns := self.some_patterns(count, chance)) else []
-        return [(*map(chance.choice, self.machine(each).pools(each)), each[-1]) for each in chosen]
+        chosen = chance.choices(patterns, k=count) if (patterns := self.sample_patterns(count, chance)) else []
+        return [(*map(chance.choice, self.machine(each).variable_values(each)), each[-1]) for each in chosen]
 
     def expand(self, state: State) -> Expansion:
         """All steps from a state, ordered by action and then by choices."""
         found = self.machine(state).expand(state)
-        if not any(isinstance(bound, Constraint) for bound in found.cut) or self.beyond is None:
+        if not any(isinstance(bound, Constraint) for bound in found.cut) or self.cut_interpreter is None:
             return found
-        cut = self.beyond.expand(state)
+        cut = self.cut_interpreter.expand(state)
         return replace(found, has_error=found.has_error or cut.has_error, beyond=[after for _, after in cut.steps])
 
     def is_stuck(self, state: State) -> bool:
@@ -156,17 +159,17 @@ class Interpreter:
 
     # --- queries ------------------------------------------------------------------------------------
 
-    def steps(self, state: State) -> Iterator[Taken | CutStep | FailedStep]:
+    def steps(self, state: State) -> Iterator[EnabledStep | CutStep | FailedStep]:
         """Like `expand`, with the choices of each step, and with the steps that were stopped."""
-        return self.machine(state).labelled(state)
+        return self.machine(state).labelled_steps(state)
 
-    def taken(self, state: State) -> Iterator[Taken]:
+    def enabled_steps(self, state: State) -> Iterator[EnabledStep]:
         """The `steps` that are not stopped."""
-        return (step for step in self.steps(state) if isinstance(step, Taken))
+        return (step for step in self.steps(state) if isinstance(step, EnabledStep))
 
-    def steps_beyond(self, state: State) -> Iterator[Taken | CutStep | FailedStep]:
+    def constraint_cut_steps(self, state: State) -> Iterator[EnabledStep | CutStep | FailedStep]:
         """Like `steps`, for the steps that a constraint cuts, as if it did not."""
-        return iter(()) if self.beyond is None else self.beyond.steps(state)
+        return iter(()) if self.cut_interpreter is None else self.cut_interpreter.steps(state)
 
     def evaluate(self, expr: ir.Expr, state: State, names: Env | None = None, old: State | None = None) -> Any:
         """The value of an expression in a state, for these bound names. Raises EvaluationError."""
@@ -192,26 +195,26 @@ class Interpreter:
         return self._conjunction(clauses, {})
 
     def _conjunction(self, clauses: Sequence[ir.Expr], names: Env) -> Callable[[State | None, State], bool]:
-        reads = [self._read(clause) for clause in clauses]
+        reads = [self._state_projection(clause) for clause in clauses]
         of_machine = {
-            id(m): [cached(m.clause(clause), read, names) for clause, read in zip(clauses, reads, strict=True)]
+            id(m): [memoize_clause(m.clause(clause), read, names) for clause, read in zip(clauses, reads, strict=True)]
             for m in self._machines
         }
-        of_world = [of_machine[id(m)] for m in self._machines]
+        of_valuation = [of_machine[id(m)] for m in self._machines]
 
         def all_hold(before: State | None, after: State) -> bool:
-            for clause in of_world[after[-1]]:  # noqa: SIM110 (half the time of `all`)
+            for clause in of_valuation[after[-1]]:  # noqa: SIM110 (half the time of `all`)
                 if not clause(before, after):
                     return False
             return True
 
         return all_hold
 
-    def _read(self, clause: ir.Expr) -> Callable[[State], Any]:
+    def _state_projection(self, clause: ir.Expr) -> Callable[[State], Any]:
         """A function that extracts the part of a state that the clause depends on."""
         names = self._analysis.reads(clause)
         places = [i for i, variable in enumerate(self.spec.variables) if variable.name in names]
-        return operator.itemgetter(*places, self._world)
+        return operator.itemgetter(*places, self._valuation_slot)
 
     def is_initial(self, state: State) -> bool:
         """Whether the state is an initial state."""
@@ -230,27 +233,27 @@ class Interpreter:
             return run[-1] in self.expand(run[-2]).beyond
         return not self.is_within_constraints(run[-1])
 
-    def world(self, state: State) -> int:
-        """The number of the world that the state belongs to."""
-        world: int = state[self._world]
-        return world
+    def valuation_index(self, state: State) -> int:
+        """The number of the valuation that the state belongs to."""
+        index: int = state[self._valuation_slot]
+        return index
 
     def domains(self, state: State) -> Domains:
-        """The domains of the state's world."""
+        """The domains of the state's valuation."""
         return self.machine(state).domains
 
-    def machine(self, state: State) -> Machine:
-        """The spec compiled for the state's world."""
-        return self._machines[state[self._world]]
+    def machine(self, state: State) -> CompiledSpec:
+        """The spec compiled for the state's valuation."""
+        return self._machines[state[self._valuation_slot]]
 
 
-class Machine:
-    """The spec compiled for worlds that share their domains."""
+class CompiledSpec:
+    """The spec compiled for valuations that share their domains."""
 
     def __init__(self, spec: ir.Spec, evaluator: Evaluator, executor: Executor) -> None:
         self.spec, self.domains, self.evaluator = spec, evaluator.domains, evaluator
-        self.bodies = [executor.step(decl) for decl in self.spec.actions]
-        self._actions = [self._enter(decl, self.bodies[i], i) for i, decl in enumerate(self.spec.actions)]
+        self.bodies = [executor.compile_action(decl) for decl in self.spec.actions]
+        self._actions = [self._compile_action(decl, self.bodies[i], i) for i, decl in enumerate(self.spec.actions)]
         self._clauses: dict[int, tuple[ir.Expr, Eval]] = {}
         self._choices: dict[int, tuple[ir.Binder, Eval]] = {}
         self._solutions: dict[int, Solutions] = {}
@@ -262,41 +265,41 @@ class Machine:
         """The closure for a clause of a property, compiled on first use."""
         known = self._clauses.get(id(expr))
         if known is None:
-            known = self._clauses[id(expr)] = (expr, defined(self.evaluator.compile(expr)))
+            known = self._clauses[id(expr)] = (expr, cutoff_as_error(self.evaluator.compile(expr)))
         return known[1]
 
     def choices(self, binder: ir.Binder) -> Eval:
         """The closure for the values that a binder ranges over, compiled on first use."""
         known = self._choices.get(id(binder))
         if known is None:
-            known = self._choices[id(binder)] = (binder, defined(self.evaluator.choices(binder)))
+            known = self._choices[id(binder)] = (binder, cutoff_as_error(self.evaluator.choices(binder)))
         return known[1]
 
     def is_initial(self, state: State) -> bool:
-        for variable, value, given in zip(self.spec.variables, state, self.given(state[-1]), strict=False):
-            if not (self.domains.has(variable.type, value) if variable.initial is None else value == given):
+        for variable, value, given in zip(self.spec.variables, state, self.initial_values(state[-1]), strict=False):
+            if not (self.domains.contains_value(variable.type, value) if variable.initial is None else value == given):
                 return False
         return all(self.clause(formula)(state, {}) for formula in self.spec.initially)
 
-    def initial(self, world: int) -> Iterator[State]:
-        for pattern in self.solutions(world):
-            for values in itertools.product(*self.pools(pattern)):
-                yield (*values, world)
+    def initial(self, valuation: int) -> Iterator[State]:
+        for pattern in self.solutions(valuation):
+            for values in itertools.product(*self.variable_values(pattern)):
+                yield (*values, valuation)
 
-    def solutions(self, world: int) -> Solutions:
-        """The initial states of a world, with None for the `free_variables`. Raises SpecError."""
-        if world not in self._solutions:
-            given = self.given(world)
-            found = self._solved(given) if self.spec.initially else Solutions((), given, self.spec.span)
-            self._solutions[world] = found
-        return self._solutions[world]
+    def solutions(self, valuation: int) -> Solutions:
+        """The initial states of a valuation, with None for the `free_variables`. Raises SpecError."""
+        if valuation not in self._solutions:
+            given = self.initial_values(valuation)
+            found = self._solve_initially(given) if self.spec.initially else Solutions((), given, self.spec.span)
+            self._solutions[valuation] = found
+        return self._solutions[valuation]
 
-    def pools(self, pattern: State) -> list[Sequence[Value]]:
+    def variable_values(self, pattern: State) -> list[Sequence[Value]]:
         """For each variable, its values in the initial states with this pattern."""
         pairs = zip(self.spec.variables, pattern, strict=False)
         return [self.domains.values(v.type, v.span) if v.name in self._free else (value,) for v, value in pairs]
 
-    def _solved(self, given: State) -> Solutions:
+    def _solve_initially(self, given: State) -> Solutions:
         unknown = {v.name: i for i, v in enumerate(self.spec.variables) if v.initial is None}
         unknown = {name: i for name, i in unknown.items() if name not in self._free}
         predicate = InitialPredicate(self.domains, Analysis(self.spec), self.clause, self.choices, given, unknown)
@@ -305,17 +308,17 @@ class Machine:
         except EvaluationError as error:
             raise SpecError([error.diagnostic]) from None
 
-    def given(self, world: int) -> State:
+    def initial_values(self, valuation: int) -> State:
         """The declared initial values, and None for `any`. Raises SpecError if one is undefined."""
-        empty = (*[None] * len(self.spec.variables), world)
-        return (*(self._first_value(variable, empty) for variable in self.spec.variables), world)
+        empty = (*[None] * len(self.spec.variables), valuation)
+        return (*(self._first_value(variable, empty) for variable in self.spec.variables), valuation)
 
     def _first_value(self, variable: ir.VariableDecl, empty: State) -> Value:
         if variable.initial is None:
             return None
         try:
             value = self.clause(variable.initial)(empty, {})
-            outside = self.domains.outside(variable.type)
+            outside = self.domains.range_checker(variable.type)
             if found := outside and outside(value):
                 raise range_error(variable.name, found, variable)
         except EvaluationError as error:
@@ -328,7 +331,7 @@ class Machine:
         steps: list[tuple[int, State]] = []
         stops: list[tuple[int, CutOff | EvaluationError]] = []
 
-        def emit(action: int, out: _Out, env: Env) -> None:
+        def emit(action: int, out: _Outcome, env: Env) -> None:
             if isinstance(out, list):
                 steps.append((action, tuple(out)))
             else:
@@ -344,21 +347,21 @@ class Machine:
         return Expansion(steps, cut, any(isinstance(stop, EvaluationError) for _, stop in stops), only_faults)
 
     def expand_action(self, action: int, state: State) -> Expansion:
-        outcomes: list[_Out] = []
+        outcomes: list[_Outcome] = []
         self._actions[action](state, {OLD: state}, lambda _, outcome, __: outcomes.append(outcome))
         steps = [(action, tuple(each)) for each in outcomes if isinstance(each, list)]
         return Expansion(steps, has_error=any(isinstance(each, EvaluationError) for each in outcomes))
 
-    def labelled(self, state: State, only: int | None = None) -> Iterator[Taken | CutStep | FailedStep]:
+    def labelled_steps(self, state: State, only: int | None = None) -> Iterator[EnabledStep | CutStep | FailedStep]:
         """The steps of all actions, or `only` of the one with this number."""
-        found: list[Taken | CutStep | FailedStep] = []
+        found: list[EnabledStep | CutStep | FailedStep] = []
 
-        def emit(action: int, out: _Out, env: Env) -> None:
+        def emit(action: int, out: _Outcome, env: Env) -> None:
             bound = [binder for binder in self.spec.actions[action].parameters if binder.uid in env]
             choices = tuple((binder, env[binder.uid]) for binder in bound)
             match out:
                 case list():
-                    found.append(Taken(action, choices + env.get(PICKS, ()), tuple(out)))
+                    found.append(EnabledStep(action, choices + env.get(PICKS, ()), tuple(out)))
                 case CutOff():
                     found.append(CutStep(action, choices, out.bound))
                 case EvaluationError():
@@ -368,11 +371,11 @@ class Machine:
             enter(state, {OLD: state}, emit)
         return iter(found)
 
-    def _enter(self, decl: ir.ActionDecl, body: CompiledBody, number: int) -> _Enter:
+    def _compile_action(self, decl: ir.ActionDecl, body: CompiledBody, number: int) -> _ActionRunner:
         self.evaluator.check_size(decl.parameters, decl.span)
-        enter = _run(body, number)
+        enter = _body_runner(body, number)
         for binder in reversed(decl.parameters):
-            enter = _for_each(binder.uid, self.evaluator.choices(binder), enter, number)
+            enter = _loop_over_parameter(binder.uid, self.evaluator.choices(binder), enter, number)
         return enter
 
 
@@ -382,7 +385,7 @@ def free_variables(spec: ir.Spec) -> frozenset[str]:
     return frozenset(v.name for v in spec.variables if v.initial is None) - read
 
 
-def _for_each(uid: int, choices: Eval, inner: _Enter, number: int) -> _Enter:
+def _loop_over_parameter(uid: int, choices: Eval, inner: _ActionRunner, number: int) -> _ActionRunner:
     def enter(state: State, env: Env, emit: _Emit) -> None:
         try:
             values = choices(state, env)
@@ -397,9 +400,9 @@ def _for_each(uid: int, choices: Eval, inner: _Enter, number: int) -> _Enter:
     return enter
 
 
-def _run(body: CompiledBody, number: int) -> _Enter:
+def _body_runner(body: CompiledBody, number: int) -> _ActionRunner:
     """Run the body for one choice of the parameters and emit its outcomes."""
-    if isinstance(body, Straight):
+    if isinstance(body, StraightCode):
         straight = body.run
 
         def once(state: State, env: Env, emit: _Emit) -> None:
@@ -413,7 +416,7 @@ def _run(body: CompiledBody, number: int) -> _Enter:
         return once
 
     def each(state: State, env: Env, emit: _Emit) -> None:
-        for end in ends(body, list(state), env):
+        for end in run_body(body, list(state), env):
             if isinstance(end, tuple):
                 emit(number, *end)
             else:
@@ -422,7 +425,7 @@ def _run(body: CompiledBody, number: int) -> _Enter:
     return each
 
 
-def defined(expr: Eval) -> Eval:
+def cutoff_as_error(expr: Eval) -> Eval:
     """The closure for an expression outside of steps, where going past the end of an order is an error."""
 
     def value(state: Any, env: Env) -> Any:
@@ -434,7 +437,7 @@ def defined(expr: Eval) -> Eval:
     return value
 
 
-def cached(clause: Eval, read: Callable[[State], Any], names: Env) -> Callable[[State | None, State], bool]:
+def memoize_clause(clause: Eval, read: Callable[[State], Any], names: Env) -> Callable[[State | None, State], bool]:
     """The value of a clause in a state, or for a step, with a bounded cache.
 
     `read` extracts the variables that the clause depends on. They are the key of the cache, since most steps change few
@@ -446,7 +449,7 @@ def cached(clause: Eval, read: Callable[[State], Any], names: Env) -> Callable[[
         what = read(after) if before is None else (read(before), read(after))
         answer = known.get(what)
         if answer is None:
-            if len(known) >= _CACHED:
+            if len(known) >= _MAX_CACHED:
                 known.clear()
             answer = known[what] = clause(after, {**names, OLD: before})
         return answer
@@ -454,12 +457,12 @@ def cached(clause: Eval, read: Callable[[State], Any], names: Env) -> Callable[[
     return value
 
 
-def reads(instance: Instance) -> Mapping[str, Eval]:
+def state_readers(instance: Instance) -> Mapping[str, Eval]:
     """The closures that read each variable and constant from a state."""
-    world, worlds = len(instance.spec.variables), [w.constants for w in instance.worlds]
+    slot, constants = len(instance.spec.variables), [w.constants for w in instance.valuations]
     found: dict[str, Eval] = {}
     for i, variable in enumerate(instance.spec.variables):
         found[variable.name] = lambda s, e, i=i: s[i]  # type: ignore[misc]
     for constant in instance.spec.constants:
-        found[constant.name] = lambda s, e, name=constant.name: worlds[s[world]][name]  # type: ignore[misc]
+        found[constant.name] = lambda s, e, name=constant.name: constants[s[slot]][name]  # type: ignore[misc]
     return found

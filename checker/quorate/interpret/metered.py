@@ -12,12 +12,12 @@ from quorate.interpret.evaluate import Evaluator
 from quorate.interpret.execute import Executor
 from quorate.interpret.expansion import Expansion
 from quorate.interpret.instance import Computed, Instance, instantiate
-from quorate.interpret.interpreter import Interpreter, Machine, State, reads
+from quorate.interpret.interpreter import CompiledSpec, Interpreter, State, state_readers
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.support.work import Meter, TooCostly
 
-_COMPILING = 40  # the work to make the closure for one expression
+_COMPILE_COST = 40  # the work to make the closure for one expression
 
 
 class MeteredInterpreter(Interpreter):
@@ -33,22 +33,26 @@ class MeteredInterpreter(Interpreter):
             super().__init__(original.instance)
 
     @cached_property
-    def beyond(self) -> Interpreter | None:
-        return None if self._original.beyond is None else MeteredInterpreter(self._original.beyond, self.meter)
+    def cut_interpreter(self) -> Interpreter | None:
+        return (
+            None
+            if self._original.cut_interpreter is None
+            else MeteredInterpreter(self._original.cut_interpreter, self.meter)
+        )
 
-    def _compiled(self, domains: Domains) -> Machine:
-        evaluator = MeteredEvaluator(domains, reads(self.instance), self.meter)
-        return Machine(self.spec, evaluator, Executor(evaluator, self.spec, evaluator.on_demand))
+    def _compile_spec(self, domains: Domains) -> CompiledSpec:
+        evaluator = MeteredEvaluator(domains, state_readers(self.instance), self.meter)
+        return CompiledSpec(self.spec, evaluator, Executor(evaluator, self.spec, evaluator.compile_lazily))
 
     def expand_action(self, action: int, state: State) -> Expansion:
         """The steps of one action, without the bounds that disable others."""
         return self.machine(state).expand_action(action, state)
 
 
-def first_worlds(
+def instantiate_metered(
     spec: ir.Spec, decl: ir.InstanceDecl, computed: Mapping[str, Computed], meter: Meter, most: int
 ) -> Instance:
-    """An instance with at `most` so many of its worlds. Raises SpecError and TooCostly."""
+    """An instance with at `most` so many of its valuations. Raises SpecError and TooCostly."""
     return instantiate(spec, decl, computed=computed, most=most, evaluator=partial(MeteredEvaluator, meter=meter))
 
 
@@ -57,7 +61,7 @@ class MeteredEvaluator(Evaluator):
         super().__init__(domains, reads)
         self._meter = meter
 
-    def on_demand(self, expr: ir.Expr) -> Eval:
+    def compile_lazily(self, expr: ir.Expr) -> Eval:
         """The closure for an expression of an action, which compiles it at the first call."""
         compiled: Eval | None = None
 
@@ -71,10 +75,10 @@ class MeteredEvaluator(Evaluator):
         return evaluate
 
     def _compile(self, expr: ir.Expr) -> Eval:
-        self._meter.spend(_COMPILING)
+        self._meter.spend(_COMPILE_COST)
         inner, meter = super()._compile(expr), self._meter
         if isinstance(expr.type, ty.Set | ty.Bag):
-            return self._by_size(inner)
+            return self._charge_by_size(inner)
         if isinstance(expr, ir.Const | ir.Local | ir.Read):
             return inner
 
@@ -89,10 +93,10 @@ class MeteredEvaluator(Evaluator):
     def choices(self, binder: ir.Binder) -> Callable[[StateValues, Env], Sequence[Value]]:
         if binder.domain is None:
             self._meter.spend(self.domains.size(binder.type))
-        return self._by_size(super().choices(binder))
+        return self._charge_by_size(super().choices(binder))
 
-    def _interval(self, expr: ir.Interval) -> Eval:
-        interval = super()._interval(expr)
+    def _compile_interval(self, expr: ir.Interval) -> Eval:
+        interval = super()._compile_interval(expr)
 
         def affordable(s: StateValues, e: Env) -> Any:
             numbers = interval(s, e)
@@ -102,7 +106,7 @@ class MeteredEvaluator(Evaluator):
 
         return affordable
 
-    def _by_size(self, inner: Eval) -> Eval:
+    def _charge_by_size(self, inner: Eval) -> Eval:
         spend = self._meter.spend
 
         def counted(s: StateValues, e: Env) -> Any:

@@ -25,27 +25,29 @@ def with_overrides(spec: ir.Spec, decl: ir.InstanceDecl, overrides: Mapping[str,
     """
     if not overrides:
         return decl
-    reader = _Reader(spec)
+    reader = _OverrideParser(spec)
     for name, text in overrides.items():
         reader.read(name, text.strip())
     if reader.problems:
         raise SpecError(reader.problems)
     return replace(
         decl,
-        sizes=_merged(decl.sizes, reader.sizes),
-        quorums=_merged(decl.quorums, reader.quorums),
-        constants=_merged(decl.constants, reader.constants),
-        limits=tuple(limit for limit in _merged(decl.limits, reader.limits) if limit[0] not in reader.unlimited),
+        sizes=_override_pairs(decl.sizes, reader.sizes),
+        quorums=_override_pairs(decl.quorums, reader.quorums),
+        constants=_override_pairs(decl.constants, reader.constants),
+        limits=tuple(
+            limit for limit in _override_pairs(decl.limits, reader.limits) if limit[0] not in reader.unlimited
+        ),
         expected=tuple(e for e in decl.expected if not isinstance(e, ir.ExpectStates)),
     )
 
 
-def _merged(old: tuple[tuple[str, _T], ...], new: Mapping[str, _T]) -> tuple[tuple[str, _T], ...]:
+def _override_pairs(old: tuple[tuple[str, _T], ...], new: Mapping[str, _T]) -> tuple[tuple[str, _T], ...]:
     return tuple({**dict(old), **new}.items())
 
 
 @dataclass
-class _Reader:
+class _OverrideParser:
     """Parses the values of one command line and collects problems."""
 
     spec: ir.Spec
@@ -57,7 +59,7 @@ class _Reader:
     problems: list[Diagnostic] = field(default_factory=list)
 
     def read(self, name: str, text: str) -> None:
-        from quorate.language.elaborate.instances import LIMITS  # a member of the portfolio starts without the parser
+        from quorate.language.elaborate.instances import LIMITS  # an engine of the portfolio starts without the parser
 
         sorts = {d.name for d in (*self.spec.sorts, *self.spec.orders)}
         constants = {c.name: c for c in self.spec.constants}
@@ -81,14 +83,14 @@ class _Reader:
         self.problems.append(Diagnostic("Q0503", message, hint=f"give {wanted}"))
 
     def _read_number(self, numbers: dict[str, int], name: str, text: str, what: str, *, least: int) -> None:
-        number = _integer(text)
+        number = _parse_integer(text)
         if number is None or number < least:
             self._reject(name, text, f"{what}, {least} or more")
         else:
             numbers[name] = number
 
     def _read_quorum(self, name: str, text: str) -> None:
-        size = _integer(text)
+        size = _parse_integer(text)
         if text == "majority":
             self.quorums[name] = ir.Majorities()
         elif size is None:
@@ -100,11 +102,11 @@ class _Reader:
         if any(isinstance(part, ty.Map | ty.Set | ty.Seq | ty.Record) for part in ty.types_in(constant.type)):
             self._read_compound(constant.name, text)
             return
-        value = self._value(constant, constant.type, text)
+        value = self._parse_value(constant, constant.type, text)
         if constant.origin is ir.Origin.BOUND and not (isinstance(value, ir.Const) and value.value >= 0):
             self._reject(constant.name, text, "an upper limit, 0 or more")
         elif value is None:
-            self._reject(constant.name, text, self._wanted(constant.type))
+            self._reject(constant.name, text, self._describe_expected(constant.type))
         else:
             self.constants[constant.name] = value
 
@@ -118,14 +120,14 @@ class _Reader:
             hint = first.hint or "write it as in an instance, such as `{a0, a1}` or `[a0 -> 1, a1 -> 2]`"
             self.problems.append(Diagnostic("Q0503", f"`{name}` cannot be set to `{text}`: {first.message}", hint=hint))
 
-    def _value(self, constant: ir.ConstantDecl, type_: ty.Type, text: str) -> ir.Expr | None:
+    def _parse_value(self, constant: ir.ConstantDecl, type_: ty.Type, text: str) -> ir.Expr | None:
         """The text as a constant expression of the type, or None if it is not a value of the type."""
         found: int | bool | None = None
         match type_:
             case ty.Bool():
                 found = {"true": True, "false": False}.get(text)
             case ty.Int() | ty.Range() | ty.Order():
-                found = _integer(text)
+                found = _parse_integer(text)
             case ty.Sort(name) if text == name and name in self.spec.fixed_sizes:
                 found = 0
             case ty.Sort(name):
@@ -136,14 +138,14 @@ class _Reader:
             case ty.Option(item):
                 if text == "none":
                     return ir.NoneValue(type=type_, span=constant.span)
-                inner = self._value(constant, item, text)
+                inner = self._parse_value(constant, item, text)
                 return inner and ir.Lift(type=type_, span=constant.span, operand=inner)
             case _:
                 return None
         erased = ty.erased(type_)
         return None if found is None else ir.Const(type=erased, span=constant.span, value=found)
 
-    def _wanted(self, type_: ty.Type) -> str:
+    def _describe_expected(self, type_: ty.Type) -> str:
         match type_:
             case ty.Bool():
                 return "`true` or `false`"
@@ -157,11 +159,11 @@ class _Reader:
                 values = next(e.values for e in self.spec.enums if e.name == name)
                 return "one of " + ", ".join(f"`{value}`" for value in values)
             case ty.Option(item):
-                return f"`none`, or {self._wanted(item)}"
+                return f"`none`, or {self._describe_expected(item)}"
             case _:
                 return f"a value of type `{ty.show(type_)}` in the file instead"
 
 
-def _integer(text: str) -> int | None:
+def _parse_integer(text: str) -> int | None:
     digits = text.removeprefix("-")
     return int(text) if digits.isascii() and digits.isdigit() and len(digits) <= 18 else None

@@ -36,7 +36,7 @@ def probe_steps(
     with suppress(TooCostly, RecursionError, SpecError):
         metered = MeteredInterpreter(interpreter, Meter(work))
         for number in count():
-            run = metered.some_initial(1, chance)
+            run = metered.sample_initial(1, chance)
             while 0 < len(run) <= length:
                 choices = [*dict.fromkeys(each for _, each in metered.expand(run[-1]).steps if each not in run)]
                 if not choices:

@@ -19,12 +19,12 @@ from quorate.language.traverse import binders, children
 from quorate.verdict import ShownValue
 from quorate.verdict.trace import ReadPart
 
-MOST_VISITS = 5000
+MAX_VISITS = 5000
 """After this number of subexpressions, the remaining ones count as reading their whole variables."""
 
 # If more parts of one value are read, the value stands for them:
-_MOST_ENTRIES = 3
-_MOST_NODES_OR_MESSAGES = 12
+_MAX_ENTRIES = 3
+_MAX_NODES_OR_MESSAGES = 12
 
 
 def bindings(
@@ -45,7 +45,7 @@ def deciding_parts(
     reader = PartReader(interpreter, state, old)
     with suppress(EvaluationError):
         reader.visit(formula, names)
-    return reader.merged()
+    return reader.merged_parts()
 
 
 class PartReader:
@@ -58,33 +58,33 @@ class PartReader:
         self.parts: dict[ReadPart, None] = {}
         self._visits = 0
 
-    def merged(self) -> tuple[ReadPart, ...]:
+    def merged_parts(self) -> tuple[ReadPart, ...]:
         """The parts that were read, with a whole value in place of many of its parts."""
 
         def outermost(part: ReadPart) -> ReadPart:
             around = (replace(part, keys=part.keys[:n]) for n in range(len(part.keys)))
-            return next((each for each in around if each in self.parts or inner[each] > self._most(each)), part)
+            return next((each for each in around if each in self.parts or inner[each] > self._max_parts(each)), part)
 
         paths = {replace(part, keys=part.keys[: n + 1]) for part in self.parts for n in range(len(part.keys))}
         inner = Counter(replace(path, keys=path.keys[:-1]) for path in paths)
         return tuple(dict.fromkeys(map(outermost, self.parts)))
 
-    def _most(self, part: ReadPart) -> int:
+    def _max_parts(self, part: ReadPart) -> int:
         variable = self._variables[part.variable]
-        return _MOST_NODES_OR_MESSAGES if not part.keys and (variable.role or variable.of_network) else _MOST_ENTRIES
+        return _MAX_NODES_OR_MESSAGES if not part.keys and (variable.role or variable.of_network) else _MAX_ENTRIES
 
     def visit(self, expr: ir.Expr, env: Env, keys: tuple[ShownValue, ...] = ()) -> None:
         """Record what decides the value of the expression, or its entry at these keys."""
         self._visits += 1
         match expr:
-            case _ if self._visits > MOST_VISITS:
-                self._whole(expr)
+            case _ if self._visits > MAX_VISITS:
+                self._record_all_reads(expr)
             case ir.Read(name=name):
-                self._add(name, keys)
+                self._record_read(name, keys)
             case ir.At(operand=operand, key=key):
-                self.visit(operand, env, (self._key(key, env), *keys))
+                self.visit(operand, env, (self._visit_key(key, env), *keys))
             case ir.Call(name, (entries, key)) if self._analysis.definitions[name].operation in ("at", "has"):
-                self.visit(entries, env, (self._key(key, env), *keys))
+                self.visit(entries, env, (self._visit_key(key, env), *keys))
             case ir.Old(operand=operand) if self._old is not None:
                 before = PartReader(self._interpreter, self._old, self._old)
                 before._visits = self._visits
@@ -93,45 +93,45 @@ class PartReader:
                 self._visits = before._visits
             case ir.Call(name=name, arguments=arguments):
                 definition = self._analysis.definitions[name]
-                self.visit(definition.body, self._bound(definition.parameters, arguments, env), keys)
+                self.visit(definition.body, self._visit_and_bind(definition.parameters, arguments, env), keys)
             case ir.LetIn(binder, value, body):
-                self.visit(body, self._bound([binder], [value], env), keys)
+                self.visit(body, self._visit_and_bind([binder], [value], env), keys)
             case ir.If(condition=condition, then=then, otherwise=otherwise):
                 self.visit(condition, env)
                 self.visit(then if self._value(condition, env) else otherwise, env, keys)
             case ir.Quantified(kind=kind) if self._value(expr, env) == (kind == "exists"):
-                self._first_choice(expr, env)
+                self._visit_deciding_choice(expr, env)
             case ir.Quantified(body=body) | ir.SetOf(item=body) | ir.Extreme(key=body):
-                self._all_choices(expr, body, env)
+                self._visit_all_choices(expr, body, env)
             case ir.SentMatch():
-                self._sent(expr, env)
+                self._visit_sent(expr, env)
             case _ if binders(expr):
-                self._whole(expr)
+                self._record_all_reads(expr)
             case _:
-                for operand in self._deciding(expr, env):
+                for operand in self._deciding_operands(expr, env):
                     self.visit(operand, env)
 
     def _value(self, expr: ir.Expr, env: Env) -> Value:
         return self._interpreter.evaluate(expr, self._state, env, self._old)
 
-    def _key(self, key: ir.Expr, env: Env) -> ShownValue:
+    def _visit_key(self, key: ir.Expr, env: Env) -> ShownValue:
         self.visit(key, env)
         return to_value(self._domains, key.type, self._value(key, env))
 
-    def _add(self, name: str, keys: tuple[ShownValue, ...] = ()) -> None:
+    def _record_read(self, name: str, keys: tuple[ShownValue, ...] = ()) -> None:
         if name in self._variables:
             self.parts[ReadPart(name, keys)] = None
 
-    def _whole(self, expr: ir.Expr) -> None:
+    def _record_all_reads(self, expr: ir.Expr) -> None:
         for name in sorted(self._analysis.reads(expr)):
-            self._add(name)
+            self._record_read(name)
 
-    def _bound(self, names: Sequence[ir.Binder], values: Sequence[ir.Expr], env: Env) -> Env:
+    def _visit_and_bind(self, names: Sequence[ir.Binder], values: Sequence[ir.Expr], env: Env) -> Env:
         for value in values:
             self.visit(value, env)
         return {**env, **{name.uid: self._value(value, env) for name, value in zip(names, values, strict=True)}}
 
-    def _deciding(self, expr: ir.Expr, env: Env) -> Sequence[ir.Expr]:
+    def _deciding_operands(self, expr: ir.Expr, env: Env) -> Sequence[ir.Expr]:
         match expr:
             case ir.And(items=items) | ir.Or(items=items):
                 return next(([each] for each in items if self._value(each, env) == isinstance(expr, ir.Or)), items)
@@ -140,18 +140,18 @@ class PartReader:
             case _:
                 return children(expr)
 
-    def _first_choice(self, expr: ir.Quantified, env: Env) -> None:
+    def _visit_deciding_choice(self, expr: ir.Quantified, env: Env) -> None:
         for chosen in bindings(self._interpreter, expr.binders, self._state, env, self._old):
             is_admitted = expr.where is None or self._value(expr.where, chosen)
             if is_admitted and self._value(expr.body, chosen) == (expr.kind == "exists"):
                 for binder in expr.binders:
                     if binder.domain is not None:
-                        self._member(binder.domain, chosen[binder.uid], chosen)
+                        self._record_member(binder.domain, chosen[binder.uid], chosen)
                 for each in filter(None, (expr.where, expr.body)):
                     self.visit(each, chosen)
                 return
 
-    def _all_choices(self, expr: ir.Quantified | ir.SetOf | ir.Extreme, body: ir.Expr, env: Env) -> None:
+    def _visit_all_choices(self, expr: ir.Quantified | ir.SetOf | ir.Extreme, body: ir.Expr, env: Env) -> None:
         def choose(rest: Sequence[ir.Binder], chosen: Env) -> None:
             if not rest:
                 if expr.where is not None:
@@ -162,14 +162,14 @@ class PartReader:
             if rest[0].domain is not None:
                 self.visit(rest[0].domain, chosen)
             for each in bindings(self._interpreter, rest[:1], self._state, chosen, self._old):
-                if self._visits > MOST_VISITS:
-                    self._whole(expr)
+                if self._visits > MAX_VISITS:
+                    self._record_all_reads(expr)
                     return
                 choose(rest[1:], each)
 
         choose(binders(expr), env)
 
-    def _sent(self, expr: ir.SentMatch, env: Env) -> None:
+    def _visit_sent(self, expr: ir.SentMatch, env: Env) -> None:
         """The first message that matches. A message that was never sent is not a part of the state."""
         wanted = {}
         for i, field in enumerate(expr.fields):
@@ -179,11 +179,11 @@ class PartReader:
         assert isinstance(expr.messages.type, ty.Set)
         matches = [m for m in self._value(expr.messages, env) if all(m[i] == value for i, value in wanted.items())]
         if matches:
-            self._member(expr.messages, min(matches, key=self._domains.sort_key(expr.messages.type.item)), env)
+            self._record_member(expr.messages, min(matches, key=self._domains.sort_key(expr.messages.type.item)), env)
 
-    def _member(self, collection: ir.Expr, item: Value, env: Env) -> None:
+    def _record_member(self, collection: ir.Expr, item: Value, env: Env) -> None:
         match collection:
             case ir.Read(name=name, type=ty.Set(of)) if name in self._variables and self._variables[name].of_network:
-                self._add(name, (to_value(self._domains, of, item),))
+                self._record_read(name, (to_value(self._domains, of, item),))
             case _:
                 self.visit(collection, env)

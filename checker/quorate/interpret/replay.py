@@ -13,8 +13,8 @@ from math import comb
 from quorate.interpret.connecting import steps_between
 from quorate.interpret.display import to_value
 from quorate.interpret.domains import Domains, Value
-from quorate.interpret.interpreter import Interpreter, State, Taken
-from quorate.interpret.operations.bags_and_queues import without
+from quorate.interpret.interpreter import EnabledStep, Interpreter, State
+from quorate.interpret.operations.bags_and_queues import remove_one_copy
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.traverse import reached
@@ -41,7 +41,11 @@ def trace_from_states(
     state can violate a constraint.
     Raises NotARun if no step connects two states, or if the first state is not initial (unless `from_anywhere`).
     """
-    last = (interpreter, interpreter.beyond) if may_leave and interpreter.beyond is not None else (interpreter,)
+    last = (
+        (interpreter, interpreter.cut_interpreter)
+        if may_leave and interpreter.cut_interpreter is not None
+        else (interpreter,)
+    )
     first = last if len(states) == 1 else (interpreter,)
     if not from_anywhere and not any(each.is_initial(states[0]) for each in first):
         raise NotARun("the first state is not an initial state")
@@ -53,7 +57,7 @@ def trace_from_states(
 
 def step_between(
     interpreters: Sequence[Interpreter], before: State, after: State, number: int, excluded: Collection[int] = ()
-) -> Taken:
+) -> EnabledStep:
     """The first step between two states that is not of the actions `excluded`. Raises NotARun, with its `number`."""
     for taken in chain.from_iterable(steps_between(each, before, after) for each in interpreters):
         if taken.action not in excluded:
@@ -64,7 +68,7 @@ def step_between(
 def trace_of_steps(
     interpreter: Interpreter,
     start: State,
-    taken: Sequence[Taken],
+    taken: Sequence[EnabledStep],
     clauses: Sequence[ir.Expr] = (),
     loop_from: int | None = None,
     *,
@@ -73,29 +77,34 @@ def trace_of_steps(
     """The trace of these steps from a state, with the constants, and the quorums that the steps and `clauses` use."""
     writer = TraceWriter(interpreter, start)
     states = (start, *(each.state for each in taken))
-    steps = tuple(map(writer.step, states, taken))
+    steps = tuple(map(writer.show_step, states, taken))
     used = (*clauses, *(interpreter.spec.actions[action] for action in {each.action for each in taken}))
-    world = interpreter.world(start)
-    constants = tuple((name, writer.constant(name, value)) for name, value in interpreter.instance.constants(world))
-    shown = tuple(writer.states(states))
+    valuation = interpreter.valuation_index(start)
+    constants = tuple(
+        (name, writer.show_constant(name, value)) for name, value in interpreter.instance.open_constants(valuation)
+    )
+    shown = tuple(writer.show_states(states))
     origin = Origin(
         dict(writer.domains.sizes),
         {name: writer.domains.members(name) for name in writer.domains.families},
-        {name: writer.constant(name, value) for name, value in interpreter.instance.worlds[world].constants.items()},
+        {
+            name: writer.show_constant(name, value)
+            for name, value in interpreter.instance.valuations[valuation].constants.items()
+        },
         from_start=not from_anywhere,
     )
-    return Trace(writer.variables, shown, steps, (*constants, *writer.quorums(used)), loop_from, origin=origin)
+    return Trace(writer.variables, shown, steps, (*constants, *writer.show_quorums(used)), loop_from, origin=origin)
 
 
-def text(span: Span) -> str:
+def span_text(span: Span) -> str:
     """The source text of a span, without surrounding parentheses."""
     found = span.text
-    while found.startswith("(") and found.endswith(")") and _is_pair(found):
+    while found.startswith("(") and found.endswith(")") and _is_parenthesized(found):
         found = found[1:-1].strip()
     return found
 
 
-def _is_pair(text: str) -> bool:
+def _is_parenthesized(text: str) -> bool:
     """Whether the first and the last character are a pair of parentheses."""
     depth = 0
     for i, character in enumerate(text):
@@ -105,12 +114,12 @@ def _is_pair(text: str) -> bool:
     return False
 
 
-def place(span: Span) -> Place:
+def span_place(span: Span) -> Place:
     """The location of a span, in the form that verdicts use."""
     return Place(span.source.name, span.line, span.column, span.source.line(span.line))
 
 
-def consumed(action: ir.ActionDecl, taken: Taken) -> tuple[str, Value] | None:
+def consumed_message(action: ir.ActionDecl, taken: EnabledStep) -> tuple[str, Value] | None:
     """The message that a step received or lost, with its kind."""
     if not action.receives or action.message is None:
         return None
@@ -118,7 +127,7 @@ def consumed(action: ir.ActionDecl, taken: Taken) -> tuple[str, Value] | None:
 
 
 class TraceWriter:
-    """Converts states and steps of one world to the form that reports use. Counters and observers are left out."""
+    """Converts states and steps of one valuation to the form that reports use. Counters and observers are left out."""
 
     def __init__(self, interpreter: Interpreter, state: State) -> None:
         self.spec = interpreter.spec
@@ -128,12 +137,12 @@ class TraceWriter:
             Variable(v.name, v.role, v.of_network, v.kind == "ghost", v.initial is None) for _, v in self.shown
         )
 
-    def state(self, state: State) -> tuple[ShownValue, ...]:
+    def show_state(self, state: State) -> tuple[ShownValue, ...]:
         return tuple(to_value(self.domains, variable.type, state[i]) for i, variable in self.shown)
 
-    def states(self, run: Sequence[State]) -> Iterator[tuple[ShownValue, ...]]:
+    def show_states(self, run: Sequence[State]) -> Iterator[tuple[ShownValue, ...]]:
         """The states of a run. Only the values that a step changes are converted again."""
-        yield (shown := self.state(run[0]))
+        yield (shown := self.show_state(run[0]))
         for before, after in pairwise(run):
             shown = tuple(
                 old if after[i] == before[i] else to_value(self.domains, variable.type, after[i])
@@ -141,10 +150,10 @@ class TraceWriter:
             )
             yield shown
 
-    def constant(self, name: str, value: Value) -> ShownValue:
+    def show_constant(self, name: str, value: Value) -> ShownValue:
         return to_value(self.domains, next(c.type for c in self.spec.constants if c.name == name), value)
 
-    def quorums(self, used: Sequence[object]) -> Iterator[tuple[str, ShownValue]]:
+    def show_quorums(self, used: Sequence[object]) -> Iterator[tuple[str, ShownValue]]:
         """The quorum families that these parts of the spec use, except those that consist of all minimal majorities."""
         names = {part.name for part in reached(self.spec, tuple(used)) if isinstance(part, ty.Quorum)}
         for quorum in self.spec.quorums:
@@ -155,7 +164,7 @@ class TraceWriter:
                 shown = (to_value(self.domains, ty.Quorum(quorum.name), i) for i in range(len(members)))
                 yield quorum.name, SetValue(tuple(shown))
 
-    def step(self, before: State, taken: Taken) -> Step:
+    def show_step(self, before: State, taken: EnabledStep) -> Step:
         action = self.spec.actions[taken.action]
         node, received = None, None
         rest = [(binder, value) for binder, value in taken.choices if binder.origin is not ir.Origin.DUPLICATED]
@@ -166,25 +175,25 @@ class TraceWriter:
             at = len(action.parameters) - 1 - (action.role is not None)
             binder, value = rest.pop(at)
             assert isinstance(binder.type, ty.Message)
-            received = self.message(binder.type.name, value)
+            received = self.show_message(binder.type.name, value)
         return Step(
             action.qualified,
             action.kind,
             tuple((binder.name, to_value(self.domains, binder.type, value)) for binder, value in rest),
             node,
             received,
-            tuple(self.message(kind, m) for kind, m in self.sent_by(before, taken)),
-            place(action.span),
+            tuple(self.show_message(kind, m) for kind, m in self.messages_sent_by(before, taken)),
+            span_place(action.span),
         )
 
     # --- messages -----------------------------------------------------------------------------------
 
-    def sent_by(self, before: State, taken: Taken) -> Iterator[tuple[str, Value]]:
+    def messages_sent_by(self, before: State, taken: EnabledStep) -> Iterator[tuple[str, Value]]:
         """The messages that a step sent, with their kinds."""
         action = self.spec.actions[taken.action]
         keeps = keeps_connections(taken)
         breaks = (action.kind == "crash" and not keeps) or action.origin is ir.Origin.BREAK_CONNECTIONS
-        received = consumed(action, taken)
+        received = consumed_message(action, taken)
         if breaks and received is not None and self.spec.network_of(received[0]).breaking:
             received = None
         for i, variable in enumerate(self.spec.variables if breaks else ()):
@@ -194,36 +203,38 @@ class TraceWriter:
                     binder, node = taken.choices[0]
                     yield from chain.from_iterable(taken.state[i][node] if sender == binder.type else ())
                     before = (*before[:i], taken.state[i], *before[i + 1 :])
-        yield from self.sent(before, taken.state, received)
+        yield from self.new_messages(before, taken.state, received)
 
-    def sent(self, before: State, after: State, consumed: tuple[str, Value] | None) -> Iterator[tuple[str, Value]]:
+    def new_messages(
+        self, before: State, after: State, consumed: tuple[str, Value] | None
+    ) -> Iterator[tuple[str, Value]]:
         """The messages that a step sent, with their kinds. `consumed` is the message that it received or lost."""
-        flying = {variable.message for variable in self.spec.variables if variable.kind == "flying"}
+        in_transit = {variable.message for variable in self.spec.variables if variable.kind == "flying"}
         to_any: set[tuple[str, Value]] = set()
         for i, variable in enumerate(self.spec.variables):
             match variable.type if variable.of_network else None:
                 case ty.Map(_, ty.Set(ty.Message() as item)):  # fair-lossy links, with a copy for each node
                     copies = {m for old, now in zip(before[i], after[i], strict=True) for m in now - old}
-                    first = [(item.name, m) for m in sorted(copies, key=self.domains.key(item))]
+                    first = [(item.name, m) for m in sorted(copies, key=self.domains.optional_sort_key(item))]
                     yield from (each for each in first if each not in to_any)
                     to_any.update(first)
                 case ty.Set(ty.Message() as item) if variable.kind == "flying" or (
-                    item.name not in flying and self.spec.network_of(item.name).kind == "set"
+                    item.name not in in_transit and self.spec.network_of(item.name).kind == "set"
                 ):
-                    new = sorted(after[i] - before[i], key=self.domains.key(item))
+                    new = sorted(after[i] - before[i], key=self.domains.optional_sort_key(item))
                     yield from ((item.name, m) for m in new)
                 case ty.Bag(ty.Message() as item):
                     left = before[i]
                     if consumed is not None and consumed[0] == item.name:
-                        left = without(left, consumed[1])
+                        left = remove_one_copy(left, consumed[1])
                     counts = Counter(dict(after[i])) - Counter(dict(left))
                     yield from ((item.name, m) for m, _ in after[i] for _ in range(counts[m]))
                 case ty.Map(_, ty.Map(_, ty.Queue())):
-                    yield from self._queued(before[i], after[i], consumed)
+                    yield from self._enqueued_messages(before[i], after[i], consumed)
                 case _:
                     pass
 
-    def _queued(
+    def _enqueued_messages(
         self,
         before: tuple[tuple[Value, ...], ...],
         after: tuple[tuple[Value, ...], ...],
@@ -235,13 +246,13 @@ class TraceWriter:
                 off = consumed is not None and consumed[1][-2:] == (sender, receiver) and old[:1] == (consumed,)
                 yield from new[len(old) - off :]
 
-    def message(self, kind: str, message: Value) -> RecordValue:
+    def show_message(self, kind: str, message: Value) -> RecordValue:
         """A message in the form that reports use."""
         shown = to_value(self.domains, ty.Message(kind), message)
         assert isinstance(shown, RecordValue)
         return shown
 
 
-def keeps_connections(taken: Taken) -> bool:
+def keeps_connections(taken: EnabledStep) -> bool:
     """Whether the step is a crash that leaves old connections."""
     return any(binder.origin is ir.Origin.KEEPS_CONNECTIONS and value for binder, value in taken.choices)

@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterable, Sequence
 from itertools import pairwise
 from typing import TypeVar
 
-from quorate.interpret.interpreter import Interpreter, State, Taken
+from quorate.interpret.interpreter import EnabledStep, Interpreter, State
 from quorate.interpret.replay import step_between
 from quorate.support.frozen import frozen
 
@@ -18,7 +18,7 @@ class Run:
     """A start state, and steps from it."""
 
     start: State
-    steps: tuple[Taken, ...] = ()
+    steps: tuple[EnabledStep, ...] = ()
 
     @property
     def states(self) -> tuple[State, ...]:
@@ -30,19 +30,23 @@ class Run:
 
         With `may_leave`, the last step can violate a constraint.
         """
-        last = (interpreter, interpreter.beyond) if may_leave and interpreter.beyond is not None else (interpreter,)
+        last = (
+            (interpreter, interpreter.cut_interpreter)
+            if may_leave and interpreter.cut_interpreter is not None
+            else (interpreter,)
+        )
         pairs = enumerate(pairwise(states), start=1)
         steps = (step_between(last if n == len(states) - 1 else (interpreter,), *pair, n) for n, pair in pairs)
         return Run(states[0], tuple(steps))
 
     @staticmethod
-    def following(
-        interpreter: Interpreter, start: State, marks: Iterable[_Mark], mark_of: Callable[[Taken], _Mark]
+    def from_marks(
+        interpreter: Interpreter, start: State, marks: Iterable[_Mark], mark_of: Callable[[EnabledStep], _Mark]
     ) -> Run | None:
         """The run that takes the first step with each mark in turn, such as a label. None if one is not enabled."""
         state, steps = start, []
         for mark in marks:
-            step = next((each for each in interpreter.taken(state) if mark_of(each) == mark), None)
+            step = next((each for each in interpreter.enabled_steps(state) if mark_of(each) == mark), None)
             if step is None:
                 return None
             state = step.state

@@ -11,10 +11,10 @@ from dataclasses import replace
 from functools import cache
 
 from quorate.interpret.display import to_value
-from quorate.interpret.evaluation_errors import EvaluationError, shallow
+from quorate.interpret.evaluation_errors import EvaluationError, guard_recursion
 from quorate.interpret.instance import Instance
 from quorate.interpret.interpreter import Interpreter, State
-from quorate.interpret.restored_runs import Columns, columns, instance_of, partial_state, whole_states
+from quorate.interpret.restored_runs import Columns, instance_from_origin, partial_state, restore_states, trace_columns
 from quorate.language import ir
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.ir import build
@@ -37,11 +37,11 @@ class Watcher:
 
     def __init__(self, spec: ir.Spec, texts: Sequence[str]) -> None:
         self._sources = [Source("--watch", text.strip()) for text in texts]
-        self.spec = _recording(spec, self._sources) if texts else spec
+        self.spec = _add_sent_records(spec, self._sources) if texts else spec
         self._forms = (self.spec, as_written(self.spec)) if texts else ()  # the runs of proofs have total maps
         self._readers: dict[object, Callable[[Source], ir.Expr]] = {}
 
-    def verdict(self, verdict: Verdict) -> Verdict:
+    def annotate_verdict(self, verdict: Verdict) -> Verdict:
         """The verdict with the values in all of its runs."""
         if not self._sources:
             return verdict
@@ -49,11 +49,13 @@ class Watcher:
         def of_obligation(o: ObligationResult) -> ObligationResult:
             if (failure := o.failure) is None:
                 return o
-            run = failure.run and self.trace(failure.run)
-            return replace(o, failure=replace(failure, trace=self.trace(failure.trace), run=run))
+            run = failure.run and self.annotate_trace(failure.run)
+            return replace(o, failure=replace(failure, trace=self.annotate_trace(failure.trace), run=run))
 
         def of_property(p: PropertyResult) -> PropertyResult:
-            return replace(p, trace=p.trace and self.trace(p.trace), open_run=p.open_run and of_property(p.open_run))
+            return replace(
+                p, trace=p.trace and self.annotate_trace(p.trace), open_run=p.open_run and of_property(p.open_run)
+            )
 
         properties = tuple(map(of_property, verdict.properties))
         if (look := verdict.look) is not None and look.run is not None:
@@ -61,37 +63,37 @@ class Watcher:
             verdict = replace(verdict, look=replace(look, run=run))
         return replace(verdict, properties=properties, obligations=tuple(map(of_obligation, verdict.obligations)))
 
-    def trace(self, trace: Trace) -> Trace:
+    def annotate_trace(self, trace: Trace) -> Trace:
         """The trace with the values. Raises ValueError if it was read from a file."""
         if not self._sources:
             return trace
         if (origin := trace.origin) is None:
             raise ValueError("a trace from a file does not have the sizes and constants that a watch needs")
-        instance, known = max(self._restored(trace, origin), key=lambda each: len(each[1]))
+        instance, known = max(self._restore_instances(trace, origin), key=lambda each: len(each[1]))
         if (key := (id(instance.spec), *origin.sizes.items())) not in self._readers:
-            self._readers[key] = _reader(instance.spec, origin.sizes)
+            self._readers[key] = _expression_parser(instance.spec, origin.sizes)
         watched = []
         for source in self._sources:
-            values: list[ShownValue | _Missing] = []
+            values: list[ShownValue | _MissingValue] = []
             try:
-                with shallow(self.spec):
-                    values.extend(_values(instance, known, trace, origin, self._readers[key](source)))
+                with guard_recursion(self.spec):
+                    values.extend(_evaluate_in_states(instance, known, trace, origin, self._readers[key](source)))
             except SpecError as error:  # this instance lacks an element, for example
-                values += [_Missing(str(error))] * (len(trace.states) - len(values))
-            shown = tuple(None if isinstance(each, _Missing) else each for each in values)
-            undefined = tuple((n, each.reason) for n, each in enumerate(values) if isinstance(each, _Missing))
+                values += [_MissingValue(str(error))] * (len(trace.states) - len(values))
+            shown = tuple(None if isinstance(each, _MissingValue) else each for each in values)
+            undefined = tuple((n, each.reason) for n, each in enumerate(values) if isinstance(each, _MissingValue))
             watched.append(Watched(" ".join(source.text.split()), shown, undefined))
         return replace(trace, watched=tuple(watched))
 
-    def _restored(self, trace: Trace, origin: Origin) -> Iterator[tuple[Instance, Columns]]:
+    def _restore_instances(self, trace: Trace, origin: Origin) -> Iterator[tuple[Instance, Columns]]:
         for spec in {id(each): each for each in self._forms}.values():
             with suppress(ValueError, SpecError):
-                instance = instance_of(spec, origin)
-                yield instance, columns(instance, trace)
+                instance = instance_from_origin(spec, origin)
+                yield instance, trace_columns(instance, trace)
 
 
 @frozen
-class _Missing:
+class _MissingValue:
     reason: str
 
 
@@ -101,14 +103,14 @@ def property_named(spec: ir.Spec, text: str) -> ir.Expr | None:
     return None if found is None else build.all_of(found.clauses)
 
 
-def _reader(spec: ir.Spec, sizes: Mapping[str, int]) -> Callable[[Source], ir.Expr]:
+def _expression_parser(spec: ir.Spec, sizes: Mapping[str, int]) -> Callable[[Source], ir.Expr]:
     read = expressions_about(spec, sizes)
     return cache(lambda source: property_named(spec, source.text) or read(source, None))
 
 
-def _recording(spec: ir.Spec, sources: Sequence[Source]) -> ir.Spec:
+def _add_sent_records(spec: ir.Spec, sources: Sequence[Source]) -> ir.Spec:
     """The spec with a variable for each `sent` in the expressions. Raises SpecError with their errors."""
-    read = _reader(spec, {each.name: _ANY_SIZE for each in (*spec.sorts, *spec.orders)})
+    read = _expression_parser(spec, {each.name: _ANY_SIZE for each in (*spec.sorts, *spec.orders)})
     known = {each.name for each in (*spec.variables, *spec.constants, *spec.definitions)}
     parts = (part for source in sources for part in subterms(read(source)))
     unknown = {part.name: part.span for part in parts if isinstance(part, ir.Read | ir.Call) and part.name not in known}
@@ -121,23 +123,23 @@ def _recording(spec: ir.Spec, sources: Sequence[Source]) -> ir.Spec:
     return replace(more, properties=tuple(p for p in more.properties if p.name in names))
 
 
-def _values(
+def _evaluate_in_states(
     instance: Instance, known: Columns, trace: Trace, origin: Origin, expr: ir.Expr
-) -> Iterator[ShownValue | _Missing]:
+) -> Iterator[ShownValue | _MissingValue]:
     spec = instance.spec
     missing = Analysis(spec).reads(expr) & {v.name for v in spec.variables if v.name not in known}
     states: Iterator[State]
     if missing and origin.from_start:
         interpreter = Interpreter(replace(instance, spec=for_watching(spec, expr)))
-        states = whole_states(interpreter, known, trace.steps)
+        states = restore_states(interpreter, known, trace.steps)
     else:
         interpreter = Interpreter(replace(instance, spec=replace(spec, actions=())))
         states = (partial_state(spec, known, n) for n in range(len(trace.states)) if not missing)
     for _ in trace.states:
         if (state := next(states, None)) is None:
-            yield _Missing(f"this run has no value for {', '.join(f'`{name}`' for name in sorted(missing))}")
+            yield _MissingValue(f"this run has no value for {', '.join(f'`{name}`' for name in sorted(missing))}")
             continue
         try:
             yield to_value(interpreter.domains(state), expr.type, interpreter.evaluate(expr, state))
         except EvaluationError as error:
-            yield _Missing(error.message)
+            yield _MissingValue(error.message)

@@ -9,55 +9,55 @@ from dataclasses import dataclass, field, replace
 from pathlib import PurePath
 from typing import Any
 
-from quorate.interpret.abstract_steps import AbstractAttempt, closest, result
+from quorate.interpret.abstract_steps import AbstractAttempt, closest_attempts, effect_value
 from quorate.interpret.closures import Env
 from quorate.interpret.display import to_value
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import FailedStep, Interpreter, State
 from quorate.interpret.reads import bindings as bindings
 from quorate.interpret.reads import deciding_parts
-from quorate.interpret.replay import place, text
+from quorate.interpret.replay import span_place, span_text
 from quorate.language import ir, types
 from quorate.language.ir import build
 from quorate.language.traverse import free, subterms
 from quorate.support.frozen import frozen
 from quorate.verdict import Clause, MapValue, ShownValue, show
 
-_LONGEST = 40  # the most characters of a value that replaces a name in the text
+_MAX_VALUE_LENGTH = 40  # the most characters of a value that replaces a name in the text
 
 _OPPOSITE = {"==": "!=", "!=": "==", "<": ">=", ">=": "<", ">": "<=", "<=": ">", "in": "not in", "subset": "not subset"}
 
 
-def why_false(
+def explain_false(
     interpreter: Interpreter, clauses: Sequence[ir.Expr], state: State, old: State | None = None
 ) -> tuple[Clause, ...]:
     """The first clause that is false in the state, or for the step from `old`, with an explanation."""
     for clause in clauses:
         if not interpreter.holds([clause], state, old):
-            if old is not None and (refinement := _stated_by(clause, interpreter.spec)) is not None:
+            if old is not None and (refinement := _refinement_of_clause(clause, interpreter.spec)) is not None:
                 with suppress(EvaluationError):  # an image that does not decide the clause may be undefined
-                    return _why_no_abstract_step(_Reasons(interpreter, state, old, flags=True), refinement)
-            return (_with_reads(interpreter, clause, state, old, False),)
+                    return _explain_refinement(_Explainer(interpreter, state, old, flags=True), refinement)
+            return (_explain_with_reads(interpreter, clause, state, old, False),)
     return ()
 
 
-def _stated_by(clause: ir.Expr, spec: ir.Spec) -> ir.Refinement | None:
+def _refinement_of_clause(clause: ir.Expr, spec: ir.Spec) -> ir.Refinement | None:
     """The refinement of which this is the clause about steps."""
     first = {p.name: p.clauses[:1] for p in spec.properties}
     return next((r for r in spec.refinements if first.get(r.name) == (clause,)), None)
 
 
-def _why_no_abstract_step(reasons: _Reasons, refinement: ir.Refinement) -> tuple[Clause, ...]:
+def _explain_refinement(reasons: _Explainer, refinement: ir.Refinement) -> tuple[Clause, ...]:
     """The image of the step, followed by what goes wrong in the abstract steps that come closest."""
     assert reasons.old is not None
     changes: list[Clause] = []
     for name, image in refinement.images:
-        before, after = reasons.shown(build.old(image), {}), reasons.shown(image, {})
+        before, after = reasons.shown_value(build.old(image), {}), reasons.shown_value(image, {})
         changes += _changes(name, before, after)
     headline = f"no step of `{PurePath(refinement.abstract.name).stem}` changes the image like this"
-    attempts = closest(reasons.interpreter, refinement, reasons.old, reasons.state)
-    return Clause(headline, (), place(refinement.span), tuple(changes)), *(
-        _why_not(reasons, refinement, attempt) for attempt in attempts
+    attempts = closest_attempts(reasons.interpreter, refinement, reasons.old, reasons.state)
+    return Clause(headline, (), span_place(refinement.span), tuple(changes)), *(
+        _explain_attempt(reasons, refinement, attempt) for attempt in attempts
     )
 
 
@@ -70,31 +70,31 @@ def _changes(name: str, before: ShownValue, after: ShownValue) -> Iterator[Claus
         yield Clause(name, (("before", before), ("after", after)))
 
 
-def _why_not(reasons: _Reasons, refinement: ir.Refinement, attempt: AbstractAttempt) -> Clause:
+def _explain_attempt(reasons: _Explainer, refinement: ir.Refinement, attempt: AbstractAttempt) -> Clause:
     """The first guard of an abstract step that is false, or else a variable that gets another value."""
     step, names = attempt.step, attempt.names
     binders = (line.binder for line in step.body if not isinstance(line, ir.Require))
-    chosen = tuple((b.name, reasons.shown(build.use(b), names)) for b in binders)
-    found = _Found()
+    chosen = tuple((b.name, reasons.shown_value(build.use(b), names)) for b in binders)
+    found = _Explanation()
     if attempt.blocked:
         guard = attempt.blocked[0]
         with suppress(EvaluationError):
             reasons.explain(guard, dict(names), False, found)
         witnesses = (*chosen, *found.witnesses.items())
-        what = f"{text(guard.span)} to be within its range" if guard in step.ranges else text(guard.span)
-        return Clause(f"`{step.name}` requires {what}", witnesses, place(guard.span), found.because)
+        what = f"{span_text(guard.span)} to be within its range" if guard in step.ranges else span_text(guard.span)
+        return Clause(f"`{step.name}` requires {what}", witnesses, span_place(guard.span), found.because)
     effect = attempt.missed[0]
     variable, image = refinement.images[step.effects.index(effect)]
-    if result(effect) == build.old(image):
-        return Clause(f"`{step.name}` does not change {variable}", chosen, place(step.span))
-    given = (f"{variable} afterwards", reasons.shown(result(effect), names))
-    return Clause(f"`{step.name}` gives {variable} another value", (*chosen, given), place(effect.span))
+    if effect_value(effect) == build.old(image):
+        return Clause(f"`{step.name}` does not change {variable}", chosen, span_place(step.span))
+    given = (f"{variable} afterwards", reasons.shown_value(effect_value(effect), names))
+    return Clause(f"`{step.name}` gives {variable} another value", (*chosen, given), span_place(effect.span))
 
 
-def why_blocked(interpreter: Interpreter, condition: ir.Expr, state: State, names: Env) -> Clause:
+def explain_blocked(interpreter: Interpreter, condition: ir.Expr, state: State, names: Env) -> Clause:
     """A condition that is false in the state for these bound names, with an explanation."""
     is_flag = isinstance(condition.operand if isinstance(condition, ir.Not) else condition, _FLAGS)
-    clause = _explained(interpreter, condition, state, None, False, names, flags=not is_flag)
+    clause = _explain_clause(interpreter, condition, state, None, False, names, flags=not is_flag)
     domains = interpreter.domains(state)
     outer = free(condition)  # `names` also has the last values of names that the condition itself binds
     bound = {
@@ -105,12 +105,12 @@ def why_blocked(interpreter: Interpreter, condition: ir.Expr, state: State, name
     return replace(clause, witnesses=(*bound.items(), *clause.witnesses))
 
 
-def why_true(interpreter: Interpreter, clauses: Sequence[ir.Expr], state: State) -> tuple[Clause, ...]:
+def explain_true(interpreter: Interpreter, clauses: Sequence[ir.Expr], state: State) -> tuple[Clause, ...]:
     """The clauses, all of which are true in the state, each with an explanation."""
-    return tuple(_with_reads(interpreter, clause, state, None, True) for clause in clauses)
+    return tuple(_explain_with_reads(interpreter, clause, state, None, True) for clause in clauses)
 
 
-def why_stuck(interpreter: Interpreter, state: State) -> str:
+def deadlock_note(interpreter: Interpreter, state: State) -> str:
     """The faults that are possible in a deadlock, as a note. Empty if there are none."""
     actions = interpreter.spec.actions
     faults = dict.fromkeys(f"`{actions[number].family}`" for number, _ in interpreter.expand(state).steps)
@@ -119,11 +119,11 @@ def why_stuck(interpreter: Interpreter, state: State) -> str:
 
 def error_in_step(interpreter: Interpreter, state: State) -> EvaluationError | None:
     """The undefined operation in a step from the state, also in one that a constraint cuts."""
-    steps = (*interpreter.steps(state), *interpreter.steps_beyond(state))
-    return next((_met_in(interpreter, state, step) for step in steps if isinstance(step, FailedStep)), None)
+    steps = (*interpreter.steps(state), *interpreter.constraint_cut_steps(state))
+    return next((_error_with_step(interpreter, state, step) for step in steps if isinstance(step, FailedStep)), None)
 
 
-def _met_in(interpreter: Interpreter, state: State, failed: FailedStep) -> EvaluationError:
+def _error_with_step(interpreter: Interpreter, state: State, failed: FailedStep) -> EvaluationError:
     """The error, with the step that raised it in its message."""
     domains, error = interpreter.domains(state), failed.error
     chosen = ", ".join(f"{b.name} = {show(to_value(domains, b.type, value))}" for b, value in failed.choices)
@@ -131,12 +131,14 @@ def _met_in(interpreter: Interpreter, state: State, failed: FailedStep) -> Evalu
     return EvaluationError(error.code, f"{error.message} (in {where})", error.span, error.kind)
 
 
-def _with_reads(interpreter: Interpreter, clause: ir.Expr, state: State, old: State | None, verdict: bool) -> Clause:
+def _explain_with_reads(
+    interpreter: Interpreter, clause: ir.Expr, state: State, old: State | None, verdict: bool
+) -> Clause:
     reads = deciding_parts(interpreter, clause, state, {}, old)
-    return replace(_explained(interpreter, clause, state, old, verdict), reads=reads)
+    return replace(_explain_clause(interpreter, clause, state, old, verdict), reads=reads)
 
 
-def _explained(
+def _explain_clause(
     interpreter: Interpreter,
     clause: ir.Expr,
     state: State,
@@ -145,14 +147,14 @@ def _explained(
     names: Env | None = None,
     flags: bool = False,
 ) -> Clause:
-    found = _Found()
+    found = _Explanation()
     with suppress(EvaluationError):  # parts that do not decide the clause may be undefined; they are left out
-        _Reasons(interpreter, state, old, flags).explain(clause, names or {}, verdict, found)
-    return Clause(text(clause.span), tuple(found.witnesses.items()), place(clause.span), found.because)
+        _Explainer(interpreter, state, old, flags).explain(clause, names or {}, verdict, found)
+    return Clause(span_text(clause.span), tuple(found.witnesses.items()), span_place(clause.span), found.because)
 
 
 @dataclass
-class _Found:
+class _Explanation:
     """The explanation of one clause as it is built: names with their values, definitions, and facts."""
 
     witnesses: dict[str, ShownValue] = field(default_factory=dict)
@@ -164,7 +166,7 @@ class _Found:
         """The definitions, then the facts, without duplicates."""
         return tuple(dict.fromkeys((*self.definitions, *self.facts)))
 
-    def take(self, other: _Found) -> None:
+    def absorb(self, other: _Explanation) -> None:
         self.definitions += other.definitions
         self.facts += other.facts
 
@@ -174,7 +176,7 @@ _FLAGS = (ir.Read, ir.At, ir.FieldOf)
 
 
 @frozen
-class _Reasons:
+class _Explainer:
     """Explains formulas in a state, or for the step from `old`. `flags`: also mention conditions that are variables."""
 
     interpreter: Interpreter
@@ -182,26 +184,26 @@ class _Reasons:
     old: State | None
     flags: bool
 
-    def explain(self, expr: ir.Expr, env: Env, verdict: bool, found: _Found) -> None:
+    def explain(self, expr: ir.Expr, env: Env, verdict: bool, found: _Explanation) -> None:
         """Add to `found` why the formula is true or false. `verdict` must be its truth value."""
         match expr:
             case ir.Or(origin=ir.Origin.TAKEN):  # its parts are not in the source
-                found.facts.append(Clause(self.text(expr, env, verdict), (), place(expr.span)))
+                found.facts.append(Clause(self.text(expr, env, verdict), (), span_place(expr.span)))
             case ir.And(items=items) | ir.Or(items=items) if isinstance(expr, ir.And) == verdict:
                 for item in items:
                     self.explain(item, env, verdict, found)
             case ir.And(items=items) | ir.Or(items=items):
-                self.explain(next(i for i in items if self.true(i, env) is verdict), env, verdict, found)
+                self.explain(next(i for i in items if self.holds(i, env) is verdict), env, verdict, found)
             case ir.Not(operand=operand):
                 self.explain(operand, env, not verdict, found)
             case ir.Binary(operator="=>", left=left, right=right) if not verdict:
                 self.explain(left, env, True, found)
                 self.explain(right, env, False, found)
             case ir.Binary(operator="=>", left=left, right=right):
-                holds = self.true(left, env)
+                holds = self.holds(left, env)
                 self.explain(right if holds else left, env, holds, found)
             case ir.If(condition=condition, then=then, otherwise=otherwise):
-                holds = self.true(condition, env)
+                holds = self.holds(condition, env)
                 self.explain(condition, env, holds, found)
                 self.explain(then if holds else otherwise, env, verdict, found)
             case ir.Quantified("exists", body=ir.Binary("==", ir.At(items), item) as same) if same.span == expr.span:
@@ -214,21 +216,21 @@ class _Reasons:
             case _:
                 self._add_fact(expr, env, verdict, found)
 
-    def true(self, expr: ir.Expr, env: Env) -> bool:
+    def holds(self, expr: ir.Expr, env: Env) -> bool:
         return bool(self.value(expr, env))
 
     def value(self, expr: ir.Expr, env: Env) -> Any:
         return self.interpreter.evaluate(expr, self.state, env, self.old)
 
-    def shown(self, expr: ir.Expr, env: Env) -> ShownValue:
+    def shown_value(self, expr: ir.Expr, env: Env) -> ShownValue:
         return to_value(self.interpreter.domains(self.state), expr.type, self.value(expr, env))
 
     # --- quantifiers --------------------------------------------------------------------------------
 
-    def _add_choice(self, expr: ir.Quantified, env: Env, verdict: bool, found: _Found) -> None:
+    def _add_choice(self, expr: ir.Quantified, env: Env, verdict: bool, found: _Explanation) -> None:
         """Explain a quantifier by the first choice that makes an `exists` true or a `forall` false."""
         for chosen in bindings(self.interpreter, expr.binders, self.state, env, self.old):
-            if (expr.where is None or self.true(expr.where, chosen)) and self.true(expr.body, chosen) is verdict:
+            if (expr.where is None or self.holds(expr.where, chosen)) and self.holds(expr.body, chosen) is verdict:
                 domains = self.interpreter.domains(self.state)
                 for binder in expr.binders:
                     found.witnesses[binder.name] = to_value(domains, binder.type, chosen[binder.uid])
@@ -239,67 +241,75 @@ class _Reasons:
 
     # --- definitions and facts ----------------------------------------------------------------------
 
-    def _add_definition(self, expr: ir.Call, env: Env, verdict: bool, found: _Found) -> None:
+    def _add_definition(self, expr: ir.Call, env: Env, verdict: bool, found: _Explanation) -> None:
         """Explain a call of a definition, such as `chosen(v0)`, by the names and facts from its body."""
         definition = next(d for d in self.interpreter.spec.definitions if d.name == expr.name)
         values = [self.value(argument, env) for argument in expr.arguments]
         inner = {p.uid: value for p, value in zip(definition.parameters, values, strict=True)}
-        own = _Found()
+        own = _Explanation()
         self.explain(definition.body, {**env, **inner}, verdict, own)
         is_of_node = any(p.name == "self" for p in definition.parameters)  # its body does not name the node
         if not own.witnesses and len(own.because) == 1 and not is_of_node:
-            found.take(own)  # the definition adds nothing to its single reason
+            found.absorb(own)  # the definition adds nothing to its single reason
             return
-        given = {self.text(a, env): self.shown(a, env) for a in expr.arguments if _depends_on_state(a)}
+        given = {self.text(a, env): self.shown_value(a, env) for a in expr.arguments if _depends_on_state(a)}
         witnesses, because = {**given, **own.witnesses}, own.because
         if len(because) == 1 and own.definitions and not witnesses.keys() & dict(because[0].witnesses).keys():
             # Merge a nested definition: `chosen(v0)` with b, explained by one with q, becomes `chosen(v0)` with b, q.
             witnesses, because = {**witnesses, **dict(because[0].witnesses)}, because[0].because
         if witnesses or because or not verdict:
             found.definitions.append(
-                Clause(self.text(expr, env, verdict), tuple(witnesses.items()), place(expr.span), because)
+                Clause(self.text(expr, env, verdict), tuple(witnesses.items()), span_place(expr.span), because)
             )
 
-    def _of_links(self, variable: str) -> bool:
+    def _is_link_variable(self, variable: str) -> bool:
         return any(v.kind == "cut" for v in self.interpreter.spec.variables if v.name == variable)
 
-    def _add_fact(self, expr: ir.Expr, env: Env, verdict: bool, found: _Found) -> None:
+    def _add_fact(self, expr: ir.Expr, env: Env, verdict: bool, found: _Explanation) -> None:
         """Add an atomic formula, unless the values of the names already show it."""
         match expr:
-            case ir.Binary(operator="in", right=ir.At(operand=ir.Read(name=name))) if self._of_links(name):
+            case ir.Binary(operator="in", right=ir.At(operand=ir.Read(name=name))) if self._is_link_variable(name):
                 # The source text is `n.reaches(m)`, which is the negation.
-                found.facts.append(Clause(self.text(expr, env, not verdict), (), place(expr.span)))
+                found.facts.append(Clause(self.text(expr, env, not verdict), (), span_place(expr.span)))
             case ir.Binary("==", ir.FieldOf(value, types.CASE), name) if _depends_on_state(value):
                 subject = self.text(value, env)
                 claim = f"{subject} {'is' if verdict else 'is not'} {self.text(name, env)}"
-                found.facts.append(_stated(claim, [(subject, self.shown(value, env))], expr))
-            case ir.Binary(operator=sign, left=left, right=right) if sign in _OPPOSITE and _has_own_text(left, right):
+                found.facts.append(_fact_clause(claim, [(subject, self.shown_value(value, env))], expr))
+            case ir.Binary(operator=sign, left=left, right=right) if sign in _OPPOSITE and _are_both_in_source(
+                left, right
+            ):
                 varying = [side for side in (left, right) if _depends_on_state(side)]
                 if not varying or (len(varying) == 1 and verdict and sign == "=="):
                     return
-                sides = (self._operand(left, env), sign if verdict else _OPPOSITE[sign], self._operand(right, env))
-                values = tuple((self._operand(side, env), self.shown(side, env)) for side in varying)
-                found.facts.append(_stated(" ".join(sides), values, expr))
+                sides = (
+                    self._operand_text(left, env),
+                    sign if verdict else _OPPOSITE[sign],
+                    self._operand_text(right, env),
+                )
+                values = tuple((self._operand_text(side, env), self.shown_value(side, env)) for side in varying)
+                found.facts.append(_fact_clause(" ".join(sides), values, expr))
             case ir.SentMatch(fields=fields) if verdict and None in fields:
-                found.facts.append(Clause(self.text(expr, env), self._message(expr, env), place(expr.span)))
+                found.facts.append(
+                    Clause(self.text(expr, env), self._matching_message(expr, env), span_place(expr.span))
+                )
             case ir.SentMatch() if not verdict:
-                found.facts.append(Clause(self.text(expr, env, verdict), (), place(expr.span)))
+                found.facts.append(Clause(self.text(expr, env, verdict), (), span_place(expr.span)))
             case ir.Ahead():
-                found.facts.append(Clause(self.text(expr, env, verdict), (), place(expr.span)))
+                found.facts.append(Clause(self.text(expr, env, verdict), (), span_place(expr.span)))
             case ir.Read() | ir.At() | ir.FieldOf() if self.flags:
-                found.facts.append(Clause(self.text(expr, env, verdict), (), place(expr.span)))
+                found.facts.append(Clause(self.text(expr, env, verdict), (), span_place(expr.span)))
             case _:
                 pass
 
-    def _operand(self, expr: ir.Expr, env: Env) -> str:
+    def _operand_text(self, expr: ir.Expr, env: Env) -> str:
         """In parentheses if it begins with a keyword whose last part would take in what follows."""
         shown = self.text(expr, env)
         return f"({shown})" if re.match(r"(if|let|fold|sum|max|min|choose|forall|exists|not) ", shown) else shown
 
-    def _message(self, expr: ir.SentMatch, env: Env) -> tuple[tuple[str, ShownValue], ...]:
+    def _matching_message(self, expr: ir.SentMatch, env: Env) -> tuple[tuple[str, ShownValue], ...]:
         """The first message that matches, for a pattern with `_`."""
-        messages = self.shown(expr.messages, env)
-        fields = [None if f is None else self.shown(f, env) for f in expr.fields]
+        messages = self.shown_value(expr.messages, env)
+        fields = [None if f is None else self.shown_value(f, env) for f in expr.fields]
         for message in getattr(messages, "items", ()):
             values = [value for _, value in message.fields]
             if all(e is None or f == v for e, f, v in zip(expr.fields, fields, values, strict=True)):
@@ -316,26 +326,26 @@ class _Reasons:
         for part in subterms(expr):
             if isinstance(part, ir.Local) and part.uid in outer:
                 names[part.name] = show(to_value(domains, part.type, env[part.uid]))
-        short = {name: value for name, value in names.items() if len(value) <= _LONGEST}
-        shown = "none" if isinstance(expr, ir.NoneValue) else _replaced(text(expr.span), short)
+        short = {name: value for name, value in names.items() if len(value) <= _MAX_VALUE_LENGTH}
+        shown = "none" if isinstance(expr, ir.NoneValue) else _substitute_names(span_text(expr.span), short)
         return shown if verdict else f"not {shown}"
 
 
-def _stated(claim: str, values: Sequence[tuple[str, ShownValue]], expr: ir.Expr) -> Clause:
+def _fact_clause(claim: str, values: Sequence[tuple[str, ShownValue]], expr: ir.Expr) -> Clause:
     """A fact with the values of its terms, except those that it states itself, as `x == 1` does."""
 
     def is_stated(term: str, value: str) -> bool:
         return claim in (f"{term} == {value}", f"{value} == {term}", f"{term} is {value}")
 
-    return Clause(claim, tuple((term, v) for term, v in values if not is_stated(term, show(v))), place(expr.span))
+    return Clause(claim, tuple((term, v) for term, v in values if not is_stated(term, show(v))), span_place(expr.span))
 
 
-def _replaced(text: str, names: Mapping[str, str]) -> str:
+def _substitute_names(text: str, names: Mapping[str, str]) -> str:
     """The text with names replaced by values, except for fields (`x.name`)."""
     return re.sub(r"(?<![\w.])[A-Za-z_]\w*", lambda word: names.get(word[0], word[0]), text)
 
 
-def _has_own_text(left: ir.Expr, right: ir.Expr) -> bool:
+def _are_both_in_source(left: ir.Expr, right: ir.Expr) -> bool:
     """Whether each side of a comparison is in the source. A generated side has the span of the whole construct."""
     first, second = sorted((left.span, right.span), key=lambda span: (span.line, span.column))
     apart = first.source != second.source or (first.end_line, first.end_column) <= (second.line, second.column)

@@ -63,7 +63,7 @@ class FairGoals:
         return 1 << (FIRST_GOAL + len(self.goals) - 1)
 
     def of_clause(self, clause: ir.LeadsTo) -> Iterator[GoalChoice]:
-        domains = self.interpreter.instance.worlds[0].domains
+        domains = self.interpreter.instance.valuations[0].domains
         types, computed = {b.uid: _simple(domains, b.type) for b in clause.binders}, values_of(self.interpreter, clause)
         pools = (
             dict.fromkeys([*domains.values(types[b.uid], b.span), *computed.get(b.uid, ())]) for b in clause.binders

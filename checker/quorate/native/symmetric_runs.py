@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from itertools import chain
 
-from quorate.interpret.interpreter import State, Taken
+from quorate.interpret.interpreter import EnabledStep, State
 from quorate.interpret.replay import NotARun
 from quorate.search.problem import Problem
 
@@ -28,7 +28,7 @@ def unfold(
         before = states[-1]
         found = _with_form(problem.interpreter.steps(before), form, canonical)
         if is_step and n == len(run) - 1:
-            found = chain(found, _with_form(problem.interpreter.steps_beyond(before), form, canonical))
+            found = chain(found, _with_form(problem.interpreter.constraint_cut_steps(before), form, canonical))
             found = (after for after in found if problem.step_shows(subject, before, after))
         after = next(found, None)
         if after is None:
@@ -46,5 +46,5 @@ def _first(initial: Iterator[State], form: bytes, canonical: Canonical) -> State
 
 def _with_form(steps: Iterator[object], form: bytes, canonical: Canonical) -> Iterator[State]:
     for taken in steps:
-        if isinstance(taken, Taken) and canonical(taken.state) == form:
+        if isinstance(taken, EnabledStep) and canonical(taken.state) == form:
             yield taken.state

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import TypeGuard
 
-from quorate.interpret.replay import text
+from quorate.interpret.replay import span_text
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.unbounded import bounds_in
@@ -99,7 +99,7 @@ def _candidates(plan: ProofPlan, o: Obligation) -> Iterator[Inequality]:
 
     def at_least(high: ir.Expr, low: ir.Expr, risk: str) -> Iterator[Inequality]:
         if not bounds_in(high) and not bounds_in(low):
-            large, small = text(high.span), text(low.span)
+            large, small = span_text(high.span), span_text(low.span)
             line = f"{small} <= {large}" if isinstance(high, ir.Const) else f"{large} >= {small}"
             yield Inequality(t.le(bound(low), bound(high)), line, risk)
 

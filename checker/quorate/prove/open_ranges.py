@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 
-from quorate.interpret.replay import text
+from quorate.interpret.replay import span_text
 from quorate.language import types as ty
 from quorate.prove.kernel import Accepted
 from quorate.prove.logic.values import RangeEnds
@@ -73,5 +73,7 @@ def _open_variables(plan: ProofPlan, results: Sequence[Discharged]) -> list[str]
 def _advice(plan: ProofPlan, name: str, ends: RangeEnds) -> str:
     ranges = [*dict.fromkeys(ranges_in(plan, next(v.type for v in plan.spec.variables if v.name == name)))]
     declared = " or ".join(f"`{ty.show(x)}`" for x in ranges)
-    wider = " or ".join(dict.fromkeys(f"`type Count = {text(x.low.span) * (ends is RangeEnds.LOW)}..`" for x in ranges))
+    wider = " or ".join(
+        dict.fromkeys(f"`type Count = {span_text(x.low.span) * (ends is RangeEnds.LOW)}..`" for x in ranges)
+    )
     return f"`{name}` is not proved to fit {declared}. Add a lemma, or try an unbounded type such as {wider}"

@@ -13,7 +13,7 @@ from functools import partial
 from pathlib import Path
 from typing import cast
 
-from quorate.interpret.replay import place
+from quorate.interpret.replay import span_place
 from quorate.language import ir
 from quorate.language.analyses.endless import endless_orders
 from quorate.language.analyses.senders import delivery_notes
@@ -491,7 +491,7 @@ def _violated(
     results = {p.name: p for _, p in false}
     properties = tuple(
         results.get(p.name)
-        or PropertyResult(p.name, p.kind, Status.UNKNOWN, place(p.span), message="no proof was attempted")
+        or PropertyResult(p.name, p.kind, Status.UNKNOWN, span_place(p.span), message="no proof was attempted")
         for p in spec.provable
     )
     properties += tuple(p for p in results.values() if p not in properties)  # a failed assertion

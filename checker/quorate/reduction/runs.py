@@ -11,8 +11,8 @@ from itertools import count
 from quorate.interpret.closures import Env
 from quorate.interpret.evaluate import OLD, PICKS
 from quorate.interpret.evaluation_errors import EvaluationError
-from quorate.interpret.execute import ends
-from quorate.interpret.interpreter import Interpreter, State, Taken
+from quorate.interpret.execute import run_body
+from quorate.interpret.interpreter import EnabledStep, Interpreter, State
 from quorate.interpret.replay import NotARun
 from quorate.interpret.runs import Run
 from quorate.search.problem import Problem
@@ -102,19 +102,19 @@ def _end(run: Run) -> tuple[State, ...]:
     return Run(run.start, run.steps[-2:]).states[-2:]
 
 
-def _node(interpreter: Interpreter, step: Taken) -> tuple[str, object] | None:
+def _node(interpreter: Interpreter, step: EnabledStep) -> tuple[str, object] | None:
     role = interpreter.spec.actions[step.action].role
     return None if role is None else (role, step.choices[0][1])
 
 
-def _repeated(interpreter: Interpreter, state: State, steps: Iterable[Taken]) -> Iterator[Taken]:
+def _repeated(interpreter: Interpreter, state: State, steps: Iterable[EnabledStep]) -> Iterator[EnabledStep]:
     """The steps with the same choices from another state, without those that are disabled."""
     for step in steps:
         if (after := _after(interpreter, state, step)) is not None:
-            yield Taken(step.action, step.choices, state := after)
+            yield EnabledStep(step.action, step.choices, state := after)
 
 
-def _after(interpreter: Interpreter, state: State, step: Taken) -> State | None:
+def _after(interpreter: Interpreter, state: State, step: EnabledStep) -> State | None:
     parameters = len(interpreter.spec.actions[step.action].parameters)
     names: Env = {OLD: state}
     for binder, value in step.choices[:parameters]:
@@ -124,7 +124,7 @@ def _after(interpreter: Interpreter, state: State, step: Taken) -> State | None:
         except EvaluationError:
             return None
         names[binder.uid] = value
-    for end in ends(interpreter.machine(state).bodies[step.action], list(state), names):
+    for end in run_body(interpreter.machine(state).bodies[step.action], list(state), names):
         if isinstance(end, tuple) and end[1].get(PICKS, ()) == step.choices[parameters:]:
             return tuple(end[0])
     return None
@@ -157,7 +157,7 @@ def as_declared(problem: Problem, subject: int, wider: Interpreter, guide: Run) 
         if done == len(wanted):
             continue
         heapq.heappush(todo, (cost + _SKIPPING_COST, -next(order), done + 1, run))
-        for step in interpreter.taken(end[-1]):
+        for step in interpreter.enabled_steps(end[-1]):
             label, action = _label(interpreter, step), interpreter.spec.actions[step.action]
             follows = label == wanted[done]
             clears = action.kind == "lose" or (action.receives and label[1][:1] == wanted[done][1][:1])
@@ -169,13 +169,13 @@ def as_declared(problem: Problem, subject: int, wider: Interpreter, guide: Run) 
     return None
 
 
-def _label(interpreter: Interpreter, step: Taken) -> tuple[str, tuple[object, ...]]:
+def _label(interpreter: Interpreter, step: EnabledStep) -> tuple[str, tuple[object, ...]]:
     """The identity of a step on each network: the name and the parameters of its action."""
     action = interpreter.spec.actions[step.action]
     return action.qualified, _values(step)[: len(action.parameters)]
 
 
-def _values(step: Taken) -> tuple[object, ...]:
+def _values(step: EnabledStep) -> tuple[object, ...]:
     return tuple(value for _, value in step.choices)
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from quorate.interpret.replay import text
+from quorate.interpret.replay import span_text
 from quorate.language import ir
 from quorate.language.traverse import reached
 from quorate.reduction import ghost_fields, locality, polarity
@@ -77,7 +77,7 @@ def _exact(use: SentUse, can_die: bool) -> str:
             pass
         case Goal(name=name):
             advice = _APART
-    written = " ".join(text(use.span).split())
+    written = " ".join(span_text(use.span).split())
     place = f"`{f'sent {written}' if written == use.kind else written}` in `{name}` ({_at(use.span)})"
     until = " while a step can read them" if can_die else ""
     return f"`{use.kind}` messages are not reduced{until}, because of {place}: {why}. To reduce them, {advice}"

@@ -23,7 +23,7 @@ def without_switches(problem: Problem) -> Problem:
     """The problem without these parts, or the same problem if nothing would read fewer variables."""
     instance, spec = problem.interpreter.instance, problem.interpreter.spec
     flags = (constant.name for constant in spec.constants if constant.type == ty.Bool())
-    values = {name: {world.constants[name] for world in instance.worlds} for name in flags}
+    values = {name: {world.constants[name] for world in instance.valuations} for name in flags}
     if not (switches := {name: bool(*taken) for name, taken in values.items() if len(taken) == 1}):
         return problem
     analysis = Analysis(spec)

@@ -10,7 +10,7 @@ from quorate.conform.read.events import Json
 from quorate.conform.resolve.actions import message_parameter
 from quorate.conform.stepping.single_step import Driver, TakenStep
 from quorate.conform.stepping.trace_values import InvalidValue, default_value
-from quorate.interpret.display import element
+from quorate.interpret.display import element_name
 from quorate.interpret.domains import Domains, Value
 from quorate.interpret.interpreter import State
 from quorate.interpret.replay import TraceWriter, keeps_connections
@@ -58,7 +58,7 @@ class _Writer:
 
     def nodes(self) -> Json:
         """The elements of each sort and order, as the header of a trace lists them."""
-        domains = self.driver.instance.worlds[0].domains
+        domains = self.driver.instance.valuations[0].domains
         types: list[ty.Sort | ty.Order] = [ty.Sort(s.name) for s in self.spec.sorts]
         types += [ty.Order(o.name) for o in self.spec.orders]
         return {t.name: [trace_value(domains, t, x) for x in domains.values(t, self.spec.span)] for t in types}
@@ -66,7 +66,7 @@ class _Writer:
     def scenario(self, number: int, scenario: Scenario) -> Json:
         first = scenario.states[0]
         domains = self.driver.domains(first)
-        constants = self.driver.instance.worlds[self.driver.world(first)].constants
+        constants = self.driver.instance.valuations[self.driver.valuation_index(first)].constants
         return {
             "name": f"scenario {number}",
             "covers": [str(goal) for goal in scenario.covers],
@@ -116,9 +116,11 @@ class _Writer:
                 yield kind, message
         writer = TraceWriter(self.driver, before)
         # A crash that keeps its connections puts the old queues back, and holds back what its restart adds to them.
-        left = Counter(writer.sent_by(before, done.taken)) if keeps_connections(done.taken) else None
+        left = Counter(writer.messages_sent_by(before, done.taken)) if keeps_connections(done.taken) else None
         for i, old, new in done.transit_changes:
-            for each in writer.sent((*before[:i], old, *before[i + 1 :]), (*before[:i], new, *before[i + 1 :]), None):
+            for each in writer.new_messages(
+                (*before[:i], old, *before[i + 1 :]), (*before[:i], new, *before[i + 1 :]), None
+            ):
                 if left is None or left[each]:
                     yield each
                 if left:
@@ -156,7 +158,7 @@ def trace_value(domains: Domains, type_: ty.Type, value: Value) -> Json:
         case ty.Bool() | ty.Int() | ty.Range() | ty.Order():
             return value
         case ty.Sort():
-            return element(domains.spec, type_, value)
+            return element_name(domains.spec, type_, value)
         case ty.Enum(name):
             return domains.enumerators(name)[value]
         case ty.Option(item):
@@ -165,13 +167,13 @@ def trace_value(domains: Domains, type_: ty.Type, value: Value) -> Json:
             of = next(q.of for q in domains.spec.quorums if q.name == name)
             return [trace_value(domains, of, x) for x in domains.members(name)[value]]
         case ty.Record() if union := ty.union(domains.spec, type_):
-            name, own = domains.case(union, value)
+            name, own = domains.union_case(union, value)
             return {ty.CASE: name, **{field: trace_value(domains, t, x) for field, t, x in own}} if own else name
         case ty.Record() | ty.Message():
             fields = zip(domains.fields(type_), value, strict=True)
             return {name: trace_value(domains, t, x) for (name, t), x in fields}
         case ty.Set(item):
-            return [trace_value(domains, item, x) for x in sorted(value, key=domains.key(item))]
+            return [trace_value(domains, item, x) for x in sorted(value, key=domains.optional_sort_key(item))]
         case ty.Seq(_, item):
             return [trace_value(domains, item, x) for x in value]
         case ty.Map(key, item):

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from quorate.interpret.replay import place
+from quorate.interpret.replay import span_place
 from quorate.language import ir
 from quorate.language.passes.history import HistoryErrors
 from quorate.language.passes.lies import has_bound
@@ -20,7 +20,7 @@ def instance_agenda(spec: ir.Spec, decl: ir.InstanceDecl, *, deadlock: bool = Tr
         *checked_claims(spec, decl, deadlock=deadlock),
         *[NO_ERRORS] * (not decl.allow_unchecked_errors),
         *[REPEATED_LIES] * _bounds_lies(spec, decl),
-        *(expect_line(as_written(each), place(each.span)) for each in decl.expected),
+        *(expect_line(as_written(each), span_place(each.span)) for each in decl.expected),
     )
 
 
@@ -52,4 +52,4 @@ def proof_agenda(spec: ir.Spec) -> tuple[Item, ...]:
 
 
 def items_of(claims: Iterable[ir.Property | ir.Liveness]) -> Iterator[Item]:
-    return (Item(Topic.PROPERTY, claim.name, place(claim.span)) for claim in claims)
+    return (Item(Topic.PROPERTY, claim.name, span_place(claim.span)) for claim in claims)

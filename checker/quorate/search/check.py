@@ -9,12 +9,12 @@ from collections.abc import Iterator
 from dataclasses import replace
 from functools import partial
 
-from quorate.interpret.evaluation_errors import shallow
+from quorate.interpret.evaluation_errors import guard_recursion
 from quorate.interpret.ghost_start import check_ghost_start
 from quorate.interpret.interpreter import State
-from quorate.interpret.replay import NotARun, place, text, trace_from_states
-from quorate.interpret.slicing.results import sliced
-from quorate.interpret.witness import why_false, why_stuck, why_true
+from quorate.interpret.replay import NotARun, span_place, span_text, trace_from_states
+from quorate.interpret.slicing.results import add_key_steps
+from quorate.interpret.witness import deadlock_note, explain_false, explain_true
 from quorate.language import ir
 from quorate.language.analyses.clocks import clock_notes
 from quorate.language.analyses.expressions import Analysis, has_assertions
@@ -71,7 +71,7 @@ def check(
     engine reports, which is a bug in the engine.
     """
     options = options or Options()
-    with shallow(spec):
+    with guard_recursion(spec):
         task = _prepared(spec, decl, options, engine)
         question, early = task.problem, EarlyResults(task.problem, progress)
         solve = partial(with_forecast, recommended, engine.answer) if recommended else engine.answer
@@ -182,7 +182,7 @@ def _without_symmetry(spec: ir.Spec, question: Problem) -> Iterator[str]:
     in_search = ordered_sorts(instance.spec, instance.decl)
     in_liveness = ordered_sorts(spec) if checked_liveness(spec, instance.decl) else {}
     for name, span in (in_liveness | in_search).items():
-        if instance.worlds[0].domains.sizes[name] > 1:
+        if instance.valuations[0].domains.sizes[name] > 1:
             where = "" if name in in_search else " in the check of liveness"
             why = f"`choose` ({span.source.name}:{span.line}) depends on the order of its elements"
             remedy = "if any candidate will do, write `pick x in … where …` in the step instead"
@@ -359,10 +359,12 @@ def _census(question: Problem, answer: Answer, exhaustive: bool) -> Census:
         transitions=answer.transitions,
         depth=answer.depth,
         frontier=answer.frontier,
-        actions=tuple(ActionCount(a.qualified, taken, discovered, place(a.span)) for a, taken, discovered in counts),
+        actions=tuple(
+            ActionCount(a.qualified, taken, discovered, span_place(a.span)) for a, taken, discovered in counts
+        ),
         bounds=tuple(sorted((str(bound), states) for bound, states in answer.bounds.items())),
         vacuous=tuple(
-            Clause(text(goal.span), (), place(goal.span))
+            Clause(span_text(goal.span), (), span_place(goal.span))
             for i, goal in enumerate(question.goals)
             if goal.kind == "probe" and i not in found and exhaustive
         ),
@@ -376,7 +378,7 @@ def _results(
 ) -> tuple[PropertyResult, ...]:
     by_subject = {found.subject: found for found in answer.found}
     results = [
-        PropertyResult(goal.name, goal.kind, Status.UNKNOWN, place(goal.span), message=_UNCONFIRMED)
+        PropertyResult(goal.name, goal.kind, Status.UNKNOWN, span_place(goal.span), message=_UNCONFIRMED)
         if i in unconfirmed
         else _result(question, goal, by_subject.get(i), reach)
         for i, goal in enumerate(question.goals)
@@ -390,7 +392,7 @@ def _results(
 
 
 def _result(question: Problem, goal: Goal, found: Found | None, reach: Extent) -> PropertyResult:
-    known = PropertyResult(goal.name, goal.kind, Status.UNKNOWN, place(goal.span))
+    known = PropertyResult(goal.name, goal.kind, Status.UNKNOWN, span_place(goal.span))
     if found is None:
         return _unseen(known, reach)
     interpreter, run = question.interpreter, found.run
@@ -399,10 +401,10 @@ def _result(question: Problem, goal: Goal, found: Found | None, reach: Extent) -
     if not question.shows(found.subject, run):
         raise NotARun(f"the run reported for `{goal.name}` does not show it")
     if goal.is_violation:
-        clauses = why_false(interpreter, goal.clauses, last, old)
-        return sliced(replace(known, status=Status.VIOLATED, trace=trace, clauses=clauses), interpreter, run)
-    clauses = why_true(interpreter, goal.clauses, last)
-    return sliced(replace(known, status=Status.REACHED, trace=trace, clauses=clauses), interpreter, run)
+        clauses = explain_false(interpreter, goal.clauses, last, old)
+        return add_key_steps(replace(known, status=Status.VIOLATED, trace=trace, clauses=clauses), interpreter, run)
+    clauses = explain_true(interpreter, goal.clauses, last)
+    return add_key_steps(replace(known, status=Status.REACHED, trace=trace, clauses=clauses), interpreter, run)
 
 
 def _unseen(known: PropertyResult, reach: Extent) -> PropertyResult:
@@ -426,8 +428,8 @@ def _deadlock(question: Problem, found: Found | None, reach: Extent) -> Property
     if not question.shows(DEADLOCK, found.run):
         raise NotARun("the state reported as a deadlock is not one")
     trace = trace_from_states(interpreter, found.run)
-    stuck = replace(known, status=Status.VIOLATED, trace=trace, message=why_stuck(interpreter, last))
-    return sliced(stuck, interpreter, found.run)
+    stuck = replace(known, status=Status.VIOLATED, trace=trace, message=deadlock_note(interpreter, last))
+    return add_key_steps(stuck, interpreter, found.run)
 
 
 def undefined(question: Problem, run: tuple[State, ...]) -> PropertyResult:

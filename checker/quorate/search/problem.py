@@ -260,7 +260,7 @@ def first_state(interpreter: Interpreter) -> State:
     for state in interpreter.initial():
         return state
     spec, name = interpreter.spec, interpreter.instance.decl.name
-    domains = interpreter.instance.worlds[0].domains
+    domains = interpreter.instance.valuations[0].domains
     empty = next((v for v in spec.variables if v.initial is None and not domains.size(v.type)), None)
     if empty is None:
         constrained = " and the constraints" if interpreter.instance.decl.constraints else ""

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from quorate.interpret.replay import place
+from quorate.interpret.replay import span_place
 from quorate.tla.reference.reasons import Reason
 from quorate.tla.resolve.model import Model
 from quorate.tla.shown import shown
@@ -26,13 +26,15 @@ def shown_reason(reason: Reason, model: Model, *, is_of_step: bool) -> Clause:
         for each in reason.reads[:_MOST_READS]
     )
     is_whole = reason.core == reason.clause
-    core = [Clause(f"`{code(reason.core)}` is false", () if changes else values, place(reason.core))] * (not is_whole)
+    core = [Clause(f"`{code(reason.core)}` is false", () if changes else values, span_place(reason.core))] * (
+        not is_whole
+    )
     witnesses = (*((name, shown(value, order)) for name, value in reason.witnesses), *values * is_whole)
     reads = (
         ReadPart(each.variable, tuple(shown(key, order) for key in each.keys), is_of_step and not each.is_primed)
         for each in reason.reads
     )
-    return Clause(code(reason.clause), witnesses, place(reason.clause), (*changes, *core), tuple(reads))
+    return Clause(code(reason.clause), witnesses, span_place(reason.clause), (*changes, *core), tuple(reads))
 
 
 def path_text(variable: str, keys: Iterable[Value], order: Order) -> str:

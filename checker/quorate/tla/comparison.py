@@ -62,7 +62,7 @@ class Comparison:
             self._interpreter = MeteredInterpreter(self._interpreter, meter)
         self._decoder = Decoder(written, translation)
         self._states: dict[Row, State] = {}
-        variables, domains = self._interpreter.spec.variables, self._interpreter.instance.worlds[0].domains
+        variables, domains = self._interpreter.spec.variables, self._interpreter.instance.valuations[0].domains
         columns = {written.variables[each.name]: (number, each.type) for number, each in enumerate(variables)}
         self._columns = [
             (columns[name][0], self._decoder.of(columns[name][1], translation.ty.variable(name), domains))
@@ -101,7 +101,7 @@ class Comparison:
         samples, interpreter = self._samples, self._interpreter
         try:
             if not samples.has_all_initial and self._translation.start.is_plain:
-                some = interpreter.some_initial(_SOME_INITIAL, random.Random(0))
+                some = interpreter.sample_initial(_SOME_INITIAL, random.Random(0))
                 rows = [*map(self._row, some)]
                 is_sound = all(self._reference.is_initial(samples.state(row)) for row in rows)
                 if is_sound and all(self._starts(row, some[0]) for row in samples.outer_initial):

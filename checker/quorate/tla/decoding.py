@@ -102,11 +102,11 @@ class Decoder:
         """The value of the `written` type that stands for one of the module. Raises LookupError if it finds none."""
         ty, inner = self._ty, partial(self.encoded, domains=domains)
         match written, type_, value:
-            case types.Range() | types.Int(), _, int() if domains.has(written, value):
+            case types.Range() | types.Int(), _, int() if domains.contains_value(written, value):
                 return value
             case types.Set(item), (SetOf(own),), frozenset():
                 return frozenset(inner(each, own, item) for each in value)
-            case types.Seq(_, item), (Seq(own),), tuple() if len(value) <= domains.longest(written):
+            case types.Seq(_, item), (Seq(own),), tuple() if len(value) <= domains.max_length(written):
                 return tuple(inner(each, own, item) for each in value)
             case types.Map(key, item), (Map() as member,), tuple() | Function():
                 keys = self._table(member.key, key, domains)

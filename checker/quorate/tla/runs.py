@@ -10,7 +10,7 @@ from functools import cached_property
 from itertools import pairwise
 from typing import Any, TypeVar
 
-from quorate.interpret.replay import place
+from quorate.interpret.replay import span_place
 from quorate.source import Source, Span
 from quorate.tla.comparison import Misfit
 from quorate.tla.decoding import Decoder
@@ -135,7 +135,7 @@ class Runs:
             for each in trace.watched
         )
         trace = Trace(trace.variables, trace.states[: last + 1], trace.steps[:last], trace.constants, watched=watched)
-        at, kind = place(error.span) if error.span else None, "undefined"
+        at, kind = span_place(error.span) if error.span else None, "undefined"
         status = Status.UNKNOWN if isinstance(error, PerhapsUndefined) else result.status
         return PropertyResult(ERROR_NAMES[kind], kind, status, at, trace, (), error.message, error.code_of_result)
 
@@ -203,7 +203,7 @@ class Runs:
     def renamed_part(self, part: Any) -> Any:
         match part:
             case Place() if part.file == self._source.name:
-                return place(span) if (span := self.origin(part.line)) else None
+                return span_place(span) if (span := self.origin(part.line)) else None
             case Trace():
                 return self._trace(part)
             case Clause():

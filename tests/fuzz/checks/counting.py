@@ -48,7 +48,7 @@ def violations(case: Case, names: Set[str]) -> Iterator[tuple[str, str]]:
             continue
         interpreter = Interpreter(instance)
         holds = {name: interpreter.predicate(clauses) for name, clauses in left.items()}
-        for number, world in enumerate(instance.worlds):
+        for number, world in enumerate(instance.valuations):
             faulty = world.constants.get("faulty", frozenset())
             if faulty != frozenset(range(len(faulty))):
                 continue

@@ -31,7 +31,7 @@ def resets_change_nothing(case: Case) -> Finding | None:
     shown = [i for i, variable in enumerate(spec.variables) if variable.name in read or variable.kind == "sent"]
 
     def look(problem: Problem, state: State) -> tuple[object, list[State]]:
-        steps, expansion = [*problem.interpreter.taken(state)], problem.interpreter.expand(state)
+        steps, expansion = [*problem.interpreter.enabled_steps(state)], problem.interpreter.expand(state)
         labels = [(step.action, step.choices) for step in steps]
         return (labels, expansion.cut, expansion.has_error, [state[i] for i in shown]), [step.state for step in steps]
 

@@ -33,7 +33,7 @@ def conditions_enable(case: Case) -> Finding | None:
             is_true = interpreter.holds((condition,), state)
             if is_true and not (interpreter.may_stop(state) if name == "terminal" else name in possible):
                 return Finding("deadlock", "condition", f"`{name}` is not possible in {state}")
-        new = dict.fromkeys(step.state for step in interpreter.taken(state) if step.state not in known)
+        new = dict.fromkeys(step.state for step in interpreter.enabled_steps(state) if step.state not in known)
         known.update(new)
         todo += new
     return None

@@ -9,7 +9,7 @@ from typing import NamedTuple
 from quorate.export.tla import ExportedModule, export, tlc_instances
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.instance import Instance
-from quorate.interpret.interpreter import FailedStep, Interpreter, Taken
+from quorate.interpret.interpreter import EnabledStep, FailedStep, Interpreter
 from quorate.language import ir
 
 from tests.export.tla_evaluator import Module, configuration
@@ -55,7 +55,7 @@ def _module_agrees(case: Case, exported: ExportedModule, instance: Instance) -> 
         steps = list(interpreter.steps(state))
         for failed in (step for step in steps if isinstance(step, FailedStep)):
             raise failed.error
-        return [step.state for step in steps if isinstance(step, Taken)]
+        return [step.state for step in steps if isinstance(step, EnabledStep)]
 
     def counts(depth, ours: Level, theirs: Level) -> Iterator[tuple[str, int, int]]:
         yield f"states at depth {depth}", len(ours.states), len(theirs.states)

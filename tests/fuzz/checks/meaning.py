@@ -12,7 +12,7 @@ from quorate.bounds import EndOf
 from quorate.check.engines import engine, has_compiler
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.instance import instantiate
-from quorate.interpret.interpreter import CutStep, FailedStep, Interpreter, State, Taken
+from quorate.interpret.interpreter import CutStep, EnabledStep, FailedStep, Interpreter, State
 from quorate.language import ir
 from quorate.language.analyses.endless import node_orders
 from quorate.language.analyses.expressions import Analysis
@@ -67,7 +67,7 @@ def taken_matches_steps(case: Case) -> Finding | None:
     model = Interpreter(instantiate(without_liveness(case.spec), replace(case.decl, constraints=(), limits=())))
     named = {i for i, action in enumerate(model.spec.actions) if name in (action.qualified, action.family)}
     for state in islice(todo := list(model.initial()), STATES):
-        steps = list(model.taken(state))
+        steps = list(model.enabled_steps(state))
         changes = [step.state for step in steps if step.action in named and _differ(model, state, step.state)]
         for after in (step.state for step in steps):
             if model.holds(never.clauses, after, state) != all(_differ(model, each, after) for each in changes):
@@ -111,7 +111,7 @@ def _with_free_lies(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:
 
 def _violations(model: Interpreter, decl: ir.InstanceDecl) -> Iterator[tuple[str, int]]:
     claims = [p for p in model.spec.properties if p.name in decl.only]
-    depths = dict.fromkeys(model.few_initial(STATES) or (), 0)
+    depths = dict.fromkeys(model.initial_if_few(STATES) or (), 0)
     if not any(model.holds(on_states(decl.constraints), state) for state in depths):
         raise _Undecided
     for state in (todo := list(depths)):
@@ -125,7 +125,7 @@ def _violations(model: Interpreter, decl: ir.InstanceDecl) -> Iterator[tuple[str
             yield "Deadlock", depth
         if any(isinstance(step, FailedStep) for step in steps):
             yield ERROR, depth
-        for after in (step.state for step in steps if isinstance(step, Taken)):
+        for after in (step.state for step in steps if isinstance(step, EnabledStep)):
             broken = (p for p in claims if p.kind == "step" and not model.holds(p.clauses, after, state))
             yield from ((p.name, depth + 1) for p in broken)
             if _differ(model, state, after) and not model.holds(on_steps(decl.constraints), after, state):

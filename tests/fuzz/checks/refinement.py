@@ -14,8 +14,8 @@ from tempfile import TemporaryDirectory
 
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.instance import instantiate
-from quorate.interpret.interpreter import FailedStep, Interpreter, State, Taken
-from quorate.interpret.witness import why_false
+from quorate.interpret.interpreter import EnabledStep, FailedStep, Interpreter, State
+from quorate.interpret.witness import explain_false
 from quorate.language import ir
 from quorate.language.load import abstract_of
 from quorate.source import SpecError
@@ -124,10 +124,10 @@ def _compared(
             if any(isinstance(step, FailedStep) for step in steps):
                 case.skip(UNDEFINED)
                 continue
-            allowed = [counterpart(before), *(step.state for step in steps if isinstance(step, Taken))]
+            allowed = [counterpart(before), *(step.state for step in steps if isinstance(step, EnabledStep))]
             expected = image(after) in map(visible, allowed)
             try:
-                holds = not why_false(concrete, clauses[name], after, before)
+                holds = not explain_false(concrete, clauses[name], after, before)
             except EvaluationError as fault:
                 return Finding("refinement", "undefined", f"`{name}` is undefined from {before} to {after}: {fault}")
             if holds != expected:
@@ -145,6 +145,6 @@ def _steps(interpreter: Interpreter) -> Iterator[tuple[State, State]]:
     """The steps from the first states, breadth first."""
     states = list(islice(interpreter.initial(), STATES // 4))
     for state in islice(states, STATES):
-        for after in dict.fromkeys(step.state for step in interpreter.steps(state) if isinstance(step, Taken)):
+        for after in dict.fromkeys(step.state for step in interpreter.steps(state) if isinstance(step, EnabledStep)):
             yield state, after
             states += [after] * (after not in states)

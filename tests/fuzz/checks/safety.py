@@ -13,7 +13,7 @@ from unittest.mock import patch
 
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.instance import instantiate
-from quorate.interpret.interpreter import Interpreter, State, Taken
+from quorate.interpret.interpreter import EnabledStep, Interpreter, State
 from quorate.language import ir
 from quorate.language.canonical import canonical_form
 from quorate.language.load import load_source
@@ -68,7 +68,7 @@ MANY_WORLDS = f"the constants have more than {WORLDS} interpretations"
 def constants_exist(case: Case) -> Finding | None:
     """The constants of an instance are values of their types."""
     for each in case.sizes:
-        world = instantiate(case.spec, each.decl).worlds[0]
+        world = instantiate(case.spec, each.decl).valuations[0]
         for c in case.spec.constants:
             if world.constants[c.name] not in world.domains.values(c.type, c.span):
                 return Finding(
@@ -183,7 +183,7 @@ def steps_agree(case: Case) -> Finding | None:
     interpreter, random = Interpreter(instantiate(spec, case.decl)), Random(case.text)
     state = random.choice(list(interpreter.initial()))
     for _ in range(STEPS):
-        steps = [taken for taken in interpreter.steps(state) if isinstance(taken, Taken) and taken.state != state]
+        steps = [taken for taken in interpreter.steps(state) if isinstance(taken, EnabledStep) and taken.state != state]
         if not steps:
             return case.skip(f"the run has fewer than {STEPS} steps")
         taken = random.choice(steps)
@@ -312,9 +312,9 @@ def _false_anywhere(spec: ir.Spec, decl: ir.InstanceDecl, depth: int) -> set[str
     instance = instantiate(for_instance(free, decl), decl)
     interpreter = Interpreter(instance)
     kept = {state[-1]: _is_true(interpreter, assumed, state) for state in interpreter.initial()}
-    worlds = tuple(world for i, world in enumerate(instance.worlds) if kept.get(i))
+    worlds = tuple(world for i, world in enumerate(instance.valuations) if kept.get(i))
     options = replace(ALL_FINDINGS, depth=depth)
-    question = problem(Interpreter(replace(instance, worlds=worlds)), options)
+    question = problem(Interpreter(replace(instance, valuations=worlds)), options)
     answer = interpreted(question, options, states=STATES)
     if answer.end not in (End.COMPLETE, End.DEPTH) or any(found.subject == ERROR for found in answer.found):
         return None

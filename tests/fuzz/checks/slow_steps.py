@@ -7,7 +7,7 @@ from itertools import islice
 
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.instance import instantiate
-from quorate.interpret.interpreter import FailedStep, Interpreter, Taken
+from quorate.interpret.interpreter import EnabledStep, FailedStep, Interpreter
 from quorate.language import ir
 from quorate.language.passes.pipelines import for_fair_graphs
 from quorate.language.passes.slow_steps import with_slow_steps
@@ -33,7 +33,7 @@ def slow_steps_wait(case: Case) -> Finding | None:
         except EvaluationError:
             return case.skip(UNDEFINED)
         steps = [*slow.steps((*state[:-1], True, state[-1]))]
-        fires = any(isinstance(step, Taken) for step in steps)
+        fires = any(isinstance(step, EnabledStep) for step in steps)
         if fires and enabled.cut and not any(group for _, group in enabled.steps):
             case.excuse("a step passes the end of an order before a guard that is false")
         elif fires == bool(enabled.groups) or any(isinstance(step, FailedStep) for step in steps):

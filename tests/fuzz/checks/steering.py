@@ -13,7 +13,7 @@ from quorate.check.steering.saved_runs import run_from_trace
 from quorate.check.steering.waypoints import waypoints_from_texts
 from quorate.hunt.rounds import Hunt
 from quorate.interpret.instance import instantiate
-from quorate.interpret.interpreter import Interpreter, Taken
+from quorate.interpret.interpreter import EnabledStep, Interpreter
 from quorate.interpret.replay import trace_of_steps
 from quorate.language.passes.pipelines import for_instance
 from quorate.search.answer import ERROR, MOST_WITNESSES
@@ -58,7 +58,9 @@ def _walk(case: Case) -> Trace:
     start = state = random.choice(list(interpreter.initial()))
     taken = []
     for _ in range(STEPS):
-        if steps := [each for each in interpreter.steps(state) if isinstance(each, Taken) and each.state != state]:
+        if steps := [
+            each for each in interpreter.steps(state) if isinstance(each, EnabledStep) and each.state != state
+        ]:
             taken.append(random.choice(steps))
             state = taken[-1].state
     return trace_of_steps(interpreter, start, taken)

@@ -10,7 +10,7 @@ from functools import cache
 import pytest
 from quorate.interpret.evaluation_errors import CutOff, EvaluationError
 from quorate.interpret.instance import instantiate
-from quorate.interpret.interpreter import CutStep, Interpreter, Taken
+from quorate.interpret.interpreter import CutStep, EnabledStep, Interpreter
 from quorate.interpret.replay import trace_from_states
 from quorate.language.load import load_source
 from quorate.language.passes.pipelines import for_instance
@@ -193,7 +193,7 @@ def expected(text: str):
     subjects = {i for state in todo for i in goals if shows(question, i, None, state)}
     for state in todo:
         for step in interpreter.steps(state):
-            if isinstance(step, Taken):
+            if isinstance(step, EnabledStep):
                 taken.add(step.action)
                 subjects |= {i for i in goals if i not in subjects and shows(question, i, state, step.state)}
                 todo += [step.state] * (step.state not in states)
@@ -236,7 +236,7 @@ def test_no_reduction_loses_or_invents_anything(name, reductions):
         trace_from_states(question.interpreter, found.run)
         before, last = (None, *found.run)[-2:]
         if found.subject == ERROR:
-            assert not all(isinstance(step, Taken | CutStep) for step in question.interpreter.steps(last))
+            assert not all(isinstance(step, EnabledStep | CutStep) for step in question.interpreter.steps(last))
         else:
             assert shows(question, found.subject, before, last)
 

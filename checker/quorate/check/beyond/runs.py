@@ -13,7 +13,7 @@ from quorate.hunt.growing import second_element_advice
 from quorate.hunt.hunt import instance_problem
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.instance import instantiate
-from quorate.interpret.interpreter import CutStep, Taken
+from quorate.interpret.interpreter import CutStep, EnabledStep
 from quorate.language.analyses.endless import node_orders
 from quorate.search.agenda import checked_claims
 from quorate.search.answer import DEADLOCK, ERROR, End, Found
@@ -107,7 +107,7 @@ def _last_actions(larger: LargerSettings, settings: Settings, trace: Trace, opti
         interpreter = instance_problem(larger.spec, larger.instance(settings), options).interpreter
         run = replay_run(interpreter, saved)
         if len(run.steps) == len(saved.steps):
-            steps = (each for each in interpreter.steps(run.states[-1]) if isinstance(each, Taken | CutStep))
+            steps = (each for each in interpreter.steps(run.states[-1]) if isinstance(each, EnabledStep | CutStep))
             return {interpreter.spec.actions[step.action].qualified for step in steps}
     return None
 

@@ -8,7 +8,7 @@ from dataclasses import replace
 from quorate.check.steering.saved_runs import ReplayedRun, SavedRun, replay_run
 from quorate.check.steering.searches import Solve, SteeredSearch
 from quorate.check.steering.waypoints import names_elements, waypoint_goals
-from quorate.interpret.evaluation_errors import shallow
+from quorate.interpret.evaluation_errors import guard_recursion
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter
 from quorate.interpret.replay import trace_of_steps
@@ -51,7 +51,7 @@ def follow_route(
     `SteeredSearch.run_attempts`. `ask` gives the goals. Raises SpecError if the run does not fit (Q0742), or if a
     waypoint has errors or is undefined in a state.
     """
-    with shallow(spec):
+    with guard_recursion(spec):
         instantiate(spec, decl)  # waypoints need valid sizes
         waypoints = waypoint_goals(spec, decl, route.waypoints)
         written = next((instance for instance in spec.instances if instance.name == decl.name), decl)

@@ -11,7 +11,7 @@ from dataclasses import replace
 from itertools import chain
 
 from quorate.interpret.instance import selected_instances
-from quorate.interpret.interpreter import Interpreter, State, Taken
+from quorate.interpret.interpreter import EnabledStep, Interpreter, State
 from quorate.interpret.replay import TraceWriter
 from quorate.interpret.runs import Run
 from quorate.language import ir
@@ -150,15 +150,17 @@ class ReplayedRun(Run):
 def replay_run(interpreter: Interpreter, run: SavedRun) -> ReplayedRun:
     """Repeat the steps of a run as far as possible. The instance must have an initial state."""
     start, start_differences = _closest_state(interpreter, interpreter.initial(), run.states[0])
-    if start_differences and not run.steps and interpreter.beyond is not None:
-        left_out, others = _closest_state(interpreter, chain([start], interpreter.beyond.initial()), run.states[0])
+    if start_differences and not run.steps and interpreter.cut_interpreter is not None:
+        left_out, others = _closest_state(
+            interpreter, chain([start], interpreter.cut_interpreter.initial()), run.states[0]
+        )
         return ReplayedRun(left_out, (), (others,), is_cut_off=left_out != start)
-    state, taken, differences, is_cut_off = start, list[Taken](), [start_differences], False
+    state, taken, differences, is_cut_off = start, list[EnabledStep](), [start_differences], False
     writer = TraceWriter(interpreter, start)
     for name, saved in zip(run.steps, run.states[1:], strict=True):
-        cut = list(interpreter.steps_beyond(state)) if len(taken) + 1 == len(run.steps) else []
-        enabled = (step for step in chain(interpreter.steps(state), cut) if isinstance(step, Taken))
-        named = [step for step in enabled if stored_event(writer.step(state, step)) == name]
+        cut = list(interpreter.constraint_cut_steps(state)) if len(taken) + 1 == len(run.steps) else []
+        enabled = (step for step in chain(interpreter.steps(state), cut) if isinstance(step, EnabledStep))
+        named = [step for step in enabled if stored_event(writer.show_step(state, step)) == name]
         if not named:
             break
         state, different = _closest_state(interpreter, (step.state for step in named), saved)
@@ -174,9 +176,12 @@ def _closest_state(
     """Return the first state with the fewest differences from a saved one, and the names that differ."""
     best = None
     for state in states:
-        writer, constants = TraceWriter(interpreter, state), interpreter.instance.constants(interpreter.world(state))
-        shown = dict(zip((variable.full_name for variable in writer.variables), writer.state(state), strict=True))
-        shown |= {name: writer.constant(name, value) for name, value in constants}
+        writer, constants = (
+            TraceWriter(interpreter, state),
+            interpreter.instance.open_constants(interpreter.valuation_index(state)),
+        )
+        shown = dict(zip((variable.full_name for variable in writer.variables), writer.show_state(state), strict=True))
+        shown |= {name: writer.show_constant(name, value) for name, value in constants}
         different = tuple(
             name for name, value in shown.items() if name in saved and not _matches_saved(value, saved[name])
         )

@@ -12,7 +12,7 @@ from quorate.cli.next_command import recommend_page
 from quorate.cli.options import SET_IN_ALL, console_options, instance_option, set_option
 from quorate.cli.output.console import Console
 from quorate.cli.output.output_files import make_directory, save_text
-from quorate.interpret.evaluation_errors import shallow
+from quorate.interpret.evaluation_errors import guard_recursion
 
 
 @click.command("export")
@@ -37,7 +37,7 @@ def command(spec: str, out: str, instances: tuple[str, ...], overrides: dict[str
     if found.errors:
         return Exit.USAGE
     loaded = found.loaded[0][1].spec
-    with shallow(loaded):
+    with guard_recursion(loaded):
         modules = export(loaded, selected_instances(loaded, instances, overrides))
     console.diagnose(list(dict.fromkeys(warning for module in modules for warning in module.warnings)))
     directory = make_directory(Path(out))

@@ -135,11 +135,11 @@ def _state_lines(visited: Visited) -> Iterator[str]:
 
     @cache
     def constants(world: int) -> list[str]:
-        domains = instance.worlds[world].domains
-        return [_member_writer(domains, name, types[name])(value) for name, value in instance.constants(world)]
+        domains = instance.valuations[world].domains
+        return [_member_writer(domains, name, types[name])(value) for name, value in instance.open_constants(world)]
 
     for state in visited:
-        members = map(call, writers(instance.worlds[state[-1]].domains), state)
+        members = map(call, writers(instance.valuations[state[-1]].domains), state)
         yield "{" + ",".join([*constants(state[-1]), *members]) + "}"
 
 

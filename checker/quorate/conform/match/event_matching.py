@@ -79,7 +79,7 @@ class EventMatcher:
         if not (carried := self.transit_kinds):
             return recorded
         return (
-            *(each for each in self._writer.sent_by(before, done.taken) if each[0] in carried),
+            *(each for each in self._writer.messages_sent_by(before, done.taken) if each[0] in carried),
             *(each for each in recorded if each[0] not in carried),
         )
 

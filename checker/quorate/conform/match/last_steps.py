@@ -19,11 +19,13 @@ def last_steps(driver: Driver, last: Sequence[tuple[State, TakenStep]]) -> Trace
         return None
     states = [before for before, _ in last]
     writer = TraceWriter(driver, states[0])
-    steps = tuple(writer.step(before, done.taken) for before, done in last)
+    steps = tuple(writer.show_step(before, done.taken) for before, done in last)
     states.append(last[-1][1].taken.state)
-    world = driver.world(states[0])
-    constants = tuple((name, writer.constant(name, value)) for name, value in driver.instance.constants(world))
-    return Trace(writer.variables, tuple(map(writer.state, _drop_old_messages(states, last))), steps, constants)
+    world = driver.valuation_index(states[0])
+    constants = tuple(
+        (name, writer.show_constant(name, value)) for name, value in driver.instance.open_constants(world)
+    )
+    return Trace(writer.variables, tuple(map(writer.show_state, _drop_old_messages(states, last))), steps, constants)
 
 
 def _drop_old_messages(states: Sequence[State], steps: Iterable[tuple[State, TakenStep]]) -> list[State]:

@@ -22,7 +22,7 @@ from quorate.conform.stepping.folding import surely_equal
 from quorate.conform.stepping.single_step import TakenStep
 from quorate.interpret.domains import Value
 from quorate.interpret.interpreter import State
-from quorate.interpret.replay import consumed
+from quorate.interpret.replay import consumed_message
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis
@@ -337,7 +337,7 @@ class MessageMatcher:
         """The run after the message of an event has left the network, even if it was not at the head of its queue."""
         name = resolved.received if isinstance(resolved.received, str) else ""
         if name not in run.known:
-            taken = done and consumed(self.driver.spec.actions[done.taken.action], done.taken)
+            taken = done and consumed_message(self.driver.spec.actions[done.taken.action], done.taken)
             return self._remove_copy(run, (*taken, 0)) if taken and taken[0] in self.matcher.transit_kinds else run
         known, (left, copies) = AwaitedMessages(run.known), run.known[name]
         own = None

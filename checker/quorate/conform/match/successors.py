@@ -27,7 +27,7 @@ from quorate.interpret.domains import Value
 from quorate.interpret.evaluate import OLD
 from quorate.interpret.evaluation_errors import CutOff
 from quorate.interpret.interpreter import State
-from quorate.interpret.replay import consumed
+from quorate.interpret.replay import consumed_message
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.unbounded import unbounded_in, unbounded_types
@@ -296,7 +296,7 @@ class Successors:
         for number, action in enumerate(self.driver.spec.actions):
             if action.kind == "lose" and (kinds is None or action.message in kinds):
                 for step in self.attempt(run.state, Candidate(number, {}), {}):
-                    if isinstance(step, TakenStep) and (lost := consumed(action, step.taken)) is not None:
+                    if isinstance(step, TakenStep) and (lost := consumed_message(action, step.taken)) is not None:
                         layout = self.matcher.resolver.reader.fields(ty.Message(lost[0]))
                         ends = tuple((type_, end) for (_, type_), end in zip(layout[-2:], lost[1][-2:], strict=True))
                         for after in self.messages.runs_after_unlogged(run, step, count=False):

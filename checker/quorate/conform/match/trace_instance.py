@@ -18,7 +18,7 @@ from quorate.conform.resolve.patterns import MessagePattern
 from quorate.conform.stepping.foldable import FoldingAnalysis
 from quorate.conform.stepping.trace_values import ElementNames, InvalidValue, ValueReader, as_integer, sorts_in
 from quorate.interpret.domains import Value
-from quorate.interpret.instance import Computed, Instance, World, instantiate
+from quorate.interpret.instance import Computed, Instance, Valuation, instantiate
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.unbounded import unbounded_types
@@ -415,26 +415,26 @@ def instance_for_trace(
     except SpecError as error:
         raise SpecError([_reword_for_trace(d, spec, found) for d in error.diagnostics]) from None
     for name, needed in sizes:
-        if name in overrides and made.worlds[0].domains.sizes[name] < needed - slack.get(name, 0):
+        if name in overrides and made.valuations[0].domains.sizes[name] < needed - slack.get(name, 0):
             message = f"`{name}` cannot be set to `{overrides[name]}`: the trace requires {needed - slack.get(name, 0)}"
             raise SpecError(
                 [Diagnostic("Q0503", message, hint="omit it; the default is the size that the trace requires")]
             )
     for name in header.constants.keys() & overrides.keys():
-        if made.worlds[0].constants[name] != constant(name)(made.worlds[0].domains):
+        if made.valuations[0].constants[name] != constant(name)(made.valuations[0].domains):
             message = f"`{name}` cannot be set to `{overrides[name]}`: the trace has a different value"
             raise SpecError([Diagnostic("Q0503", message, hint="omit it; the default is the value in the trace")])
-    if len({id(world.domains) for world in made.worlds}) > 1:
+    if len({id(world.domains) for world in made.valuations}) > 1:
         message = "the range of an integer depends on a constant without a value"
         raise SpecError([Diagnostic("Q0506", message, hint=_HINTS["Q0506"])])
     for name, known in names.items():
-        size = made.worlds[0].domains.sizes[name]
+        size = made.valuations[0].domains.sizes[name]
         known += _fresh_names(known, max(0, size - len(known)))
     in_hex = found.names.hexadecimal
-    names |= {name: [*map(Hexadecimal, range(made.worlds[0].domains.sizes[name]))] for name in in_hex}
+    names |= {name: [*map(Hexadecimal, range(made.valuations[0].domains.sizes[name]))] for name in in_hex}
     names |= {name: axis.labels(Hexadecimal if name in in_hex else int) for name, axis in axes.items()}
-    domains = replace(made.worlds[0].domains, names=names, _listed={})
-    return replace(made, worlds=tuple(World(w.constants, domains) for w in made.worlds))
+    domains = replace(made.valuations[0].domains, names=names, _listed={})
+    return replace(made, valuations=tuple(Valuation(w.constants, domains) for w in made.valuations))
 
 
 def _fresh_names(known: Iterable[str | int], number: int) -> list[str]:

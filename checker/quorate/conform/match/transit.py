@@ -12,8 +12,8 @@ from quorate.conform.resolve.places import Selector, replace_at
 from quorate.conform.stepping.single_step import TakenStep
 from quorate.interpret.domains import Value
 from quorate.interpret.interpreter import State
-from quorate.interpret.operations.bags_and_queues import without
-from quorate.interpret.replay import consumed
+from quorate.interpret.operations.bags_and_queues import remove_one_copy
+from quorate.interpret.replay import consumed_message
 from quorate.language import ir
 from quorate.language import types as ty
 
@@ -66,7 +66,7 @@ class Transit:
     def _left_in_queues(
         self, known: AwaitedMessages, before: State, done: TakenStep, sent: SentMessages
     ) -> AwaitedMessages:
-        off = consumed(self.spec.actions[done.taken.action], done.taken)
+        off = consumed_message(self.spec.actions[done.taken.action], done.taken)
         new = Counter(self.matcher.queue_key(*each) for each in sent)
 
         def moved(copy: Copy) -> Copy:
@@ -100,7 +100,9 @@ class Transit:
                 work[i] = work[i] | {message}
             elif i == self.places[kind] and kind in self._in_bags:
                 counts = Counter(dict(work[i])) + Counter([message])
-                work[i] = tuple((m, counts[m]) for m in sorted(counts, key=self.matcher.domains.key(ty.Message(kind))))
+                work[i] = tuple(
+                    (m, counts[m]) for m in sorted(counts, key=self.matcher.domains.optional_sort_key(ty.Message(kind)))
+                )
             elif i == self.places[kind] and kind in self.in_queues:
                 work[i] = _with_queue(work[i], message, (*self.queue(state, kind, message), (kind, message)))
         return tuple(work)
@@ -125,7 +127,7 @@ class Transit:
         kind, message, place = copy
         work, i = list(state), self.places[kind]
         if kind in self._in_bags:
-            work[i] = without(work[i], message)
+            work[i] = remove_one_copy(work[i], message)
             return tuple(work), next(self._left_in_bag(known, tuple(work)))
         queue = self.queue(state, kind, message)
         work[i] = _with_queue(work[i], message, queue[:place] + queue[place + 1 :])

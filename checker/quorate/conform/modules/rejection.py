@@ -13,7 +13,7 @@ from typing import NamedTuple
 from quorate.conform.modules.effects import Difference
 from quorate.conform.modules.events import ModuleEvent
 from quorate.conform.modules.search import Pass, Run
-from quorate.interpret.replay import place
+from quorate.interpret.replay import span_place
 from quorate.tla.clauses import shown_reason
 from quorate.tla.reference.named_steps import Stop, Way
 from quorate.tla.resolve.model import Model
@@ -85,7 +85,7 @@ class Rejection:
         states = (*(state for state, _ in run.last_steps), run.state)
         rows = tuple(tuple(shown(state[name], self._model.order) for name in names) for state in states)
         steps = (
-            Step(self._steps.name(way), "action", self._arguments(state, way), place=place(self._steps.span(way)))
+            Step(self._steps.name(way), "action", self._arguments(state, way), place=span_place(self._steps.span(way)))
             for state, way in run.last_steps
         )
         return Trace(tuple(map(Variable, names)), rows, tuple(steps))
@@ -94,13 +94,13 @@ class Rejection:
         (run, way, stop, differences), order = similar[0], self._model.order
         if stop is not None and stop.others:
             return self._argument_mismatch(stop, similar)
-        name, arguments, at = self._steps.name(way), self._arguments(run.state, way), place(self._steps.span(way))
+        name, arguments, at = self._steps.name(way), self._arguments(run.state, way), span_place(self._steps.span(way))
         found = Obstacle(name, "effect", arguments, others=len(similar) - 1, place=at)
         if stop is None:
             texts = tuple(each.text(order) for each in differences[:_MAX_SHOWN])
             return replace(found, differences=texts, fields=(*dict.fromkeys(each.variable for each in differences),))
         if stop.error is not None:
-            at = place(stop.error.span or stop.term.span)
+            at = span_place(stop.error.span or stop.term.span)
             return replace(found, kind="undefined", differences=(stop.error.message,), place=at)
         clause = shown_reason(self._steps.reason(run.state, stop), self._model, is_of_step=False)
         return replace(found, kind="guard", clause=clause)
@@ -114,7 +114,7 @@ class Rejection:
         choices = [*dict.fromkeys(text(each.stop) for each in similar if each.stop and each.stop.others)]
         listed = "; ".join(choices[:_MAX_SHOWN]) + "; ..." * (len(choices) > _MAX_SHOWN)
         found = self._message_obstacle(f"the trace has {logged}", f"the module has here only {listed}")
-        return replace(found, place=place(stop.term.span))
+        return replace(found, place=span_place(stop.term.span))
 
     def _message_obstacle(self, *reasons: str) -> Obstacle:
         return Obstacle(self._rejected.event.action or "Next", "message", differences=reasons)

@@ -11,7 +11,7 @@ from quorate.conform.match.transit import GONE, AwaitedMessages, Copy
 from quorate.conform.pieces.portable_values import ValueExporter, ValueImporter
 from quorate.conform.read.events import EventSource
 from quorate.interpret.domains import Value
-from quorate.interpret.operations.bags_and_queues import without
+from quorate.interpret.operations.bags_and_queues import remove_one_copy
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.support.frozen import frozen
@@ -73,7 +73,7 @@ class PieceStart:
         work = list(self.state)
         for i, variable in enumerate(messages.driver.spec.variables):
             if isinstance(variable.type, ty.Bag):  # the elements of sorts have new numbers
-                counts, key = dict(work[i]), messages.matcher.domains.key(variable.type.item)
+                counts, key = dict(work[i]), messages.matcher.domains.optional_sort_key(variable.type.item)
                 work[i] = tuple((message, counts[message]) for message in sorted(counts, key=key))
         state = tuple(work)
         if not messages.consumes:
@@ -148,7 +148,7 @@ def _drop_expired(run: Hypothesis, messages: MessageMatcher, earlier: EarlierPie
     for name in run.known.keys() - earlier.sent_among(run.known).keys():
         for kind, message, place in known.pop(name)[1]:
             if place != GONE and (i := messages.transit.places[kind]) >= 0:
-                work[i] = without(work[i], message)
+                work[i] = remove_one_copy(work[i], message)
                 kinds.add(kind)
     return replace(run, state=tuple(work), known=known), kinds
 

@@ -50,7 +50,7 @@ from quorate.conform.stepping.single_step import Driver
 from quorate.conform.stepping.sizeless_cells import SizelessCells, sorts_in_bounds
 from quorate.conform.stepping.trace_values import ElementNames, ValueReader, sorts_in
 from quorate.conform.stepping.undecided_guards import UndecidedGuards
-from quorate.interpret.instance import MOST_ELEMENTS
+from quorate.interpret.instance import MAX_ELEMENTS
 from quorate.language import ir
 from quorate.language.analyses.unbounded import unbounded_in, unbounded_types
 from quorate.language.traverse import reached
@@ -185,7 +185,7 @@ def _orders_to_fold(job: PieceJob, survey: Survey) -> Set[str]:
     """The orders to fold. In a short trace, these are only the ones with large numbers."""
     if survey.is_piece:
         return job.foldable.orders
-    large = MOST_ELEMENTS // 10 if survey.started else MOST_ELEMENTS
+    large = MAX_ELEMENTS // 10 if survey.started else MAX_ELEMENTS
     return {order for order, last in survey.names.greatest.items() if last >= large and order in job.foldable.orders}
 
 
@@ -212,7 +212,7 @@ def _fold_orders(
         names.axes = {axis.order: replace(axis, greatest=greatest[axis.order]) for axis in axes}
         first, found = convert()
     for sort, elements in names.elements.items():
-        if len(elements) + MAX_UNNAMED > MOST_ELEMENTS and sort not in names.closed:
+        if len(elements) + MAX_UNNAMED > MAX_ELEMENTS and sort not in names.closed:
             raise TooManyElements(sort)
     return first
 
@@ -240,11 +240,11 @@ class _PieceSearch:
         self.refused = refused
         self.job, self.before, self.survey, self.slack, spec = job, before, survey, slack, job.spec
         made, axes = instance_for_trace(spec, job.trace.header, survey, slack, job.overrides), survey.names.axes
-        named = {name: max(1, made.worlds[0].domains.sizes[name] - more) for name, more in slack.items()}
+        named = {name: max(1, made.valuations[0].domains.sizes[name] - more) for name, more in slack.items()}
         self.driver = Driver(made, axes if axes or survey.started else None, branches=False, named=named)
         self.driver.monitor.overrun.update(before.overrun)
         self.hidden = tuple(self._hidden_action_index(name) for name in job.renaming.hidden)
-        reader = ValueReader(spec, survey.names, made.worlds[0].domains)
+        reader = ValueReader(spec, survey.names, made.valuations[0].domains)
         resolver = EventResolver(spec, job.trace, reader, survey.earlier.down, survey.earlier.running)
         self.states = list(self.driver.initial())
         self.matcher = EventMatcher(self.driver, resolver, first_state(self.driver))

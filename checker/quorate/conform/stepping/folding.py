@@ -15,7 +15,7 @@ from typing import Final, NoReturn
 from quorate.interpret.display import Opaque
 from quorate.interpret.domains import Value
 from quorate.interpret.evaluation_errors import EvaluationError
-from quorate.interpret.instance import MOST_ELEMENTS
+from quorate.interpret.instance import MAX_ELEMENTS
 from quorate.source import Source, Span
 from quorate.support.frozen import frozen
 from quorate.verdict import show
@@ -110,11 +110,11 @@ class FoldedOrder:
         bounds, end = {UNBOUNDED_END}, 0
         for number in (named := sorted({0, *numbers})):
             bounds.update(range(max(end, number - margin), end := number + margin + 2))
-            if len(bounds) > MOST_ELEMENTS:
+            if len(bounds) > MAX_ELEMENTS:
                 return None
         for number in single:
             bounds.update((number, number + 1))
-        return FoldedOrder(order, tuple(sorted(bounds)), named[-1]) if len(bounds) <= MOST_ELEMENTS else None
+        return FoldedOrder(order, tuple(sorted(bounds)), named[-1]) if len(bounds) <= MAX_ELEMENTS else None
 
     def __len__(self) -> int:
         return len(self.bounds) - 1

@@ -13,7 +13,7 @@ from functools import cache, partial
 from typing import TypeAlias, cast
 
 from quorate.interpret.closures import Env, Eval, StateValues
-from quorate.interpret.domains import MOST_VALUES, Domains, Value
+from quorate.interpret.domains import MAX_VALUES, Domains, Value
 from quorate.interpret.evaluate import Evaluator
 from quorate.interpret.evaluation_errors import CutOff
 from quorate.language import ir
@@ -64,8 +64,8 @@ class NarrowEvaluator(Evaluator):
         if binder.domain is not None or where is None:
             return self._all_choices(binder)
         if isinstance(where, ValueList):
-            found, key = where.evaluate, self.domains.key(binder.type)
-            if (outside := self.domains.outside(binder.type)) is not None:
+            found, key = where.evaluate, self.domains.optional_sort_key(binder.type)
+            if (outside := self.domains.range_checker(binder.type)) is not None:
                 return lambda s, e: sorted({each for each in found(s, e) if outside(each) is None}, key=key)
             return lambda s, e: sorted(set(found(s, e)), key=key)
         bounds, (low, high) = where.evaluate, self._type_bounds(binder.type)
@@ -77,7 +77,7 @@ class NarrowEvaluator(Evaluator):
         return between
 
     def _all_choices(self, binder: ir.Binder) -> Callable[[StateValues, Env], Sequence[Value]]:
-        if binder.domain is None and self.domains.size(binder.type) > MOST_VALUES:
+        if binder.domain is None and self.domains.size(binder.type) > MAX_VALUES:
             # Too many values are an error only if they are really enumerated.
             return lambda s, e: self.domains.values(binder.type, binder.span)
         return super().choices(binder)
@@ -89,22 +89,22 @@ class NarrowEvaluator(Evaluator):
 
     # --- quantifiers and sets ------------------------------------------------------------------------
 
-    def _quantified(self, expr: ir.Quantified) -> Eval:
+    def _compile_quantifier(self, expr: ir.Quantified) -> Eval:
         self._narrow_binders(expr.binders, _decisive_conditions(expr))
-        return super()._quantified(expr)
+        return super()._compile_quantifier(expr)
 
     def _tries_last_value(self, binder: ir.Binder) -> bool:
         """Whether all values up to the last one are tried."""
         where = self._narrow.get(binder.uid)
         return binder.domain is None and not (isinstance(where, ValueList) or (where is not None and where.bounded))
 
-    def _set_of(self, binders: tuple[ir.Binder, ...], where: ir.Expr | None, item: ir.Expr) -> Eval:
+    def _compile_set_of(self, binders: tuple[ir.Binder, ...], where: ir.Expr | None, item: ir.Expr) -> Eval:
         self._narrow_binders(binders, () if where is None else tuple(conjuncts(where)))
-        return super()._set_of(binders, where, item)
+        return super()._compile_set_of(binders, where, item)
 
-    def _extreme(self, expr: ir.Extreme) -> Eval:
+    def _compile_extreme(self, expr: ir.Extreme) -> Eval:
         self._narrow_binders([expr.binder], () if expr.where is None else tuple(conjuncts(expr.where)))
-        return super()._extreme(expr)
+        return super()._compile_extreme(expr)
 
     def _narrow_binders(self, binders: Sequence[ir.Binder], decisive: Sequence[ir.Expr]) -> None:
         for i, binder in enumerate(binders):
@@ -142,7 +142,7 @@ class NarrowEvaluator(Evaluator):
             case ir.Binary(operator="in", left=ir.Local(uid=uid), right=right) if uid == binder.uid:
                 if free(right) & hidden or isinstance(right.type, ty.Quorum):
                     return None
-                return ValueList(self.collection(right))
+                return ValueList(self.compile_set(right))
             case ir.Binary(operator="<" | "<=" | ">" | ">="):
                 return self._narrow_comparison(expr, binder, hidden)
             case ir.SentMatch(messages=messages, fields=fields):
@@ -191,15 +191,15 @@ class NarrowEvaluator(Evaluator):
 
     # --- maps ---------------------------------------------------------------------------------------
 
-    def _map(self, expr: ir.MapOf) -> Eval:
+    def _compile_map(self, expr: ir.MapOf) -> Eval:
         binder = expr.binder
         if not isinstance(binder.type, ty.Order | ty.Sort | ty.Enum):
-            return super()._map(expr)
+            return super()._compile_map(expr)
         last = self.domains.size(binder.type) - 1
         piece = self._compile_map_slice(expr.body, binder)
         if self._analysis.total(expr):
             return lambda s, e: piece(s, e, 0, last)
-        plain = cache(partial(super()._map, expr))
+        plain = cache(partial(super()._compile_map, expr))
 
         def mapped(s: StateValues, e: Env) -> Value:
             try:

@@ -14,7 +14,7 @@ from typing import Any, assert_never
 from quorate.conform.read.events import Json
 from quorate.conform.stepping.folding import FoldedOrder
 from quorate.interpret.domains import Domains, Value
-from quorate.interpret.instance import MOST_ELEMENTS
+from quorate.interpret.instance import MAX_ELEMENTS
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.source import did_you_mean
@@ -97,8 +97,8 @@ class ElementNames:
             raise InvalidValue(f"`{number}` is not an element of {order}", f"the header lists 0 to {last}")
         if number >= _LARGEST:
             raise InvalidValue(f"`{number}` is too large for {order}", "an element of an order has at most 64 bits")
-        if number >= MOST_ELEMENTS and (reason := self.rigid(order)):
-            hint = f"it can have at most {MOST_ELEMENTS:,} elements, because {reason}"
+        if number >= MAX_ELEMENTS and (reason := self.rigid(order)):
+            hint = f"it can have at most {MAX_ELEMENTS:,} elements, because {reason}"
             raise InvalidValue(f"`{number}` is too large for {order}", hint)
         self.greatest[order] = number
         return number
@@ -320,7 +320,7 @@ class ValueReader:
     def _check_sequence(self, type_: ty.Seq, items: list[Value]) -> Value:
         if isinstance(type_.index, ty.Order):
             self.names.record_number(type_.index.name, len(items))
-        elif self.domains is not None and len(items) > (longest := self.domains.longest(type_)):
+        elif self.domains is not None and len(items) > (longest := self.domains.max_length(type_)):
             raise InvalidValue(f"the sequence has {len(items)} items, but its type allows at most {longest}")
         return tuple(items)
 

@@ -16,7 +16,7 @@ from quorate.infer.clauses.tables import Slots, Subsets, TableLayout, Tables
 from quorate.interpret.domains import Value
 from quorate.interpret.instance import Instance
 from quorate.interpret.interpreter import State
-from quorate.interpret.operations.bags_and_queues import counter
+from quorate.interpret.operations.bags_and_queues import message_counter
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.analyses.transit import kinds_in
@@ -107,11 +107,13 @@ def pack_values(layout: Layout, values: Iterable[Value]) -> bytes:
 
 def pack_states(tables: Tables, instance: Instance, state: State, *others: State) -> tuple[CPacking, bytes]:
     """States of the interpreter with one valuation, as a block is made of them."""
-    valuation = instance.worlds[state[-1]]
+    valuation = instance.valuations[state[-1]]
     alone = Instance(instance.spec, instance.decl, (valuation,), instance.open)
     kept = {i: v for i, v in enumerate(instance.spec.variables) if tables.variable_layouts(v.name)}
     rows = tuple(tuple(each[i] for i in kept) for each in (state, *others))
-    copies = (counter(v.type)(each[i]) for i, v in kept.items() if kinds_in(v.type) for each in (state, *others))
+    copies = (
+        message_counter(v.type)(each[i]) for i, v in kept.items() if kinds_in(v.type) for each in (state, *others)
+    )
     shapes = sh.Shapes(valuation.domains, max(1, _largest_set_size(rows), *copies))
     layout = lay_out((v.name, shapes.of(v.type)) for v in kept.values())
     return describe_packing(tables, alone, layout), b"".join(pack_values(layout, row) for row in rows)
@@ -126,20 +128,20 @@ def _largest_set_size(value: Value) -> int:
 
 def describe_packing(tables: Tables, instance: Instance, layout: Layout) -> CPacking:
     """How to unpack the states of an instance. Constants and quorums are packed here, once for each valuation."""
-    spec, domains = instance.spec, instance.worlds[0].domains
+    spec, domains = instance.spec, instance.valuations[0].domains
     fixed = [
-        (tables.roots[c.name], [w.constants[c.name] for w in instance.worlds])
+        (tables.roots[c.name], [w.constants[c.name] for w in instance.valuations])
         for c in spec.constants
         if c.name in tables.roots
     ]
-    fixed += [(stored, [domains.families[name]] * len(instance.worlds)) for name, stored in tables.members.items()]
+    fixed += [(stored, [domains.families[name]] * len(instance.valuations)) for name, stored in tables.members.items()]
     capacity = max(1, *(_largest_set_size(value) for _, values in fixed for value in values), 1)
     encoding = Encoding(instance, domains, sh.Shapes(domains, capacity), layout, Analysis(spec))
     constants_layout = lay_out(
         (str(i), encoding.fitting(stored.type, values)) for i, (stored, values) in enumerate(fixed)
     )
     valuations = b"".join(
-        pack_values(constants_layout, (values[i] for _, values in fixed)) for i in range(len(instance.worlds))
+        pack_values(constants_layout, (values[i] for _, values in fixed)) for i in range(len(instance.valuations))
     )
     placed = [(stored, field, False) for field in layout.fields for stored in tables.variable_layouts(field.name)]
     placed += [(stored, field, True) for (stored, _), field in zip(fixed, constants_layout.fields, strict=True)]

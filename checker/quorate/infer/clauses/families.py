@@ -14,7 +14,7 @@ from typing import TypeAlias
 from quorate.interpret.evaluate import Evaluator
 from quorate.interpret.evaluation_errors import CutOff, EvaluationError
 from quorate.interpret.instance import Instance
-from quorate.interpret.interpreter import reads
+from quorate.interpret.interpreter import state_readers
 from quorate.language import ir
 
 QUORUMS = 3
@@ -33,7 +33,7 @@ def sparse_families(instance: Instance, chance: random.Random) -> tuple[tuple[st
 
 def _random_minimal_families(instance: Instance, chance: random.Random) -> _Families:
     """Start with quorums of all elements, and remove members in random order as far as the spec allows."""
-    domains = instance.worlds[0].domains
+    domains = instance.valuations[0].domains
     families = {q.name: (frozenset(range(domains.size(q.of))),) * QUORUMS for q in instance.spec.quorums}
     members = [(name, i, member) for name, family in families.items() for i in range(QUORUMS) for member in family[i]]
     for name, i, member in chance.sample(members, len(members)):
@@ -50,7 +50,9 @@ def _is_allowed(instance: Instance, families: _Families) -> bool:
     if not all(a & b for pair in meeting for a, b in product(*pair)):
         return False
     distinct = {name: tuple(dict.fromkeys(family)) for name, family in families.items()}
-    evaluator = Evaluator(replace(instance.worlds[0].domains, families=distinct, _listed={}), reads(instance))
+    evaluator = Evaluator(
+        replace(instance.valuations[0].domains, families=distinct, _listed={}), state_readers(instance)
+    )
     state = (*(None for _ in spec.variables), 0)
     try:
         return all(evaluator.compile(c)(state, {}) for p in spec.properties if p.kind == "assume" for c in p.clauses)

@@ -20,7 +20,7 @@ from quorate.infer.clauses.blocks import MAX_ELEMENTS, LoadedCircuit
 from quorate.infer.clauses.families import sparse_families
 from quorate.infer.clauses.tables import NoTableFormError
 from quorate.infer.clauses.worlds import random_valuations
-from quorate.interpret.instance import Instance, World, default_instance, instantiate
+from quorate.interpret.instance import Instance, Valuation, default_instance, instantiate
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.endless import names_nodes
@@ -166,16 +166,18 @@ def _with_random_valuations(
         }
     except NoTableFormError:
         return None
-    domains = replace(empty.worlds[0].domains, spec=spec)
-    valuations = tuple(World(constants, domains) for constants in found.values())
+    domains = replace(empty.valuations[0].domains, spec=spec)
+    valuations = tuple(Valuation(constants, domains) for constants in found.values())
     return Instance(spec, decl, valuations, frozenset(each.name for each in spec.constants)) if valuations else None
 
 
 def _with_listed_valuations(spec: ir.Spec, decl: ir.InstanceDecl, chance: random.Random) -> Instance:
     """The instance with some of all its valuations. They must have the same ranges to be compiled."""
     instance = instantiate(spec, decl)
-    valuations = [valuation for valuation in instance.worlds if valuation.domains is instance.worlds[-1].domains]
-    return replace(instance, worlds=tuple(chance.sample(valuations, min(len(valuations), MAX_VALUATIONS))))
+    valuations = [
+        valuation for valuation in instance.valuations if valuation.domains is instance.valuations[-1].domains
+    ]
+    return replace(instance, valuations=tuple(chance.sample(valuations, min(len(valuations), MAX_VALUATIONS))))
 
 
 def _declarations(spec: ir.Spec, sizes: Mapping[str, int], proportions: Proportions) -> Iterator[ir.InstanceDecl]:

@@ -52,13 +52,15 @@ class InstanceSample:
     def __init__(self, circuit: LoadedCircuit, instance: Instance, chance: random.Random) -> None:
         self.instance, self._circuit, self._chance = instance, circuit, chance
         interpreter = Interpreter(with_sparse_states(instance))
-        starts = interpreter.few_initial(MAX_STARTS)
-        starts = interpreter.some_initial(MAX_STARTS, chance) if starts is None else starts
+        starts = interpreter.initial_if_few(MAX_STARTS)
+        starts = interpreter.sample_initial(MAX_STARTS, chance) if starts is None else starts
         problem = Problem(interpreter)
         self._walker = _ProofWalker.compiled(problem, first_capacity(instance.spec), starts)
         program = self._walker.program
         self._size = 8 * program.layout.state_words
-        self._totals = TotalMaps(circuit.tables, Shapes(instance.worlds[0].domains, program.capacity), program.layout)
+        self._totals = TotalMaps(
+            circuit.tables, Shapes(instance.valuations[0].domains, program.capacity), program.layout
+        )
         self._packing = describe_packing(circuit.tables, instance, self._totals.layout)
         self._states = bytearray()
         views = list(_variable_masks(program.layout, {v.name for v in instance.spec.variables if v.holds_messages}))
@@ -118,7 +120,7 @@ def interpreted_sample(instance: Instance, chance: random.Random) -> list[State]
     found: dict[State, None] = {}
     with suppress(SpecError, EvaluationError, CutOff):
         interpreter = Interpreter(instance)
-        open_ = list(interpreter.some_initial(1, chance))
+        open_ = list(interpreter.sample_initial(1, chance))
         while open_ and len(found) < _INTERPRETED:
             found[state := open_.pop()] = None
             new = list(dict.fromkeys(after for _, after in interpreter.expand(state).steps if after not in found))
@@ -131,7 +133,7 @@ def _action_cost(instance: Instance, action: ir.ActionDecl) -> int:
 
     Most of them may fail a guard, so the number of steps does not show this work.
     """
-    spec, domains = instance.spec, instance.worlds[0].domains
+    spec, domains = instance.spec, instance.valuations[0].domains
 
     def values(binders: Iterable[ir.Binder]) -> int:
         return prod(domains.size(b.type) for b in binders if b.domain is None)

@@ -32,7 +32,7 @@ from quorate.infer.clauses.wiring import CircuitTranslator
 from quorate.interpret.evaluate import Evaluator
 from quorate.interpret.evaluation_errors import CutOff, EvaluationError
 from quorate.interpret.instance import Instance
-from quorate.interpret.interpreter import Interpreter, State, reads
+from quorate.interpret.interpreter import Interpreter, State, state_readers
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.unbounded import can_be_lemma
@@ -96,7 +96,7 @@ class ObservedState:
 
     @cached_property
     def evaluator(self) -> Evaluator:
-        return Evaluator(self.instance.worlds[self.state[-1]].domains, reads(self.instance))
+        return Evaluator(self.instance.valuations[self.state[-1]].domains, state_readers(self.instance))
 
 
 class ClauseSource:
@@ -140,7 +140,9 @@ class ClauseSource:
     @property
     def is_shallow(self) -> bool:
         """Whether the random values of the constants have enabled hardly any step."""
-        return bool(self.spec.constants) and all(s.count < FEW_STATES * len(s.instance.worlds) for s in self._samples)
+        return bool(self.spec.constants) and all(
+            s.count < FEW_STATES * len(s.instance.valuations) for s in self._samples
+        )
 
     @property
     def notes(self) -> tuple[str, ...]:
@@ -153,7 +155,7 @@ class ClauseSource:
         if left_out := (*self._circuit.tables.left_out, *self._vocabulary.left_out):
             found.append(f"candidates cannot mention {', '.join(f'`{name}`' for name in left_out)}")
         ranges = [each for each in self._circuit.tables.domains if isinstance(each, ty.Range)]
-        bounds = (each.instance.worlds[0].domains.bounds(range_) for each in self._samples for range_ in ranges)
+        bounds = (each.instance.valuations[0].domains.bounds(range_) for each in self._samples for range_ in ranges)
         if any(max(abs(low), abs(high), high - low) >= MAX_ELEMENTS for low, high in bounds):
             found.append(f"candidates that compute with numbers from {MAX_ELEMENTS} on are not tested reliably")
         if not self._vocabulary.is_complete:
@@ -283,7 +285,7 @@ class ClauseSource:
     @cached_property
     def _starts(self) -> list[tuple[Instance, State]]:
         instance = self._samples[0].instance
-        return [(instance, state) for state in Interpreter(instance).some_initial(1, random.Random(0))]
+        return [(instance, state) for state in Interpreter(instance).sample_initial(1, random.Random(0))]
 
     def _fitted_facts(self, terms: Terms) -> Iterator[Fact]:
         quantities = Quantities(terms, self._vocabulary.operators)

@@ -24,8 +24,10 @@ def with_sparse_states(instance: Instance) -> Instance:
         return instance
     if any(isinstance(part, ty.Entry) and is_scalar(part.key) for part in everything(spec)):  # it would have tables
         raise Unavailable("a map has too many numbers as keys")
-    domains = replace(instance.worlds[0].domains, spec=spec, _listed={})
-    return replace(instance, spec=spec, worlds=tuple(replace(world, domains=domains) for world in instance.worlds))
+    domains = replace(instance.valuations[0].domains, spec=spec, _listed={})
+    return replace(
+        instance, spec=spec, valuations=tuple(replace(world, domains=domains) for world in instance.valuations)
+    )
 
 
 class TotalMaps:

@@ -27,7 +27,7 @@ def random_valuations(circuit: LoadedCircuit, empty: Instance, chance: random.Ra
 
     Raises Untabulated if the constants or the assumptions are beyond this search.
     """
-    gates, tables, domains = circuit.gates, circuit.tables, empty.worlds[0].domains
+    gates, tables, domains = circuit.gates, circuit.tables, empty.valuations[0].domains
     if any(constant.name in tables.left_out for constant in tables.spec.constants):
         raise NoTableFormError
     assumed = [clause for p in tables.spec.properties if p.kind == "assume" for clause in p.clauses]

@@ -87,7 +87,7 @@ class ScopeSolver:
             state = decoder.state(instance, {name: values(name) for name in plan.state})
         except (SpecError, NotInLogic, EvaluationError, LookupError, ValueError):
             return None
-        tests = (instance.worlds[0].domains.outside(v.type) for v in plan.spec.variables)
+        tests = (instance.valuations[0].domains.range_checker(v.type) for v in plan.spec.variables)
         return (
             None if any(test and test(value) for test, value in zip(tests, state, strict=False)) else (instance, state)
         )

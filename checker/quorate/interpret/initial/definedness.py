@@ -19,7 +19,7 @@ from quorate.language.constructs import groups
 from quorate.language.traverse import children
 
 
-class Predicate(Formulas, Protocol):
+class InitialFormulas(Formulas, Protocol):
     """Further methods of `InitialPredicate`."""
 
     @property
@@ -27,7 +27,7 @@ class Predicate(Formulas, Protocol):
 
     def type_at(self, place: Place) -> ty.Type: ...
 
-    def unfolded(self, call: ir.Call, names: Env) -> tuple[ir.Expr, Env]: ...
+    def unfold_call(self, call: ir.Call, names: Env) -> tuple[ir.Expr, Env]: ...
 
     def has_fixed_domains(self, binders: Iterable[ir.Binder]) -> bool: ...
 
@@ -38,39 +38,45 @@ class Predicate(Formulas, Protocol):
 class Definedness:
     """The test for formulas that a plan may move or split."""
 
-    predicate: Predicate
+    predicate: InitialFormulas
 
-    def holds(self, expr: ir.Expr, names: Env, most: int) -> bool:
+    def is_defined(self, expr: ir.Expr, names: Env, most: int) -> bool:
         """Whether the expression is seen to be defined, in at `most` so many cases."""
         predicate = self.predicate
         if predicate.analysis.total(expr) or predicate.place(expr, names) is not None:
             return True
         with suppress(EvaluationError):
             if not predicate.is_fixed(expr):
-                return self._by_parts(expr, names, most)
+                return self._are_parts_defined(expr, names, most)
             predicate.value(expr, names)
             return True
         return False
 
-    def _by_parts(self, expr: ir.Expr, names: Env, most: int) -> bool:
+    def _are_parts_defined(self, expr: ir.Expr, names: Env, most: int) -> bool:
         predicate = self.predicate
         match expr:
             case ir.Quantified(_, binders, where, body) | ir.SetOf(binders, where, body):
-                return self._for_each(binders, (where, body), names, most)
+                return self._is_defined_for_all(binders, (where, body), names, most)
             case ir.Fold("sum", (name, _), initial, where, ir.Binary(right=term)):
-                return self.holds(initial, names, most) and self._for_each([name], (where, term), names, most)
+                return self.is_defined(initial, names, most) and self._is_defined_for_all(
+                    [name], (where, term), names, most
+                )
             case ir.Call(arguments=arguments) if all(map(predicate.is_fixed, arguments)):
-                return predicate.analysis.expansion.allows(expr) and self.holds(*predicate.unfolded(expr, names), most)
+                return predicate.analysis.expansion.allows(expr) and self.is_defined(
+                    *predicate.unfold_call(expr, names), most
+                )
             case _ if isinstance(expr, ir.And | ir.Or | ir.If | ir.Binary) or groups.TOTAL.has_root(expr):
-                return all(self.holds(part, names, most) for part in children(expr))
+                return all(self.is_defined(part, names, most) for part in children(expr))
         return False
 
-    def _for_each(self, binders: Sequence[ir.Binder], parts: Sequence[ir.Expr | None], names: Env, most: int) -> bool:
+    def _is_defined_for_all(
+        self, binders: Sequence[ir.Binder], parts: Sequence[ir.Expr | None], names: Env, most: int
+    ) -> bool:
         if not self.predicate.has_fixed_domains(binders):
             return False
         cases = [*islice(self.predicate.bindings(binders, names), most + 1)]
         pairs = product(filter(None, parts), cases)
-        return len(cases) <= most and all(self.holds(part, case, most // len(cases)) for part, case in pairs)
+        return len(cases) <= most and all(self.is_defined(part, case, most // len(cases)) for part, case in pairs)
 
 
 class DefinednessByRanges(Definedness):
@@ -79,19 +85,21 @@ class DefinednessByRanges(Definedness):
     Such a formula reads many cells. A plan that moves or splits it can need far more tries than the written order.
     """
 
-    def _by_parts(self, expr: ir.Expr, names: Env, most: int) -> bool:
+    def _are_parts_defined(self, expr: ir.Expr, names: Env, most: int) -> bool:
         predicate = self.predicate
         if isinstance(expr, ir.Call) and predicate.analysis.total_root(expr):
-            return all(self.holds(each, names, most) for each in expr.arguments)
+            return all(self.is_defined(each, names, most) for each in expr.arguments)
         if isinstance(expr, ir.At):
             match [(place := predicate.place(each, names)) and predicate.type_at(place) for each in children(expr)]:
                 case ty.Map(ty.Range() as keys), ty.Range() as numbers:
-                    return all(predicate.domains.has(keys, end) for end in predicate.domains.bounds(numbers))
-        return super()._by_parts(expr, names, most)
+                    return all(predicate.domains.contains_value(keys, end) for end in predicate.domains.bounds(numbers))
+        return super()._are_parts_defined(expr, names, most)
 
-    def _for_each(self, binders: Sequence[ir.Binder], parts: Sequence[ir.Expr | None], names: Env, most: int) -> bool:
+    def _is_defined_for_all(
+        self, binders: Sequence[ir.Binder], parts: Sequence[ir.Expr | None], names: Env, most: int
+    ) -> bool:
         match binders:
-            case [ir.Binder(domain=ir.Binary("minus" | "intersect", wider) as domain) as name]:
-                if not self.predicate.is_fixed(domain) and self.holds(domain, names, most):
-                    return self._for_each([replace(name, domain=wider)], parts, names, most)
-        return super()._for_each(binders, parts, names, most)
+            case [ir.Binder(domain=ir.Binary("minus" | "intersect", superset) as domain) as name]:
+                if not self.predicate.is_fixed(domain) and self.is_defined(domain, names, most):
+                    return self._is_defined_for_all([replace(name, domain=superset)], parts, names, most)
+        return super()._is_defined_for_all(binders, parts, names, most)

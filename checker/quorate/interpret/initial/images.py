@@ -16,7 +16,7 @@ from quorate.language.ir import build
 from quorate.language.traverse import free, freshened, substitute
 from quorate.support.frozen import frozen
 
-MOST_ITEMS = 32
+MAX_ITEMS = 32
 """The size of the tests is quadratic in the number of items."""
 
 
@@ -33,24 +33,24 @@ class Image:
 
 def counted_image(formula: ir.Expr, is_fixed: Callable[[ir.Expr], bool]) -> Image | None:
     """A claim that follows from the formula, with a fixed count."""
-    for image in _claims(formula):
+    for image in _image_claims(formula):
         if is_fixed(image.count) and not is_fixed(image.item):
             return image
     return None
 
 
-def _claims(formula: ir.Expr) -> list[Image]:
+def _image_claims(formula: ir.Expr) -> list[Image]:
     found = []
     match formula:
         case ir.Binary("==" | "<=" | ">=" | "<" | ">" | "subset" as sign, left, right):
             above, below = sign in ("==", ">=", ">"), sign not in (">=", ">")
             for own, other, bounds in ((left, right, (above, below)), (right, left, (below, above))):
                 if isinstance(own, ir.SetOf):
-                    own, other = _size(own), _size(other)
+                    own, other = _size_expr(own), _size_expr(other)
                 if isinstance(own, ir.Size) and isinstance(items := own.operand, ir.SetOf) and items.where is None:
                     found.append(Image(items.binders, items.item, other, *bounds))
         case ir.Quantified("forall", (each,), None, ir.Quantified("exists", binders, None, ir.Binary("==", a, b))):
-            count = _size(build.where(each, build.truth(True, each.span)))
+            count = _size_expr(build.where(each, build.truth(True, each.span)))
             for item, name in ((a, b), (b, a)):
                 parts = (item, *(binder.domain for binder in binders if binder.domain))
                 if isinstance(name, ir.Local) and name.uid == each.uid and all(each.uid not in free(p) for p in parts):
@@ -64,11 +64,11 @@ def prefix_tests(image: Image, choices: Sequence[Env], count: int) -> list[Conju
     """The tests of the first items. `choices` has the values of all names for each item, which must be defined."""
     span, items, tests = image.item.span, list[ir.Expr](), list[Conjunct]()
     names: Env = choices[0] if choices else {}
-    for choice in choices if len(choices) <= MOST_ITEMS else ():
+    for choice in choices if len(choices) <= MAX_ITEMS else ():
         copies = {binder.uid: ir.Binder(binder.name, binder.type, None, span) for binder in image.binders}
         names = names | {copy.uid: choice[uid] for uid, copy in copies.items()}
         items.append(freshened(substitute(image.item, {uid: build.use(copy) for uid, copy in copies.items()})))
-        size = _size(ir.SetLiteral(tuple(items), type=ty.Set(image.item.type), span=span))
+        size = _size_expr(ir.SetLiteral(tuple(items), type=ty.Set(image.item.type), span=span))
         if image.at_least and (least := count - len(choices) + len(items)) > 1:
             tests.append(Conjunct(build.compare(size, ">=", ir.Const(least, type=ty.Int(), span=span)), names))
         if image.at_most and 0 < count < len(items):
@@ -76,5 +76,5 @@ def prefix_tests(image: Image, choices: Sequence[Env], count: int) -> list[Conju
     return tests
 
 
-def _size(items: ir.Expr) -> ir.Expr:
+def _size_expr(items: ir.Expr) -> ir.Expr:
     return ir.Size(items, type=ty.Int(), span=items.span)

@@ -29,7 +29,7 @@ class Formulas(Protocol):
     @property
     def clause(self) -> Callable[[ir.Expr], Eval]: ...
 
-    def split(self, formula: ir.Expr, names: Env) -> list[Conjunct]: ...
+    def split_conjuncts(self, formula: ir.Expr, names: Env) -> list[Conjunct]: ...
 
     def is_fixed(self, expr: ir.Expr) -> bool: ...
 
@@ -59,14 +59,14 @@ class SequenceSearch:
     known: set[Place]
     _tests: dict[int, list[list[tuple[Eval, Env]]]] = field(default_factory=dict)
 
-    def prunes(self) -> bool:
+    def can_prune(self) -> bool:
         """Whether some test decides about the longest sequences before they are complete."""
-        return any(self.tests(self.longest)[:-1])
+        return any(self.tests_by_prefix(self.longest)[:-1])
 
-    def after(self, values: Values, tries: Tries) -> Iterator[Values]:
+    def extend_state(self, values: Values, tries: Tries) -> Iterator[Values]:
         """The state with each remaining sequence. Only complete sequences and rejected prefixes count as tries."""
         for length in range(self.longest + 1):
-            tests = self.tests(length)
+            tests = self.tests_by_prefix(length)
             todo: list[tuple[Value, ...]] = [()]
             while todo:
                 prefix = todo.pop()
@@ -79,11 +79,11 @@ class SequenceSearch:
                 else:
                     todo += [(*prefix, item) for item in reversed(self.items)]
 
-    def tests(self, length: int) -> list[list[tuple[Eval, Env]]]:
+    def tests_by_prefix(self, length: int) -> list[list[tuple[Eval, Env]]]:
         """For each number of items of a sequence of this length, the tests that need exactly this many."""
         if length not in self._tests:
             found: list[list[tuple[Eval, Env]]] = [[] for _ in range(length + 1)]
-            for needed, part in self._parts(length):
+            for needed, part in self._conjunct_parts(length):
                 formula, names = part.formula, part.names
                 is_true = self._is_constant(formula, names) and self.formulas.value(formula, names)
                 if not is_true and self.formulas.reads(formula, names) <= self.known | {self.cell}:
@@ -91,16 +91,18 @@ class SequenceSearch:
             self._tests[length] = found
         return self._tests[length]
 
-    def _parts(self, length: int) -> list[tuple[int, Conjunct]]:
+    def _conjunct_parts(self, length: int) -> list[tuple[int, Conjunct]]:
         """The parts of the conjuncts before the first that may be undefined, with the number of items of each."""
         found: list[tuple[int, Conjunct]] = []
         with suppress(_MayBeUndefined, EvaluationError):
             for each in self.conjuncts:
-                parts = self.formulas.split(self._with_length(each.formula, each.names, length), each.names)
-                found += [(self._needed(part.formula, part.names, length), part) for part in parts]
+                parts = self.formulas.split_conjuncts(
+                    self._substitute_length(each.formula, each.names, length), each.names
+                )
+                found += [(self._last_needed_position(part.formula, part.names, length), part) for part in parts]
         return found
 
-    def _with_length(self, formula: ir.Expr, names: Env, length: int) -> ir.Expr:
+    def _substitute_length(self, formula: ir.Expr, names: Env, length: int) -> ir.Expr:
         """The formula with a number for the length of the sequence, also in the definitions that it uses."""
         analysis = self.formulas.analysis
 
@@ -121,7 +123,7 @@ class SequenceSearch:
     def _is_constant(self, expr: ir.Expr, names: Env) -> bool:
         return free(expr) <= names.keys() and self.formulas.is_fixed(expr)
 
-    def _needed(self, expr: ir.Expr, names: Env, length: int) -> int:
+    def _last_needed_position(self, expr: ir.Expr, names: Env, length: int) -> int:
         """The last position on which the value can depend, or 0. Raises _MayBeUndefined or EvaluationError."""
         match expr:
             case _ if self._is_constant(expr, names):
@@ -135,14 +137,14 @@ class SequenceSearch:
             case ir.Or(items) | ir.And(items):
                 needed = 0
                 for item in items:
-                    needed = max(needed, self._needed(item, names, length))
+                    needed = max(needed, self._last_needed_position(item, names, length))
                     if self._is_constant(item, names) and self.formulas.value(item, names) == isinstance(expr, ir.Or):
                         break
                 return needed
             case _ if not self.formulas.analysis.total_root(expr):
                 raise _MayBeUndefined
             case _:
-                inside = max((self._needed(child, names, length) for child in children(expr)), default=0)
+                inside = max((self._last_needed_position(child, names, length) for child in children(expr)), default=0)
                 own = replace(expr, arguments=()) if isinstance(expr, ir.Call) else expr
                 is_whole = isinstance(own, ir.Read | ir.Call) and self.cell in self.formulas.reads(own, names)
                 return length if is_whole else inside

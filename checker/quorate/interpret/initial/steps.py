@@ -52,7 +52,7 @@ class Enumerate:
     values: Callable[[], Sequence[Value]]
 
     def after(self, values: Values, tries: Tries) -> Iterable[Values]:
-        return tried(values, self.place, self.values(), tries)
+        return try_candidates(values, self.place, self.values(), tries)
 
 
 @frozen
@@ -80,7 +80,7 @@ class Solve:
 Step: TypeAlias = Enumerate | Filter | Solve
 
 
-def run(plan: Sequence[Step], start: Values, tries: Tries) -> Iterator[Values]:
+def run_plan(plan: Sequence[Step], start: Values, tries: Tries) -> Iterator[Values]:
     """The results of a plan, depth first. Raises OutOfTries and EvaluationError."""
     path: list[Iterator[Values]] = [iter((start,))]
     while path:
@@ -93,7 +93,7 @@ def run(plan: Sequence[Step], start: Values, tries: Tries) -> Iterator[Values]:
             path.append(iter(plan[len(path) - 1].after(values, tries)))
 
 
-def tried(values: Values, place: Place, candidates: Iterable[Value], tries: Tries) -> Iterator[Values]:
+def try_candidates(values: Values, place: Place, candidates: Iterable[Value], tries: Tries) -> Iterator[Values]:
     """The state with each candidate in the place."""
     for candidate in candidates:
         tries.spend()

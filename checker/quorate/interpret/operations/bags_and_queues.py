@@ -17,7 +17,7 @@ from quorate.language import types as ty
 MessageCounts: TypeAlias = tuple[tuple[Value, int], ...]
 
 
-def _with(bag: MessageCounts, messages: Iterable[Value], key: Callable[[Value], Any]) -> MessageCounts:
+def _add_messages(bag: MessageCounts, messages: Iterable[Value], key: Callable[[Value], Any]) -> MessageCounts:
     counts = dict(bag)
     for message in messages:
         counts[message] = counts.get(message, 0) + 1
@@ -26,21 +26,21 @@ def _with(bag: MessageCounts, messages: Iterable[Value], key: Callable[[Value], 
 
 def bag_with(bag: Eval, message: Eval, key: Callable[[Value], Any]) -> Eval:
     """The bag with one more copy of a message."""
-    return lambda s, e: _with(bag(s, e), (message(s, e),), key)
+    return lambda s, e: _add_messages(bag(s, e), (message(s, e),), key)
 
 
 def bag_with_all(bag: Eval, messages: Eval, key: Callable[[Value], Any]) -> Eval:
     """The bag with one more copy of each message of a set."""
-    return lambda s, e: _with(bag(s, e), messages(s, e), key)
+    return lambda s, e: _add_messages(bag(s, e), messages(s, e), key)
 
 
-def without(bag: MessageCounts, message: Value) -> MessageCounts:
+def remove_one_copy(bag: MessageCounts, message: Value) -> MessageCounts:
     """The bag with one copy of a message removed, if it has one."""
     return tuple((m, n - (m == message)) for m, n in bag if m != message or n > 1)
 
 
 def bag_without(bag: Eval, message: Eval) -> Eval:
-    return lambda s, e: without(bag(s, e), message(s, e))
+    return lambda s, e: remove_one_copy(bag(s, e), message(s, e))
 
 
 def heads(channels: Eval, kind: str, receiver: Eval, position: Callable[[Value], int | None]) -> Eval:
@@ -53,20 +53,20 @@ def heads(channels: Eval, kind: str, receiver: Eval, position: Callable[[Value],
     return first
 
 
-def matching(expr: ir.InTransit, store: Eval, fields: Mapping[int, Eval], key: Callable[[Value], Any]) -> Eval:
+def matching_messages(expr: ir.InTransit, store: Eval, fields: Mapping[int, Eval], key: Callable[[Value], Any]) -> Eval:
     """The bag of the messages in a bag or in queues that have these fields, which are given by position."""
     kind, queues = expr.kind, isinstance(expr.store.type, ty.Map)
 
     def bag(s: StateValues, e: Env) -> MessageCounts:
         whole, wanted = store(s, e), [(i, field(s, e)) for i, field in fields.items()]
         if queues:
-            whole = _with((), (m for row in whole for queue in row for of, m in queue if of == kind), key)
+            whole = _add_messages((), (m for row in whole for queue in row for of, m in queue if of == kind), key)
         return tuple((m, n) for m, n in whole if all(m[i] == value for i, value in wanted))
 
     return bag
 
 
-def ahead(expr: ir.Ahead, channels: Eval, first: Eval, second: Eval) -> Eval:
+def is_ahead_in_queue(expr: ir.Ahead, channels: Eval, first: Eval, second: Eval) -> Eval:
     """Whether some queue has a message of the first bag before one of the second."""
 
     def is_ahead(s: StateValues, e: Env) -> bool:
@@ -97,18 +97,18 @@ def enqueue(queue: Eval, message: Eval, type_: ty.Type) -> Eval:
 
 def length(operand: Eval, type_: ty.Type) -> Eval:
     """The number of messages in a queue, a bag, or a map of queues."""
-    count = counter(type_)
+    count = message_counter(type_)
     return lambda s, e: count(operand(s, e))
 
 
-def counter(type_: ty.Type) -> Callable[[Value], int]:
+def message_counter(type_: ty.Type) -> Callable[[Value], int]:
     match type_:
         case ty.Queue():
             return len
         case ty.Bag():
             return lambda bag: sum(n for _, n in bag)
         case ty.Map(_, value):
-            inner = counter(value)
+            inner = message_counter(value)
             return lambda entries: sum(map(inner, entries))
         case _:
             raise TypeError(f"{ty.show(type_)} does not contain messages")

@@ -15,9 +15,9 @@ from quorate.language.analyses.defaults import default
 from quorate.source import Span
 
 
-def first(expr: ir.First, compiled: Callable[[ir.Expr], Eval], domains: Domains) -> Eval:
+def compile_choose(expr: ir.First, compiled: Callable[[ir.Expr], Eval], domains: Domains) -> Eval:
     """The first element. The set must not be empty."""
-    whole, rank = compiled(expr.operand), _rank(compiled, domains, expr.type, expr.span)
+    whole, rank = compiled(expr.operand), _choose_order_key(compiled, domains, expr.type, expr.span)
 
     def chosen(s: StateValues, e: Env) -> Value:
         elements = whole(s, e)
@@ -30,9 +30,11 @@ def first(expr: ir.First, compiled: Callable[[ir.Expr], Eval], domains: Domains)
     return chosen
 
 
-def _rank(compiled: Callable[[ir.Expr], Eval], domains: Domains, type_: ty.Type, span: Span) -> Callable[[Value], Any]:
+def _choose_order_key(
+    compiled: Callable[[ir.Expr], Eval], domains: Domains, type_: ty.Type, span: Span
+) -> Callable[[Value], Any]:
     """A sort key. Unlike `Domains.key`, it puts smaller sets first, as TLC does."""
-    parts = [_rank(compiled, domains, part, span) for part in ty.component_types(type_, domains.spec)]
+    parts = [_choose_order_key(compiled, domains, part, span) for part in ty.component_types(type_, domains.spec)]
     match type_:
         case ty.Bool() | ty.Int() | ty.Range() | ty.Sort() | ty.Order() | ty.Quorum() | ty.Enum():
             return int
@@ -41,7 +43,7 @@ def _rank(compiled: Callable[[ir.Expr], Eval], domains: Domains, type_: ty.Type,
         case ty.Record() | ty.Message():
             return lambda v: [rank(field) for rank, field in zip(parts, v, strict=True)]
         case ty.Set(ty.Entry(complete=False) as entry):
-            of_key, of_value = (_rank(compiled, domains, part, span) for part in (entry.key, entry.value))
+            of_key, of_value = (_choose_order_key(compiled, domains, part, span) for part in (entry.key, entry.value))
             absent = compiled(default(entry.value, span))((), {})
             return cmp_to_key(partial(_compare_maps, of_key, of_value, absent))
         case ty.Set():

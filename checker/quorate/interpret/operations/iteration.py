@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Sequence
 
 from quorate.interpret.closures import Env, Eval, StateValues
-from quorate.interpret.domains import MOST_VALUES, Value, all_subsets, too_many
-from quorate.interpret.evaluation_errors import CutOff, EvaluationError, try_the_rest
+from quorate.interpret.domains import MAX_VALUES, Value, all_subsets, too_many_diagnostic
+from quorate.interpret.evaluation_errors import CutOff, EvaluationError, evaluate_remaining
 from quorate.language import ir
 from quorate.source import Diagnostic, SpecError
 from quorate.support.nesting import stack_limit
@@ -25,7 +25,7 @@ def fold(expr: ir.Fold, elements: Eval, initial: Eval, where: Eval | None, body:
                     result = body(s, e)
         except CutOff:
             if not expr.chained:
-                try_the_rest(rest, element, e, lambda: (where is None or where(s, e)) and body(s, e))
+                evaluate_remaining(rest, element, e, lambda: (where is None or where(s, e)) and body(s, e))
             raise
         return result
 
@@ -61,8 +61,8 @@ def closure(expr: ir.Closure, start: Eval, successors: Eval) -> Eval:
                 continue
             found |= new
             todo += new
-            if len(found) > MOST_VALUES:
-                raise SpecError([too_many(f"`reach` finds at least {len(found):,} elements", expr.span)])
+            if len(found) > MAX_VALUES:
+                raise SpecError([too_many_diagnostic(f"`reach` finds at least {len(found):,} elements", expr.span)])
         if cut is not None:
             raise cut
         return frozenset(found)
@@ -79,16 +79,16 @@ class Recursion:
         self._uids = [binder.uid for binder in expr.binders]
         self._measure, self._text, self._span = measure, expr.measure.span.text, expr.span
 
-    def _bound(self, arguments: Sequence[Eval], s: StateValues, e: Env) -> Env:
+    def _bind_arguments(self, arguments: Sequence[Eval], s: StateValues, e: Env) -> Env:
         """The names of a call. They are a copy, because the caller still needs its own."""
         return {**e, **{uid: argument(s, e) for uid, argument in zip(self._uids, arguments, strict=True)}}
 
-    def first(self, arguments: Sequence[Eval]) -> Eval:
+    def outer_call(self, arguments: Sequence[Eval]) -> Eval:
         """The outermost call. Raises SpecError (Q0508) if the calls are nested more deeply than Python allows."""
 
         def call(s: StateValues, e: Env) -> Value:
             try:
-                return self.body(s, self._bound(arguments, s, e))
+                return self.body(s, self._bind_arguments(arguments, s, e))
             except RecursionError:
                 hint = "choose smaller sizes, or write `fold`, `sum` or `reach`"
                 message = f"this recursion is too deep: {stack_limit()}"
@@ -96,11 +96,11 @@ class Recursion:
 
         return call
 
-    def again(self, arguments: Sequence[Eval], limit: Eval, expr: ir.Recur) -> Eval:
+    def inner_call(self, arguments: Sequence[Eval], limit: Eval, expr: ir.Recur) -> Eval:
         """A call from the body, which must decrease the measure."""
 
         def call(s: StateValues, e: Env) -> Value:
-            inner = self._bound(arguments, s, e)
+            inner = self._bind_arguments(arguments, s, e)
             old, new = limit(s, e), self._measure(s, inner)
             if not 0 <= new < old:
                 what = f"`{expr.span.text}` changes the measure `{self._text}` from {old} to {new}"

@@ -9,7 +9,7 @@ from typing import TypeAlias
 from quorate.bounds import EndOf
 from quorate.interpret.closures import Env, Eval, StateValues
 from quorate.interpret.domains import Value
-from quorate.interpret.evaluation_errors import CutOff, EvaluationError, try_the_rest
+from quorate.interpret.evaluation_errors import CutOff, EvaluationError, evaluate_remaining
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.source import Diagnostic, SpecError
@@ -18,11 +18,11 @@ from quorate.verdict.check import FAILED_ASSERTION
 # A function from the tuple of a map or sequence, and a key, to the position of the key in the tuple.
 PositionOf: TypeAlias = Callable[[tuple[Value, ...], Value], int]
 
-_MOST_BITS = 10_000
-_MOST_ITEMS = 10_000_000
+_MAX_BITS = 10_000
+_MAX_ITEMS = 10_000_000
 
 
-def _too_large(expr: ir.Expr, limit: str) -> SpecError:
+def _too_large_error(expr: ir.Expr, limit: str) -> SpecError:
     message = f"the value of `{expr.span.text}` is too large: the limit is {limit}"
     return SpecError([Diagnostic("Q0508", message, expr.span, "add a guard that keeps its operands small")])
 
@@ -77,7 +77,7 @@ def sequence_place(expr: ir.At | ir.WithAt) -> PositionOf:
     return place
 
 
-def at(whole: Eval, place: PositionOf | None, key: Eval) -> Eval:
+def item_at(whole: Eval, place: PositionOf | None, key: Eval) -> Eval:
     """The value of a map at a key, or of a sequence at a position. Without `place` the key is the tuple index."""
     if place is None:
         return lambda s, e: whole(s, e)[key(s, e)]
@@ -89,7 +89,7 @@ def at(whole: Eval, place: PositionOf | None, key: Eval) -> Eval:
     return item
 
 
-def with_at(whole: Eval, place: PositionOf | None, key: Eval, value: Eval) -> Eval:
+def replace_item(whole: Eval, place: PositionOf | None, key: Eval, value: Eval) -> Eval:
     """The map or sequence with one value replaced."""
 
     def changed(s: StateValues, e: Env) -> tuple[Value, ...]:
@@ -101,7 +101,9 @@ def with_at(whole: Eval, place: PositionOf | None, key: Eval, value: Eval) -> Ev
     return changed
 
 
-def _too_long(longest: int, index: ty.Type, expr: ir.Append | ir.Concat | ir.SeqLiteral) -> EvaluationError | CutOff:
+def _too_long_error(
+    longest: int, index: ty.Type, expr: ir.Append | ir.Concat | ir.SeqLiteral
+) -> EvaluationError | CutOff:
     if isinstance(index, ty.Order):
         return CutOff(EndOf(index.name), expr.span)
     message = f"`{expr.span.text}` is longer than {longest}, the greatest length that {ty.show(expr.type)} allows"
@@ -114,7 +116,7 @@ def sequence(items: list[Eval], longest: tuple[int, ty.Type], expr: ir.SeqLitera
     def literal(s: StateValues, e: Env) -> tuple[Value, ...]:
         values = tuple([item(s, e) for item in items])
         if len(values) > longest[0]:
-            raise _too_long(*longest, expr)
+            raise _too_long_error(*longest, expr)
         return values
 
     return literal
@@ -126,7 +128,7 @@ def append(whole: Eval, item: Eval, longest: tuple[int, ty.Type], expr: ir.Appen
     def appended(s: StateValues, e: Env) -> tuple[Value, ...]:
         items, last = whole(s, e), item(s, e)
         if len(items) >= longest[0]:
-            raise _too_long(*longest, expr)
+            raise _too_long_error(*longest, expr)
         return (*items, last)
 
     return appended
@@ -166,9 +168,9 @@ def concat(left: Eval, right: Eval, longest: tuple[int, ty.Type], expr: ir.Conca
     def joined(s: StateValues, e: Env) -> tuple[Value, ...]:
         items: tuple[Value, ...] = left(s, e) + right(s, e)
         if len(items) > longest[0]:
-            raise _too_long(*longest, expr)
-        if len(items) > _MOST_ITEMS:
-            raise _too_large(expr, f"{_MOST_ITEMS:,} items")
+            raise _too_long_error(*longest, expr)
+        if len(items) > _MAX_ITEMS:
+            raise _too_large_error(expr, f"{_MAX_ITEMS:,} items")
         return items
 
     return joined
@@ -182,8 +184,8 @@ def product(left: Eval, right: Eval, expr: ir.Binary) -> Eval:
 
     def multiplied(s: StateValues, e: Env) -> int:
         result: int = left(s, e) * right(s, e)
-        if result.bit_length() > _MOST_BITS:
-            raise _too_large(expr, f"{_MOST_BITS:,} bits")
+        if result.bit_length() > _MAX_BITS:
+            raise _too_large_error(expr, f"{_MAX_BITS:,} bits")
         return result
 
     return multiplied
@@ -208,7 +210,7 @@ def divide(left: Eval, right: Eval, expr: ir.Divide) -> Eval:
 # --- orders -----------------------------------------------------------------------------------------
 
 
-def following(operand: Eval, size: int, expr: ir.Next) -> Eval:
+def next_element(operand: Eval, size: int, expr: ir.Next) -> Eval:
     """The next element of an order. Past the last one, the step is disabled by the bound."""
     assert isinstance(expr.type, ty.Order)
     bound = EndOf(expr.type.name)
@@ -222,7 +224,7 @@ def following(operand: Eval, size: int, expr: ir.Next) -> Eval:
     return after
 
 
-def preceding(operand: Eval, expr: ir.Previous) -> Eval:
+def previous_element(operand: Eval, expr: ir.Previous) -> Eval:
     """The previous element of an order."""
 
     def before(s: StateValues, e: Env) -> int:
@@ -250,7 +252,7 @@ def extreme(expr: ir.Extreme, choices: Eval, where: Eval | None, key: Eval) -> E
                     measure = key(s, e)
                     found.append((-math.inf if measure is None else measure, value))
         except CutOff:
-            try_the_rest(rest, uid, e, lambda: (where is None or where(s, e)) and key(s, e))
+            evaluate_remaining(rest, uid, e, lambda: (where is None or where(s, e)) and key(s, e))
             raise
         if not found:
             raise EvaluationError(

@@ -23,7 +23,7 @@ from quorate.verdict import RecordValue, Trace
 from quorate.verdict.folds import changed_variables, find_folds
 from quorate.verdict.trace import LONG_RUN, MOST_KEY_STEPS, ReadPart
 
-_MOST_FOLLOWED = 300  # steps of a slice
+_MAX_FOLLOWED = 300  # steps of a slice
 
 
 @frozen
@@ -93,24 +93,24 @@ class _Slicer:
 
     def slice(self, clause: Reads, *, is_stuck: bool) -> list[int]:
         """Return the steps of the slice by their distance from the end. Of equally near ones, the later come first."""
-        level = {*self._sources(clause, self._last), *(self._trace.loop or [self._last])}
+        level = {*self._source_steps(clause, self._last), *(self._trace.loop or [self._last])}
         waiting: set[int] = set()
         if is_stuck:
             obstacles = self._reader.read_obstacles()
-            level.update(self._ignoring({part.variable for part in (*clause.parts, *obstacles.parts)}))
-            waiting.update(self._sources(obstacles, self._last))
+            level.update(self._steps_ignoring_messages({part.variable for part in (*clause.parts, *obstacles.parts)}))
+            waiting.update(self._source_steps(obstacles, self._last))
         found: dict[int, None] = {}
         while level:
             new = sorted({self._originals.get(n, n) for n in level} - found.keys(), reverse=True)
-            found |= dict.fromkeys(new := new[: _MOST_FOLLOWED - len(found)])
+            found |= dict.fromkeys(new := new[: _MAX_FOLLOWED - len(found)])
             level, waiting = waiting.union(*map(self._causes, new)), set()
         return list(found)
 
     def _causes(self, n: int) -> Iterable[int]:
         reads, received = self._read_step(n), self._trace.steps[n - 1].received
-        return self._sources(replace(reads, messages=(*reads.messages, received)) if received else reads, n - 1)
+        return self._source_steps(replace(reads, messages=(*reads.messages, received)) if received else reads, n - 1)
 
-    def _sources(self, reads: Reads, state: int) -> Iterator[int]:
+    def _source_steps(self, reads: Reads, state: int) -> Iterator[int]:
         """Yield the steps up to this state that wrote the parts and sent the messages."""
         for part in reads.parts:
             yield from self._writes.writers(part, state - part.old)
@@ -119,7 +119,7 @@ class _Slicer:
             if count := bisect_left(senders, state + 1):
                 yield senders[count - 1]
 
-    def _ignoring(self, awaited: set[str]) -> Iterator[int]:
+    def _steps_ignoring_messages(self, awaited: set[str]) -> Iterator[int]:
         """Yield the last step of each sort and node in which a handler has skipped a branch, if that may matter.
 
         It may if the handler has changed no variable, or if the branch assigns one of the `awaited` ones.

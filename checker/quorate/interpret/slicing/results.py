@@ -8,7 +8,7 @@ from dataclasses import replace
 from functools import partial
 from typing import TypeAlias
 
-from quorate.interpret.interpreter import FailedStep, Interpreter, State, Taken
+from quorate.interpret.interpreter import EnabledStep, FailedStep, Interpreter, State
 from quorate.interpret.metered import MeteredInterpreter
 from quorate.interpret.replay import step_between
 from quorate.interpret.runs import Run
@@ -24,17 +24,19 @@ _WORK_PER_STEP = _WORK // 20
 _Replayed: TypeAlias = Run | Sequence[State]
 
 
-def sliced(result: PropertyResult, interpreter: Interpreter, run: _Replayed) -> PropertyResult:
+def add_key_steps(result: PropertyResult, interpreter: Interpreter, run: _Replayed) -> PropertyResult:
     """Return a result with the key steps in its trace, which was made from this run."""
     assert result.trace is not None
     reader = partial(SpecRunReader, result, interpreter, run)
     return replace(result, trace=with_key_steps(result.trace, reader, is_stuck=result.kind in ("deadlock", "liveness")))
 
 
-def sliced_trace(trace: Trace, clauses: tuple[Clause, ...], interpreter: Interpreter, run: _Replayed) -> Trace:
+def add_key_steps_to_trace(
+    trace: Trace, clauses: tuple[Clause, ...], interpreter: Interpreter, run: _Replayed
+) -> Trace:
     """Return a trace with its key steps for clauses about its last state or step."""
     result = PropertyResult("", "invariant", Status.VIOLATED, trace=trace, clauses=clauses)
-    return sliced(result, interpreter, run).trace or trace
+    return add_key_steps(result, interpreter, run).trace or trace
 
 
 class SpecRunReader:
@@ -53,7 +55,7 @@ class SpecRunReader:
         if self._result.is_error:
             steps = self._original.steps(self._states[-1])
             if failed := next((each for each in steps if isinstance(each, FailedStep)), None):
-                return self._read(-1, [partial(StepReader.follow_step, taken=failed, with_ghosts=True)])
+                return self._collect_reads(-1, [partial(StepReader.follow_step, taken=failed, with_ghosts=True)])
         return Reads(self._parts)
 
     def read_obstacles(self) -> Reads:
@@ -61,18 +63,20 @@ class SpecRunReader:
             return action.prevents_deadlock if self._result.kind == "deadlock" else action.fairness is not None
 
         awaited = filter(is_awaited, self._original.spec.actions)
-        return self._read(-1, [partial(StepReader.follow_obstacles, action=each) for each in awaited])
+        return self._collect_reads(-1, [partial(StepReader.follow_obstacles, action=each) for each in awaited])
 
     def read_step(self, n: int) -> Reads:
-        return self._read(n - 1, [lambda reader: reader.follow_step(self._taken(n), with_ghosts=self._with_ghosts)])
+        return self._collect_reads(
+            n - 1, [lambda reader: reader.follow_step(self._step_at(n), with_ghosts=self._with_ghosts)]
+        )
 
-    def _taken(self, n: int) -> Taken:
+    def _step_at(self, n: int) -> EnabledStep:
         if self._steps is not None:
             return self._steps[n - 1]
-        interpreters = [*filter(None, (self._original, self._original.beyond))]
+        interpreters = [*filter(None, (self._original, self._original.cut_interpreter))]
         return step_between(interpreters, self._states[n - 1], self._states[n], n)
 
-    def _read(self, state: int, tasks: Sequence[Callable[[StepReader], None]]) -> Reads:
+    def _collect_reads(self, state: int, tasks: Sequence[Callable[[StepReader], None]]) -> Reads:
         """Return what the tasks have read in a state. One that takes too much work keeps what it has found so far."""
         reader = StepReader(self._interpreter, self._states[state])
         for task in tasks:

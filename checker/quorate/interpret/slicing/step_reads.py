@@ -9,7 +9,7 @@ from itertools import chain
 from quorate.interpret.closures import Env
 from quorate.interpret.domains import Value
 from quorate.interpret.evaluation_errors import EvaluationError
-from quorate.interpret.interpreter import FailedStep, State, Taken
+from quorate.interpret.interpreter import EnabledStep, FailedStep, State
 from quorate.interpret.metered import MeteredInterpreter
 from quorate.interpret.reads import PartReader, bindings
 from quorate.interpret.replay import TraceWriter
@@ -20,7 +20,7 @@ from quorate.language.traverse import reached
 from quorate.verdict import RecordValue, ShownValue
 from quorate.verdict.trace import ReadPart
 
-_VISIT = 10  # the work to look at one expression
+_WORK_PER_VISIT = 10  # the work to look at one expression
 
 
 class StepReader(PartReader):
@@ -41,7 +41,7 @@ class StepReader(PartReader):
         parts = tuple(ReadPart(part.variable, part.keys) for part in self.parts)
         return Reads(parts, tuple(self._messages), frozenset(each.variable for each in skipped))
 
-    def follow_step(self, taken: Taken | FailedStep, *, with_ghosts: bool) -> None:
+    def follow_step(self, taken: EnabledStep | FailedStep, *, with_ghosts: bool) -> None:
         """Record what a step reads in its guards and its values, up to an undefined operation."""
         action = self._spec.actions[taken.action]
         count = len(action.parameters)
@@ -51,7 +51,7 @@ class StepReader(PartReader):
         picks = (value for _, value in taken.choices[count:])
         with suppress(EvaluationError):
             self._visit_domains(action, env)
-            for statement in self._executed((*action.body, *(action.ghost_updates if with_ghosts else ())), env, picks):
+            for statement in self._execute((*action.body, *(action.ghost_updates if with_ghosts else ())), env, picks):
                 match statement:
                     case ir.Require(condition=condition):
                         self.visit(condition, env)
@@ -70,13 +70,13 @@ class StepReader(PartReader):
                     self.visit(guard.condition, env)
                     if action.receives and action.message is not None:
                         writer = TraceWriter(self._interpreter, self._before)
-                        self._messages[writer.message(action.message, env[action.parameters[-1].uid])] = None
+                        self._messages[writer.show_message(action.message, env[action.parameters[-1].uid])] = None
 
     def _first_false_guard(self, action: ir.ActionDecl, env: Env) -> ir.Require | None:
-        guards = (each for each in self._executed(action.body, env, iter(())) if isinstance(each, ir.Require))
+        guards = (each for each in self._execute(action.body, env, iter(())) if isinstance(each, ir.Require))
         return next((each for each in guards if not self._value(each.condition, env)), None)
 
-    def _executed(
+    def _execute(
         self, statements: Sequence[ir.Statement], env: Env, picks: Iterator[Value]
     ) -> Iterator[ir.Require | ir.Assign]:
         """Run statements, and yield each guard and assignment before its turn. Records what the others read.
@@ -84,7 +84,7 @@ class StepReader(PartReader):
         When no `picks` are left, a `pick` takes its first value. If it has none, it is yielded as a false guard.
         """
         for statement in statements:
-            self._meter.spend(_VISIT)
+            self._meter.spend(_WORK_PER_VISIT)
             match statement:
                 case ir.Require():
                     yield statement
@@ -93,14 +93,14 @@ class StepReader(PartReader):
                     i = self._positions[name]
                     self._state = (*self._state[:i], self._value(value, env), *self._state[i + 1 :])
                 case ir.Let(binder=binder, value=value):
-                    env |= self._bound([binder], [value], env)
+                    env |= self._visit_and_bind([binder], [value], env)
                 case ir.Pick():
                     yield from self._pick(statement, env, picks)
                 case ir.Choice():
-                    yield from self._executed(self._branch(statement, env), env, picks)
+                    yield from self._execute(self._choose_branch(statement, env), env, picks)
                 case ir.Invoke(procedure=name, arguments=arguments):
-                    env |= self._bound(self._procedures[name].parameters, arguments, env)
-                    yield from self._executed(self._procedures[name].body, env, picks)
+                    env |= self._visit_and_bind(self._procedures[name].parameters, arguments, env)
+                    yield from self._execute(self._procedures[name].body, env, picks)
                 case ir.Within():  # a bound of the instance is not a part of the protocol
                     pass
 
@@ -111,12 +111,12 @@ class StepReader(PartReader):
         for value in chain(picks, admitted):
             env[binder.uid] = value
             if binder.domain is not None:
-                self._member(binder.domain, value, env)
+                self._record_member(binder.domain, value, env)
             yield ir.Require(where, pick.span)
             return
         yield ir.Require(ir.Quantified("exists", (binder,), None, where, type=where.type, span=pick.span), pick.span)
 
-    def _branch(self, choice: ir.Choice, env: Env) -> Sequence[ir.Statement]:
+    def _choose_branch(self, choice: ir.Choice, env: Env) -> Sequence[ir.Statement]:
         for number, (test, body) in enumerate(choice.branches):
             self.visit(test, env)
             if self._value(test, env):
@@ -128,7 +128,7 @@ class StepReader(PartReader):
     def _visit_domains(self, action: ir.ActionDecl, env: Env) -> None:
         for binder in action.parameters[: -1 if action.receives else None]:
             if binder.domain is not None:
-                self._member(binder.domain, env[binder.uid], env)
+                self._record_member(binder.domain, env[binder.uid], env)
 
     def _visit_assignment(self, statement: ir.Assign, env: Env) -> None:
         """Record what the new entries depend on. A step does not read the entries and messages that it only keeps."""
@@ -136,22 +136,22 @@ class StepReader(PartReader):
         if variable is None:
             return
         self._assigned = variable.name if variable.of_network else ""
-        while isinstance(value, ir.WithAt) and _root(value.operand) == variable.name:
+        while isinstance(value, ir.WithAt) and _root_variable(value.operand) == variable.name:
             self.visit(value.key, env)
             value = value.value
         self.visit(value, env)
         self._assigned = ""
 
     def visit(self, expr: ir.Expr, env: Env, keys: tuple[ShownValue, ...] = ()) -> None:
-        self._meter.spend(_VISIT)
+        self._meter.spend(_WORK_PER_VISIT)
         super().visit(expr, env, keys)
 
-    def _add(self, name: str, keys: tuple[ShownValue, ...] = ()) -> None:
+    def _record_read(self, name: str, keys: tuple[ShownValue, ...] = ()) -> None:
         if name != self._assigned:
-            super()._add(name, keys)
+            super()._record_read(name, keys)
 
 
-def _root(expr: ir.Expr) -> str | None:
+def _root_variable(expr: ir.Expr) -> str | None:
     """Return the variable of which the expression is an entry."""
     while isinstance(expr, ir.At):
         expr = expr.operand

@@ -13,7 +13,7 @@ from quorate.verdict.trace import ReadPart
 
 _Path: TypeAlias = tuple[ShownValue, ...]
 
-_MOST_CHANGES = 200  # within one part, from the latest one backwards
+_MAX_CHANGES = 200  # within one part, from the latest one backwards
 _ABSENT = "(absent)"
 
 
@@ -32,7 +32,7 @@ class Writes:
             self._find_changes(part.variable, position)
         within = self._within[part.variable, part.keys]
         end = bisect_right(within, state, key=lambda change: change[0])
-        latest = {path: n for n, path in within[max(0, end - _MOST_CHANGES) : end]}
+        latest = {path: n for n, path in within[max(0, end - _MAX_CHANGES) : end]}
         around = (self._at[part.variable, part.keys[:length]] for length in range(len(part.keys) + 1))
         replaced = max((steps[end - 1] for steps in around if (end := bisect_right(steps, state))), default=0)
         return {n for n in (*latest.values(), replaced) if n >= max(replaced, 1)}

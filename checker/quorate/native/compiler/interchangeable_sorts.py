@@ -82,7 +82,7 @@ def why_unreduced(encoding: Encoding, goals: Sequence[Goal], sorts: Iterable[Per
             why = f"it supports at most {MOST_SORTS} sorts"
         elif size > most:
             why = f"it supports at most {most} elements" + (f" of a sort that occurs in {lists}" if lists else "")
-        elif len(encoding.instance.worlds) > 1:
+        elif len(encoding.instance.valuations) > 1:
             why = f"a renaming must keep each possible value of {lists}; an instance with one value may allow it"
         else:
             why = f"every renaming changes {lists}"
@@ -147,7 +147,7 @@ def _keeps(encoding: Encoding, sort: str, row: tuple[int, ...]) -> bool:
             return False
     return all(
         renamed(encoding, constant.type, world.constants[constant.name], sort, row) == world.constants[constant.name]
-        for world in encoding.instance.worlds
+        for world in encoding.instance.valuations
         for constant in encoding.analysis.spec.constants
     )
 

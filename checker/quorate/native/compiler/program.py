@@ -154,7 +154,7 @@ def _functions(
     """The functions that model.h always requires. Each comes after the functions that it calls."""
     spec = problem.interpreter.spec
     yield initial_function(encoding, problem.interpreter)
-    if checks_cuts := not fairness and problem.interpreter.beyond is not None:
+    if checks_cuts := not fairness and problem.interpreter.cut_interpreter is not None:
         yield from cut_step_functions(encoding, problem, touch)
     steps = [
         action_function(encoding, number, action, touch, fairness=fairness, nodes=nodes, checks_cuts=checks_cuts)

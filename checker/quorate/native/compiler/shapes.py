@@ -301,7 +301,7 @@ class Shapes:
             case ty.Set(item):
                 return self.set_of(self.of(item))
             case ty.Seq(index, item):
-                return Sequence(self.of(index), self.of(item), self.domains.longest(type_))
+                return Sequence(self.of(index), self.of(item), self.domains.max_length(type_))
             case ty.Bag(item):
                 return Multiset(self.of(item), self.capacity)
             case ty.Queue(kinds):

@@ -48,7 +48,7 @@ _PARTS_AT_ONCE, _PART_ROWS = 64, 1 << 16  # whose successors are on disk at the 
 
 def identify(problem: Problem, options: Options, program: Program) -> SearchIdentity:
     instance = problem.interpreter.instance
-    spec, domains = instance.spec, instance.worlds[0].domains
+    spec, domains = instance.spec, instance.valuations[0].domains
     flags = {
         "--no-symmetry": options.symmetry is False,
         "--no-deadlock": not options.deadlock,
@@ -58,7 +58,7 @@ def identify(problem: Problem, options: Options, program: Program) -> SearchIden
     searched = replace(searched, properties=tuple(replace(each, explicit=False) for each in spec.properties))
     values = (
         [sorted(each.items()) for each in (domains.sizes, domains.families)],
-        [sorted(world.constants.items()) for world in instance.worlds],
+        [sorted(world.constants.items()) for world in instance.valuations],
         sorted(instance.decl.limits),
         [(goal.kind, goal.name) for goal in problem.goals if goal.kind != "probe"],
         (problem.deadlock, problem.stop_on, problem.enough, problem.exact),
@@ -235,7 +235,7 @@ class Recomputation:
         if self.is_whole:
             return self._same_findings()
         stored, shards, goals = self._stored, self._shards, self._problem.goals
-        known = {each.finding for each in stored.totals.sightings if not self._problem.interpreter.beyond}
+        known = {each.finding for each in stored.totals.sightings if not self._problem.interpreter.cut_interpreter}
         settled = [i for i, goal in enumerate(goals, start=FIRST_GOAL) if i in known or not goal.is_violation]
         ranges = (rows for file in stored.files if file.depths[-1] < stored.depth for rows in _parts(file))
         totals = StepTotals()

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from contextlib import AbstractContextManager, ExitStack, closing, contextmanager
 from dataclasses import replace
 
-from quorate.interpret.domains import MOST_VALUES
+from quorate.interpret.domains import MAX_VALUES
 from quorate.interpret.interpreter import Interpreter
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
@@ -131,7 +131,7 @@ def _model(
         raise Unavailable("the evaluator does not store hashes, count branches or keep its states")
     require(ALLOWED, problem)
     with compiling(), opened(kernel, defines, options.budget, brief=brief) as runtime:
-        model = EvaluatedModel(runtime, problem, sorts, BRIEFLY_LISTED if brief else MOST_VALUES)
+        model = EvaluatedModel(runtime, problem, sorts, BRIEFLY_LISTED if brief else MAX_VALUES)
         try:
             model.load(options.budget, fairness=kernel == FAIR_RUNS)
         except SpecError as error:  # generated code lists less, and otherwise reports it again

@@ -156,7 +156,7 @@ class Expressions:
         if name in self.analysis.variables:
             return self.code.name(Variable(name, self.is_old))
         codec = self.values.codec(next(each.type for each in self.instance.spec.constants if each.name == name))
-        values = [codec.encode(world.constants[name]) for world in self.instance.worlds]
+        values = [codec.encode(world.constants[name]) for world in self.instance.valuations]
         if len({*values}) == 1:
             return self.code.constant(values[0])
         table = self.code.constant(self.values.runtime.list_of(values))
@@ -197,7 +197,9 @@ class Expressions:
         failure, risk = UNDEFINED, Risk.UNDEFINED
         if isinstance(type_.index, ty.Order):
             failure, risk = self.code.cut(EndOf(type_.index.name)), Risk.CUT
-        return self.code.node(Op.SHORT, sequence, a=integer(self.values.domains.longest(type_)), b=failure, risk=risk)
+        return self.code.node(
+            Op.SHORT, sequence, a=integer(self.values.domains.max_length(type_)), b=failure, risk=risk
+        )
 
     def _first(self, expr: ir.First) -> Term:
         spec = self.instance.spec

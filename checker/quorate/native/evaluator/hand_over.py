@@ -38,7 +38,7 @@ def allowance(instance: Instance, words: int) -> Allowance:
 
 def _widest_item(instance: Instance) -> int:
     """The most bits of an item in a list of a generated state, and at least `NARROW`."""
-    shapes = sh.Shapes(instance.worlds[0].domains, FIRST_CAPACITY)
+    shapes = sh.Shapes(instance.valuations[0].domains, FIRST_CAPACITY)
     try:
         parts = (part for variable in instance.spec.variables for part in sh.parts(shapes.of(variable.type)))
         return max([NARROW, *(sh.bits(part.item) for part in parts if isinstance(part, sh.List) and part.capacity)])

@@ -52,13 +52,13 @@ class EvaluatedModel:
 
     def __init__(self, runtime: Runtime, problem: Problem, permutable: tuple[Permuted, ...], most_listed: int) -> None:
         instance, spec = problem.interpreter.instance, problem.interpreter.spec
-        if len({id(world.domains) for world in instance.worlds}) > 1:
+        if len({id(world.domains) for world in instance.valuations}) > 1:
             raise Unsupported("the ranges of integers depend on a constant that the instance leaves open")
         if len(spec.actions) > MOST_ACTIONS:
             raise Unsupported(f"there are more than {MOST_ACTIONS:,} actions")
         self.runtime, self.instance = runtime, instance
         self._permutable, self._problem, self._spec = permutable, problem, spec
-        self._code, self._values = Code(), Values(runtime, instance.worlds[0].domains, most_listed)
+        self._code, self._values = Code(), Values(runtime, instance.valuations[0].domains, most_listed)
         self._types = Types(self._code, self._values, [sort.name for sort in permutable])
         self._expressions = Expressions(instance, Analysis(spec), self._code, self._values, self._types)
         self._names = [*(variable.name for variable in spec.variables), None]

@@ -58,7 +58,7 @@ class Types:
             case ty.Map(_, item) | ty.Seq(_, item):
                 return self._new(_Kind.SEQUENCE, self.of(item))
             case ty.Set(item) | ty.Bag(item):
-                if domains.without_default(type_):
+                if domains.range_without_default(type_):
                     raise Unsupported("the values of a sparse map have an empty range")
                 return self._new(_Kind.SORTED, self.of(item))
             case ty.Queue():

@@ -38,7 +38,9 @@ def sample(question: Problem, walks: Walks, options: Options, progress: OnProgre
 def _compiled(question: Problem, walks: Walks, options: Options, progress: OnProgress, clock: Stopwatch) -> WalkSample:
     """If a list of the model is too short, all walks are taken again with longer ones."""
     chance, interpreter = random.Random(walks.seed), question.interpreter
-    starts = interpreter.few_initial(MOST_STARTS) or interpreter.some_initial(min(walks.number, MOST_STARTS), chance)
+    starts = interpreter.initial_if_few(MOST_STARTS) or interpreter.sample_initial(
+        min(walks.number, MOST_STARTS), chance
+    )
     memory = options.budget.memory_left
     task, capacity = WalkTask(starts, chance.getrandbits(64), walks.length, memory), first_capacity(interpreter.spec)
     while True:

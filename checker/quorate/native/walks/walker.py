@@ -196,7 +196,7 @@ class Walker(Walks):
 
     def unpacked_run(self, subject: int, packed: Iterable[bytes]) -> tuple[State, ...]:
         problem, run = self.problem, tuple(state_of(self.program, each) for each in packed)
-        if problem.interpreter.beyond is None or problem.shows(subject, run):
+        if problem.interpreter.cut_interpreter is None or problem.shows(subject, run):
             return run
         cut = problem.interpreter.expand(run[-1]).beyond
         return (*run, *islice((after for after in cut if problem.step_shows(subject, run[-1], after)), 1))

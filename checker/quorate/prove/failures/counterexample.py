@@ -15,10 +15,10 @@ from enum import Enum, auto
 from quorate.interpret.display import to_value
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.instance import Instance, instantiate
-from quorate.interpret.interpreter import FailedStep, Interpreter, State, Taken
-from quorate.interpret.replay import NotARun, place, trace_from_states
-from quorate.interpret.slicing.results import sliced_trace
-from quorate.interpret.witness import why_false
+from quorate.interpret.interpreter import EnabledStep, FailedStep, Interpreter, State
+from quorate.interpret.replay import NotARun, span_place, trace_from_states
+from quorate.interpret.slicing.results import add_key_steps_to_trace
+from quorate.interpret.witness import explain_false
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.ghost_start import ghost_start
@@ -81,13 +81,13 @@ def state_of(
         instance = decoder.instance()
         interpreter = Interpreter(instance)
         assumed = [clause for p in spec.properties if p.kind == "assume" for clause in p.clauses]
-        state, (world,) = decoder.state(instance, values), instance.worlds
+        state, (world,) = decoder.state(instance, values), instance.valuations
         chosen = [(c.type, world.constants[c.name]) for c in spec.constants]
         if initial:
             state, assumed = _with_initial_values(interpreter, state), [*assumed, *spec.initially]
             pairs = zip(spec.variables, state, strict=False)
             chosen += [(v.type, x) for v, x in pairs if v.initial is None or _has_empty_range(instance, v.type)]
-        if any((outside := world.domains.outside(type_)) and outside(x) for type_, x in chosen):
+        if any((outside := world.domains.range_checker(type_)) and outside(x) for type_, x in chosen):
             return None
         return None if not interpreter.holds(assumed, state) else (interpreter, state)
     except _NOT_A_STATE:
@@ -97,7 +97,7 @@ def state_of(
 def _has_empty_range(instance: Instance, type_: ty.Type) -> bool:
     """Whether the constants leave a range of the type without a value. Then the spec lacks an `assume`."""
     ranges = (each for each in ty.types_in(type_, instance.spec) if isinstance(each, ty.Range))
-    return any(low > high for low, high in map(instance.worlds[0].domains.bounds, ranges))
+    return any(low > high for low, high in map(instance.valuations[0].domains.bounds, ranges))
 
 
 def confirmed(plan: ProofPlan, o: Obligation, model: FiniteModel, grounder: Grounder) -> Counterexample | None:
@@ -111,7 +111,7 @@ def confirmed(plan: ProofPlan, o: Obligation, model: FiniteModel, grounder: Grou
             return None
         claim = claims(plan.spec).get(o.about)
         if claim is not None:
-            domains = interpreter.instance.worlds[0].domains
+            domains = interpreter.instance.valuations[0].domains
             names = {b.uid: decoder.decode(domains, b.type, value) for b, value in o.names}
             broken = RankingInState(claim, interpreter, names).refutes(o, state)
             return None if broken is None else Counterexample(interpreter, state, *broken)
@@ -145,9 +145,9 @@ def _confirm(plan: ProofPlan, o: Obligation, interpreter: Interpreter, state: St
 def _why(interpreter: Interpreter, clauses: Sequence[ir.Expr], state: State, old: State | None = None) -> Clause | None:
     """Why a clause is false or undefined in a state."""
     try:
-        found = why_false(interpreter, clauses, state, old)
+        found = explain_false(interpreter, clauses, state, old)
     except EvaluationError as error:
-        return Clause(error.message, (), place(error.span))
+        return Clause(error.message, (), span_place(error.span))
     if len(found) < 2:
         return next(iter(found), None)
     image, closest = found[:2]  # of a step that breaks a refinement
@@ -163,9 +163,9 @@ def _clauses(plan: ProofPlan, o: Obligation) -> tuple[ir.Expr, ...]:
     return ()
 
 
-def _steps(interpreter: Interpreter, state: State, action: str) -> Iterator[Taken]:
+def _steps(interpreter: Interpreter, state: State, action: str) -> Iterator[EnabledStep]:
     for taken in interpreter.steps(state):
-        if isinstance(taken, Taken) and interpreter.spec.actions[taken.action].qualified == action:
+        if isinstance(taken, EnabledStep) and interpreter.spec.actions[taken.action].qualified == action:
             yield taken
 
 
@@ -178,7 +178,7 @@ def _error(interpreter: Interpreter, state: State, o: Obligation, clauses: Seque
         return next((found for found in after if found), None)
     for stop in interpreter.steps(state):
         if isinstance(stop, FailedStep):
-            return Clause(stop.error.message, (), place(stop.error.span))
+            return Clause(stop.error.message, (), span_place(stop.error.span))
     return None
 
 
@@ -188,7 +188,7 @@ def _no_ghost_value(interpreter: Interpreter, state: State, o: Obligation) -> Cl
     for ghost, condition in start.conditions if o.initial else ():
         if ghost.span == o.place and interpreter.holds((*start.protocol.initially, build.not_(condition)), state):
             text = f"`{ghost.name}` has no possible initial value, but ghost state must not restrict the runs"
-            return Clause(text, (), place(ghost.span))
+            return Clause(text, (), span_place(ghost.span))
     return None
 
 
@@ -196,7 +196,7 @@ def _undefined(interpreter: Interpreter, clauses: Sequence[ir.Expr], state: Stat
     try:
         interpreter.holds(clauses, state, old)
     except EvaluationError as error:
-        return Clause(error.message, (), place(error.span))
+        return Clause(error.message, (), span_place(error.span))
     return None
 
 
@@ -341,7 +341,7 @@ def _at_larger_sizes(plan: ProofPlan, o: Obligation, small: Instance, seconds: f
     """
     spec, complete = plan.spec, Sizes()
     numbers = tuple(
-        (c.name, ir.Const(small.worlds[0].constants[c.name], type=c.type, span=c.span))
+        (c.name, ir.Const(small.valuations[0].constants[c.name], type=c.type, span=c.span))
         for c in spec.constants
         if isinstance(c.type, ty.Int)
     )
@@ -386,8 +386,10 @@ def _violation(
         if hit.subject == 0:
             if plan.spec.has_abstract_network:  # the run may not exist in the declared network
                 return _NoRun.UNKNOWN
-            why = why_false(interpreter, clauses, hit.run[-1], hit.run[-2] if o.kind == "step" else None)
-            return _Real(sliced_trace(trace_from_states(interpreter, hit.run), why, interpreter, hit.run), why)
+            why = explain_false(interpreter, clauses, hit.run[-1], hit.run[-2] if o.kind == "step" else None)
+            return _Real(
+                add_key_steps_to_trace(trace_from_states(interpreter, hit.run), why, interpreter, hit.run), why
+            )
     if answer.end is not End.COMPLETE or any(hit.subject == ERROR for hit in answer.found):  # an error ends a run
         return _NoRun.UNKNOWN
     may_be_cut = unbounded_types(plan.spec)  # in a proof, their bounds are guards, which no search counts
@@ -397,7 +399,7 @@ def _violation(
 def _objects(plan: ProofPlan, model: FiniteModel, check: FiniteCheck) -> dict[tuple[Sort, int], str]:
     """The text of the sets, maps and sequences that are represented by elements, by sort and element."""
     decoder = Decoder(plan.spec, plan.evaluator, Structure(model, check.grounder))
-    domains = decoder.instance().worlds[0].domains
+    domains = decoder.instance().valuations[0].domains
     found: dict[tuple[Sort, int], str] = {}
     for sort in plan.evaluator.signature.reified:
         type_ = sort.type

@@ -30,9 +30,9 @@ _MOST_ELEMENTS = 4  # of a sort whose subsets are all in a scope
 
 def satisfies_premises(plan: ProofPlan, o: Obligation, interpreter: Interpreter, state: State) -> bool:
     """Whether the state is within the ranges that the obligation assumes, and each clause that it assumes is true."""
-    domains, ranges = interpreter.instance.worlds[0].domains, {f.source for f in o.givens if f.basis is Basis.RANGE}
+    domains, ranges = interpreter.instance.valuations[0].domains, {f.source for f in o.givens if f.basis is Basis.RANGE}
     for v, value in zip(plan.spec.variables, state, strict=False):
-        if range_of(v.name) in ranges and (outside := domains.outside(v.type)) and outside(value):
+        if range_of(v.name) in ranges and (outside := domains.range_checker(v.type)) and outside(value):
             return False
     try:
         return interpreter.holds(_clauses(plan, o), state)

@@ -34,7 +34,7 @@ def explore(problem: Problem, options: Options, progress: Callable[[Progress], N
     search = _BoundedSearch(problem, DEPTH if options.depth is None else options.depth, options.budget)
     try:
         with placed(problem.interpreter.spec.span):
-            for world in range(len(problem.interpreter.instance.worlds)):
+            for world in range(len(problem.interpreter.instance.valuations)):
                 search.search_world(world)
         reached = End.FOUND if search.stopping else End.DEPTH
     except (TimeoutError, TooCostly):
@@ -66,7 +66,7 @@ class _BoundedSearch:
     def __init__(self, problem: Problem, depth: int, budget: Budget) -> None:
         self.problem, self.depth, self.budget = problem, depth, budget
         self.found: dict[int, tuple[State, ...]] = {}
-        self.searched = [0] * len(problem.interpreter.instance.worlds)
+        self.searched = [0] * len(problem.interpreter.instance.valuations)
         """For each world, the number of steps up to which all its runs were searched."""
 
     @property

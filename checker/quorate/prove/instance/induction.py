@@ -14,9 +14,9 @@ from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.ghost_start import check_ghost_start
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import FailedStep, Interpreter, State
-from quorate.interpret.replay import NotARun, place, trace_from_states
-from quorate.interpret.slicing.results import sliced
-from quorate.interpret.witness import why_false
+from quorate.interpret.replay import NotARun, span_place, trace_from_states
+from quorate.interpret.slicing.results import add_key_steps
+from quorate.interpret.witness import explain_false
 from quorate.language import ir
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.load import reloaded
@@ -99,7 +99,12 @@ def prove_instance(
     violations: dict[str, PropertyResult] = {}
     found: dict[str, ObligationResult] = {}
     cut: Cut = ""
-    worlds, accepted, proved, tests = len(interpreter.instance.worlds), Accepted(), list[RunQuery](), list[Validation]()
+    worlds, accepted, proved, tests = (
+        len(interpreter.instance.valuations),
+        Accepted(),
+        list[RunQuery](),
+        list[Validation](),
+    )
     try:
         with placed(spec.span):
             for world in range(worlds):
@@ -173,7 +178,7 @@ def _items(spec: ir.Spec) -> Iterator[InductionClaim]:
         if p.kind in ("invariant", "lemma", "step"):
             for i, clause in enumerate(p.clauses):
                 known = (*premises.get(p.name, ()), *((p.name, earlier) for earlier in range(i)))
-                yield InductionClaim(clause_name(p, i), p.name, p.kind, clause, known, place(p.span), i)
+                yield InductionClaim(clause_name(p, i), p.name, p.kind, clause, known, span_place(p.span), i)
 
 
 class _Induction:
@@ -243,7 +248,9 @@ class _Induction:
         if real:
             clauses = () if clause is None else (clause,)
             found = PropertyResult(item.property, item.kind, Status.VIOLATED, item.place, trace, clauses)
-            found = sliced(found, self.interpreter, states) if error is None else undefined(self.question, states)
+            found = (
+                add_key_steps(found, self.interpreter, states) if error is None else undefined(self.question, states)
+            )
             self.violations.setdefault(found.name, found)
         sizes = self.interpreter.instance.sizes
         return InductionFailure(trace, sizes, (), clause, real or None, trace if real else None)
@@ -258,18 +265,18 @@ class _Induction:
         """The undefined operation at the end of a run, if any, and an explanation of it or of the false clause."""
         old = states[-2] if item.kind == "step" else None
         if item.clause is None:
-            steps = (*self.interpreter.steps(states[-1]), *self.interpreter.steps_beyond(states[-1]))
+            steps = (*self.interpreter.steps(states[-1]), *self.interpreter.constraint_cut_steps(states[-1]))
             error = next((x.error for x in steps if isinstance(x, FailedStep)), None)
         else:
             try:
-                return None, next(iter(why_false(self.interpreter, [item.clause], states[-1], old)), None)
+                return None, next(iter(explain_false(self.interpreter, [item.clause], states[-1], old)), None)
             except EvaluationError as met:
                 error = met
-        return error, None if error is None else Clause(error.message, (), place(error.span))
+        return error, None if error is None else Clause(error.message, (), span_place(error.span))
 
 
 def _result(item: InductionClaim, status: Status, message: str) -> ObligationResult:
-    where = None if item.clause is None else place(item.clause.span)
+    where = None if item.clause is None else span_place(item.clause.span)
     return ObligationResult(
         name=item.name,
         kind=item.kind,
@@ -301,7 +308,7 @@ def _verdict(
     )
     status = Status.HOLDS if inductive else Status.UNKNOWN
     stated = {
-        p.name: PropertyResult(p.name, p.kind, status, place(p.span), message=why)
+        p.name: PropertyResult(p.name, p.kind, status, span_place(p.span), message=why)
         for p in interpreter.spec.properties
         if p.kind in ("invariant", "lemma", "step")
     }

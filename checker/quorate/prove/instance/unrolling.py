@@ -111,13 +111,13 @@ class Unrolling:
     def __init__(self, interpreter: Interpreter, world: int, seconds: float) -> None:
         self.interpreter, self.world = interpreter, world
         self.spec = interpreter.spec
-        self.domains = interpreter.instance.worlds[world].domains
+        self.domains = interpreter.instance.valuations[world].domains
         self.paths = [path for action in self.spec.actions for path in paths(self.spec, action)]
-        self.outside = None if interpreter.beyond is None else interpreter.beyond.spec
+        self.outside = None if interpreter.cut_interpreter is None else interpreter.cut_interpreter.spec
         self.cut_paths = [
             path for each in (self.outside.actions if self.outside else ()) for path in paths(self.spec, each)
         ]
-        constants = interpreter.instance.worlds[world].constants
+        constants = interpreter.instance.valuations[world].constants
         scope = FiniteScope(self.sizes(), named(self.spec, self.paths + self.cut_paths, self.domains, constants))
         self.e = InstanceEvaluator(self.spec, scope)
         self.check = FiniteCheck(scope, seconds)
@@ -166,7 +166,7 @@ class Unrolling:
             for member, elements in enumerate(self.domains.families[q.name]):
                 for a in range(self.domains.sizes[q.of.name]):
                     grounder.truths[Membership(ty.Quorum(q.name)), (a, member)] = YES if a in elements else NO
-        values = self.interpreter.instance.worlds[self.world].constants
+        values = self.interpreter.instance.valuations[self.world].constants
         for c in self.spec.constants:
             Seeding(self.e, self.domains, grounder).fix(c.type, Uninterpreted(Stored(c.name)), (), values[c.name])
         for c in self.spec.constants:  # a range can mention any constant, and the grounder remembers what it has seen

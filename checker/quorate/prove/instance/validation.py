@@ -12,7 +12,7 @@ from dataclasses import replace
 from random import Random
 
 from quorate.interpret.evaluation_errors import EvaluationError
-from quorate.interpret.interpreter import FailedStep, Interpreter, State, Taken
+from quorate.interpret.interpreter import EnabledStep, FailedStep, Interpreter, State
 from quorate.prove.instance.queries import Says, Statement
 from quorate.prove.instance.unrolling import Unrolling
 from quorate.prove.logic.symbols import Stored, Uninterpreted
@@ -38,13 +38,13 @@ _SECONDS = 0.5  # of the solver's work for one query
 
 def is_sampled(unrolling: Unrolling) -> bool:
     """Whether its interpretation of the constants is one of the few to validate. The first and the last one are."""
-    last = len(unrolling.interpreter.instance.worlds) - 1
+    last = len(unrolling.interpreter.instance.valuations) - 1
     return any(unrolling.world == last * i // (_WORLDS - 1) for i in range(_WORLDS))
 
 
 def validate_run(unrolling: Unrolling) -> Validation:
     """Compare the formulas of a run with at least one step with the interpreter. Raises FalseProof."""
-    if (beyond := unrolling.interpreter.beyond) is not None:
+    if (beyond := unrolling.interpreter.cut_interpreter) is not None:
         _RunRules(unrolling, beyond).run()
     return _RunRules(unrolling, unrolling.interpreter).run()
 
@@ -77,8 +77,8 @@ class _RunRules:
         self.meter, self.chance = Meter(0), Random(unrolling.world)
         self.sampler = Sampler(self.spec, self.chance, self.meter)
         self.interpretation = Interpretation(self.sampler, (), unrolling.e.signature.is_wide)
-        world = interpreter.instance.worlds[unrolling.world]
-        self.reference = Reference(replace(interpreter.instance, worlds=(world,)), self.sampler)
+        world = interpreter.instance.valuations[unrolling.world]
+        self.reference = Reference(replace(interpreter.instance, valuations=(world,)), self.sampler)
         self.state: State = ()
         self.start, self.states, self.refuted = Situation(), 0, set[ClauseKey]()
         self.steps = [Situation(way) for way in self.ways[0]]
@@ -146,7 +146,7 @@ class _RunRules:
             self._require(seen | self._clauses(n, self.state), {n: self.state})
             self.states += 1
 
-    def step(self, step: Taken) -> None:
+    def step(self, step: EnabledStep) -> None:
         u, n, action = self.unrolling, self.chance.randint(1, self.last), self.spec.actions[step.action].qualified
         seen = {f"a step of `{action}`": self._all([self._literal(says, n) for says in self.entering])}
         seen |= self._clauses(n, step.state, self.state)

@@ -6,7 +6,7 @@ import itertools
 import re
 from collections.abc import Iterator, Sequence
 
-from quorate.interpret.replay import text
+from quorate.interpret.replay import span_text
 from quorate.language import ir
 from quorate.language import types as ty
 
@@ -106,4 +106,4 @@ def _entry(variable: str, key: str) -> str:
 
 def one_line(part: ir.Expr | ir.RankingSet) -> str:
     """The source text without comments and line breaks."""
-    return " ".join(re.sub("#.*", "", text(part.span)).split())
+    return " ".join(re.sub("#.*", "", span_text(part.span)).split())

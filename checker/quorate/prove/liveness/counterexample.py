@@ -13,8 +13,8 @@ from quorate.bounds import EndOf
 from quorate.interpret.closures import Env
 from quorate.interpret.display import to_value
 from quorate.interpret.domains import Value
-from quorate.interpret.interpreter import CutStep, FailedStep, Interpreter, State, Taken
-from quorate.interpret.replay import place, text
+from quorate.interpret.interpreter import CutStep, EnabledStep, FailedStep, Interpreter, State
+from quorate.interpret.replay import span_place, span_text
 from quorate.interpret.witness import bindings
 from quorate.language import ir
 from quorate.language.analyses.expressions import Analysis
@@ -53,7 +53,7 @@ class RankingInState:
             what = "no fair step is enabled that always makes the ranking smaller"
             return (None, self.clause(what, self.claim.ranking.span)) if stuck else None
         for taken in self.interpreter.steps(state):
-            if isinstance(taken, Taken) and self.interpreter.spec.actions[taken.action].qualified == o.action:
+            if isinstance(taken, EnabledStep) and self.interpreter.spec.actions[taken.action].qualified == o.action:
                 found = self.violated(o, state, taken.state)
                 if found is not None:
                     return taken.state, found
@@ -65,11 +65,11 @@ class RankingInState:
             return None
         if o.kind == "stable":
             goal, assumed = self.claim.clause.goal, self.is_assumed(before) and self.is_assumed(after)
-            return self.clause(f"not ({text(goal.span)})", goal.span) if assumed else None
+            return self.clause(f"not ({span_text(goal.span)})", goal.span) if assumed else None
         if o.kind == "pending":
             condition = self.claim.condition
             stopped = condition is not None and not self.true(condition, after)
-            return self.clause(f"not ({text(condition.span)})", condition.span) if condition and stopped else None
+            return self.clause(f"not ({span_text(condition.span)})", condition.span) if condition and stopped else None
         if not (self.is_assumed(before) and self.is_assumed(after)):
             return None
         if o.kind == "ranking":
@@ -90,7 +90,7 @@ class RankingInState:
             return None
         if not all(self.true(formula, state) for formula in (clause.initially, clause.premise) if formula is not None):
             return None
-        return None, self.clause(f"not ({text(condition.span)})", condition.span)
+        return None, self.clause(f"not ({span_text(condition.span)})", condition.span)
 
     # --- states
 
@@ -120,7 +120,7 @@ class RankingInState:
         for each in self.claim.ranking.sets:
             old, new = self.elements(each, before), self.elements(each, after)
             if new - old:
-                return self.clause(f"{text(each.span)} grows", each.span, each.binders, min(new - old, key=repr))
+                return self.clause(f"{span_text(each.span)} grows", each.span, each.binders, min(new - old, key=repr))
             if old - new:
                 return None
         return None
@@ -168,7 +168,7 @@ class RankingInState:
         fair = tuple(a for a in instance.spec.actions if a.is_fair_alone and a.qualified not in excluded)
         return Interpreter(replace(instance, spec=replace(instance.spec, actions=fair)))
 
-    def is_fair(self, taken: Taken | CutStep, state: State) -> bool:
+    def is_fair(self, taken: EnabledStep | CutStep, state: State) -> bool:
         """Whether the condition of the step's fairness is true."""
         fairness = self.fair_steps.spec.actions[taken.action].fairness
         where = None if fairness is None else fairness.where
@@ -177,10 +177,10 @@ class RankingInState:
 
     def clause(self, what: str, at: Span, binders: Sequence[ir.Binder] = (), values: Sequence[Value] = ()) -> Clause:
         """What fails, with the values of the names."""
-        domains = self.interpreter.instance.worlds[0].domains
+        domains = self.interpreter.instance.valuations[0].domains
         names = {b: self.names[b.uid] for b in self.claim.clause.binders} | dict(zip(binders, values, strict=True))
         shown = tuple((b.name, to_value(domains, b.type, value)) for b, value in names.items())
-        return Clause(what, shown, place(at))
+        return Clause(what, shown, span_place(at))
 
 
 def writes(spec: ir.Spec, action: ir.ActionDecl) -> frozenset[str]:

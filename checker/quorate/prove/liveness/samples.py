@@ -103,7 +103,7 @@ class Sample:
         known: dict[object, set[tuple[Value, ...]]] = {}
         sets = []
         for values, state in self.points:
-            key = (values, self.interpreter.world(state), *(state[i] for i in places))
+            key = (values, self.interpreter.valuation_index(state), *(state[i] for i in places))
             if key not in known:
                 self.budget.check()
                 bound = {binder.uid: value for binder, value in zip(names, values, strict=True)}

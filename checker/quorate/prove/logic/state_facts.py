@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import assert_never
 
-from quorate.interpret.display import element
+from quorate.interpret.display import element_name
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.transit import kinds_in
@@ -56,7 +56,7 @@ class FactWriter:
             case ty.Enum(name):
                 return next(e.values[value] for e in self.spec.enums if e.name == name)
             case ty.Sort():
-                return element(self.spec, sort, value)
+                return element_name(self.spec, sort, value)
             case ty.Int() | ty.Order() | ty.Quorum() | Objects():
                 return self.objects.get((sort, value), str(value))
             case _:

@@ -11,8 +11,8 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import field, replace
 from operator import itemgetter
 
-from quorate.interpret.domains import Domains, Value, shown_size, too_many
-from quorate.interpret.instance import Instance, World
+from quorate.interpret.domains import Domains, Value, shown_size, too_many_diagnostic
+from quorate.interpret.instance import Instance, Valuation
 from quorate.interpret.interpreter import State
 from quorate.language import ir
 from quorate.language import types as ty
@@ -171,7 +171,7 @@ class Decoder:
             c.name: self.decode(domains, c.type, self.evaluator.constants[c.name]) for c in self.spec.constants
         }
         decl = ir.InstanceDecl("counterexample", self.spec.span, tuple(sizes.items()), (), (), (), ())
-        return Instance(self.spec, decl, (World(constants, domains),), frozenset(constants))
+        return Instance(self.spec, decl, (Valuation(constants, domains),), frozenset(constants))
 
     def families(self) -> dict[str, tuple[frozenset[int], ...]]:
         found = {}
@@ -191,7 +191,7 @@ class Decoder:
 
     def state(self, instance: Instance, values: Mapping[str, SymbolicValue]) -> State:
         """The state in which the variables have the given values."""
-        domains = instance.worlds[0].domains
+        domains = instance.valuations[0].domains
         return (*(self.decode(domains, v.type, values[v.name]) for v in self.spec.variables), 0)
 
     def decode(
@@ -211,19 +211,19 @@ class Decoder:
             case ty.Map(key, item), MapV(at):
                 if domains.size(key) > _MOST_KEYS and not ty.is_flat(key, self.spec):
                     what = f"`{ty.show(type_)}` has {shown_size(domains.size(key))} keys"
-                    raise SpecError([too_many(what, self.spec.span, _MOST_KEYS)])
+                    raise SpecError([too_many_diagnostic(what, self.spec.span, _MOST_KEYS)])
                 entries = []
                 for k in domains.values(key, self.spec.span):
                     term, inner = self.encode(domains, key, k, dict(env))
                     entries.append(self.decode(domains, item, at(term), inner))
-                if has_range(key, self.evaluator.signature) and (outside := domains.outside(item)):
+                if has_range(key, self.evaluator.signature) and (outside := domains.range_checker(item)):
                     valid = [x for x in entries if not outside(x)]  # no fact covers the keys that the scope lacks
                     return tuple(valid[0] if valid and outside(x) else x for x in entries)
                 return tuple(entries)
             case ty.Set(item), SetV(contains):
                 return frozenset(member for member, _, _ in self.members(domains, item, contains, env))
             case ty.Seq(index, item), SeqV(length, at):
-                count = min(self.structure.value(length, env), domains.longest(type_))
+                count = min(self.structure.value(length, env), domains.max_length(type_))
                 found = []
                 for p in range(1, count + 1):
                     position = self.evaluator.signature.fresh(self.evaluator.signature.sort(index))
@@ -234,7 +234,9 @@ class Decoder:
                     m: self.structure.value(times(x, ONE), at)
                     for m, x, at in self.members(domains, item, contains, env)
                 }
-                return tuple((message, counts[message]) for message in sorted(counts, key=domains.key(item)))
+                return tuple(
+                    (message, counts[message]) for message in sorted(counts, key=domains.optional_sort_key(item))
+                )
             case ty.Queue(), QueueV():
                 return tuple(entry for _, entry in sorted(self.queued(domains, value, env), key=itemgetter(0)))
             case _:

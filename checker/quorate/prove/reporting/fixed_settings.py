@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from quorate.interpret.replay import text
+from quorate.interpret.replay import span_text
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import conjuncts
@@ -21,7 +21,7 @@ def fixed_settings(spec: ir.Spec) -> dict[str, str]:
         if isinstance(claim, ir.Call) and claim.name in bodies:
             claims += conjuncts(bodies[claim.name])
     fixed: dict[str, str] = {}
-    while new := {n: text(x.span) for x in claims if (n := _fixed_name(spec, x, fixed)) and n not in fixed}:
+    while new := {n: span_text(x.span) for x in claims if (n := _fixed_name(spec, x, fixed)) and n not in fixed}:
         fixed |= new
     return fixed
 

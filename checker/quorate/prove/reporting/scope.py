@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from quorate.interpret.replay import text
+from quorate.interpret.replay import span_text
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.ranges import inhabited
@@ -45,7 +45,7 @@ def _networks(spec: ir.Spec) -> Iterator[str]:
     for network in spec.networks:
         kinds = [each.name for each in spec.messages if spec.network_of(each.name) is network]
         if kinds and network.span is not None:
-            yield text(network.span) + (f" for {', '.join(kinds)}" if spec.other_networks else "")
+            yield span_text(network.span) + (f" for {', '.join(kinds)}" if spec.other_networks else "")
 
 
 def _faults(spec: ir.Spec) -> Iterator[str]:
@@ -53,16 +53,16 @@ def _faults(spec: ir.Spec) -> Iterator[str]:
     for role in spec.roles:
         faults = dict.fromkeys(["crash"] if role.name in crashing else []) | dict(role.faults)
         for kind, where in faults.items():
-            yield f"{role.name} can {_FAULTS[kind]}" + (f" where {text(where)}" if where else "")
+            yield f"{role.name} can {_FAULTS[kind]}" + (f" where {span_text(where)}" if where else "")
 
 
 def _assumptions(spec: ir.Spec) -> Iterator[str]:
     for a, b in dict.fromkeys((min(q.name, other), max(q.name, other)) for q in spec.quorums for other in q.meets):
         yield f"each {a} intersects each {'other one' if a == b else b}"
     written = (p for p in spec.properties if p.kind == "assume" and p.origin is None)
-    yield from (text(clause.span) for p in written for clause in p.clauses)
+    yield from (span_text(clause.span) for p in written for clause in p.clauses)
     conditions = {where for role in spec.roles for _, where in role.faults}  # only evaluated at the start
-    yield from dict.fromkeys(f"initially {text(x.span)}" for x in spec.initially if x.span not in conditions)
+    yield from dict.fromkeys(f"initially {span_text(x.span)}" for x in spec.initially if x.span not in conditions)
     for v in spec.variables:
         if v.initial is None and _can_be_empty(spec, v.type):
             yield f"{v.name} has a possible value in {ty.show(v.type)}"

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
-from quorate.interpret.replay import place
+from quorate.interpret.replay import span_place
 from quorate.language import ir
 from quorate.prove.counting.plan import counting_notes
 from quorate.prove.kernel import Accepted, Lack
@@ -80,8 +80,10 @@ def _property(p: ir.Property, results: Iterable[Discharged], holds: bool) -> Pro
     run = next((r.failure for r in failed if r.failure is not None and r.failure.reachable), None)
     if run is not None and run.run is not None:
         clauses = run.run_clauses or (() if run.clause is None else (run.clause,))
-        return PropertyResult(p.name, p.kind, Status.VIOLATED, place(p.span), run.run, clauses)
-    return PropertyResult(p.name, p.kind, Status.HOLDS if holds else Status.UNKNOWN, place(p.span), message=message)
+        return PropertyResult(p.name, p.kind, Status.VIOLATED, span_place(p.span), run.run, clauses)
+    return PropertyResult(
+        p.name, p.kind, Status.HOLDS if holds else Status.UNKNOWN, span_place(p.span), message=message
+    )
 
 
 def _within_constraints(plan: ProofPlan, row: PropertyResult) -> PropertyResult:

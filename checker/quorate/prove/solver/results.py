@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import field
 from typing import Literal
 
-from quorate.interpret.replay import place
+from quorate.interpret.replay import span_place
 from quorate.prove.planning.obligations import Obligation
 from quorate.prove.solver.phases import Query
 from quorate.prove.solver.smtlib import Script
@@ -49,8 +49,8 @@ def result(r: Discharged) -> ObligationResult:
         how=r.how,
         used=r.used,
         seconds=r.seconds,
-        place=place(o.place),
-        action_place=place(o.path.span) if o.path is not None else None,
+        place=span_place(o.place),
+        action_place=span_place(o.path.span) if o.path is not None else None,
         message=r.reason,
         tried=r.tried,
         failure=r.failure,

@@ -89,7 +89,7 @@ class _Comparison:
                     found.append(after)
 
     def has_undefined_step(self, state: State) -> bool:
-        steps = (*self.interpreter.steps(state), *self.interpreter.steps_beyond(state))
+        steps = (*self.interpreter.steps(state), *self.interpreter.constraint_cut_steps(state))
         return any(isinstance(step, FailedStep) and step.error.code != _TOO_MANY_SUBSETS for step in steps)
 
     def require(self, name: str, holds: Callable[..., bool], *states: State) -> None:

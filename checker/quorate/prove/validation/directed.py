@@ -97,7 +97,7 @@ def _decoded(plan: ProofPlan, sampler: Sampler, decoder: Decoder, situation: Sit
     """The state and the choices in a structure. None if it does not represent a well-typed state."""
     try:
         instance = decoder.instance()
-        domains, constants = instance.worlds[0].domains, instance.worlds[0].constants
+        domains, constants = instance.valuations[0].domains, instance.valuations[0].constants
         if not sampler.is_small(domains):
             return None
         state, step = decoder.state(instance, plan.state), situation.transition
@@ -108,4 +108,4 @@ def _decoded(plan: ProofPlan, sampler: Sampler, decoder: Decoder, situation: Sit
         return None
     values = [(v.type, value) for v, value in zip(plan.spec.variables, state, strict=False)]
     values += [(c.type, constants[c.name]) for c in plan.spec.constants]
-    return Seed(instance, state, choices) if all(domains.has(*each) for each in values) else None
+    return Seed(instance, state, choices) if all(domains.contains_value(*each) for each in values) else None

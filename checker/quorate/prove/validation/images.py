@@ -74,7 +74,7 @@ class Images:
 
     def _bag(self, kind: str, messages: Collection[Value], copies: tuple[int, ...]) -> Value:
         self.meter.spend(5 + 3 * len(messages))
-        listed = sorted(messages, key=self.domains.key(ty.Message(kind)))
+        listed = sorted(messages, key=self.domains.optional_sort_key(ty.Message(kind)))
         return tuple((message, n) for message in listed if (n := self.chance.choice(copies)))
 
 

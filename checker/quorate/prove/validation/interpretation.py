@@ -97,7 +97,7 @@ class Interpretation:
             rows = ((element, quorum) for quorum, members in enumerate(family) for element in sorted(members))
             self.tables[Membership(ty.Quorum(name))].update(dict.fromkeys(rows, True))
         for c in spec.constants:
-            self.assign(Stored(c.name), c.type, reference.instance.worlds[0].constants[c.name])
+            self.assign(Stored(c.name), c.type, reference.instance.valuations[0].constants[c.name])
         self._loaded = reference
 
     def assign(self, owner: Owner, type_: ty.Type, value: Value) -> None:
@@ -272,7 +272,9 @@ class Interpretation:
                 return self._option_writer(symbol, item)
             case ty.Set(item):
                 entries = self._entry_writer(symbol, item, ty.Bool())
-                return lambda row, value: entries(row, [(x, True) for x in sorted(value, key=self.domains.key(item))])
+                return lambda row, value: entries(
+                    row, [(x, True) for x in sorted(value, key=self.domains.optional_sort_key(item))]
+                )
             case ty.Map(key, item):
                 entries, span = self._entry_writer(symbol, key, item), self.spec.span
                 return lambda row, value: entries(row, zip(self.domains.values(key, span), value, strict=True))
@@ -336,7 +338,7 @@ class Interpretation:
             length(row, len(value))
             for position, each in enumerate(value, start=1):
                 item((*row, position), each)
-            has_more = not isinstance(type_.index, ty.Order) or len(value) < self.domains.longest(type_)
+            has_more = not isinstance(type_.index, ty.Order) or len(value) < self.domains.max_length(type_)
             for position in (0, len(value) + 1) if has_more else (0,):
                 self._write_random(item, (*row, position), type_.item)
 

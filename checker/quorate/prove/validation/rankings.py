@@ -16,7 +16,7 @@ from typing import TypeAlias
 from quorate.interpret.closures import Env
 from quorate.interpret.domains import Domains, Value
 from quorate.interpret.evaluation_errors import CutOff, EvaluationError
-from quorate.interpret.interpreter import Taken
+from quorate.interpret.interpreter import EnabledStep
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.prove.liveness.claim import Claim, claims
@@ -63,7 +63,7 @@ class RankingRules(Rules):
         super().any_state()
         self._compare(None, self._of_state)
 
-    def step(self, step: Taken) -> Situation | None:
+    def step(self, step: EnabledStep) -> Situation | None:
         path = super().step(step)
         if path is not None:
             self._compare(path.transition, partial(self._of_step, step))
@@ -207,7 +207,7 @@ class RankingRules(Rules):
 
     # --- the conditions about a step
 
-    def _of_step(self, step: Taken, p: RankingValues) -> _Conditions:
+    def _of_step(self, step: EnabledStep, p: RankingValues) -> _Conditions:
         claim, before, after = p.claim, self.state, step.state
         clause, strong, action = claim.clause, claim.ranking.strong, self.spec.actions[step.action]
 

@@ -15,9 +15,9 @@ from quorate.interpret.closures import OTHER_KEYS, Env, Eval, StateValues
 from quorate.interpret.domains import Value
 from quorate.interpret.evaluate import OLD, Evaluator
 from quorate.interpret.evaluation_errors import CutOff, EvaluationError
-from quorate.interpret.execute import BodyEnd, CompiledBody, Executor, ends, range_error
+from quorate.interpret.execute import BodyEnd, CompiledBody, Executor, range_error, run_body
 from quorate.interpret.instance import Instance
-from quorate.interpret.interpreter import FailedStep, State, Taken, defined, reads
+from quorate.interpret.interpreter import EnabledStep, FailedStep, State, cutoff_as_error, state_readers
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.prove.liveness.ends import ending_orders
@@ -35,7 +35,7 @@ class Reference:
     """An instance with one world. All methods raise TooCostly if the sampler's meter runs out."""
 
     def __init__(self, instance: Instance, sampler: Sampler) -> None:
-        self.instance, self.spec, self.domains = instance, instance.spec, instance.worlds[0].domains
+        self.instance, self.spec, self.domains = instance, instance.spec, instance.valuations[0].domains
         self._meter = sampler.meter
         self._evaluator = _Metered(instance, sampler)
         self._executor = Executor(self._evaluator, self.spec)
@@ -47,7 +47,7 @@ class Reference:
         """The value of an expression outside of steps. Raises EvaluationError."""
         self._meter.spend(5)
         if id(expr) not in self._expressions:
-            self._expressions[id(expr)] = expr, defined(self._evaluator.compile(expr))
+            self._expressions[id(expr)] = expr, cutoff_as_error(self._evaluator.compile(expr))
         return self._expressions[id(expr)][1](state, {**(names or {}), OLD: old})
 
     def truth(self, clause: ir.Expr, state: State, old: State | None = None) -> bool | None:
@@ -81,12 +81,12 @@ class Reference:
         values = list(state)
         for i, v in enumerate(self.start.variables):
             if v.initial is not None:
-                values[i], outside = self.value(v.initial, state), self.domains.outside(v.type)
+                values[i], outside = self.value(v.initial, state), self.domains.range_checker(v.type)
                 if found := outside and outside(values[i]):
                     raise range_error(v.name, found, v)
         return tuple(values)
 
-    def steps(self, action: int, state: State, first: Choices = ()) -> Iterator[Taken | FailedStep]:
+    def steps(self, action: int, state: State, first: Choices = ()) -> Iterator[EnabledStep | FailedStep]:
         """Steps of an action in random order, and undefined ones. Values in `first` are tried before others.
 
         The choices of an undefined step include those of its `pick`s.
@@ -98,7 +98,7 @@ class Reference:
 
         def outcomes(position: int, env: Env) -> Iterator[BodyEnd]:
             if position == len(parameters):
-                yield from ends(body, list(state), env)
+                yield from run_body(body, list(state), env)
                 return
             try:
                 values = parameters[position](state, env)
@@ -109,7 +109,7 @@ class Reference:
                 yield from outcomes(position + 1, env)
 
         return (
-            Taken(action, tuple(trail), tuple(end[0]))
+            EnabledStep(action, tuple(trail), tuple(end[0]))
             if isinstance(end, tuple)
             else FailedStep(action, tuple(trail), end)
             for end in outcomes(0, {OLD: state, _TRAIL: trail, _FIRST: first})
@@ -123,7 +123,7 @@ class Reference:
         """
         self._meter.spend(2 * _CHOICE)
         found: list[State | None] = []
-        for end in ends(self._action(action)[1], list(state), {**parameters, OLD: state, _TRAIL: [], _FIRST: None}):
+        for end in run_body(self._action(action)[1], list(state), {**parameters, OLD: state, _TRAIL: [], _FIRST: None}):
             if isinstance(end, EvaluationError):
                 raise end
             if isinstance(end, tuple):
@@ -148,7 +148,10 @@ class Reference:
     def _action(self, action: int) -> tuple[Sequence[Eval], CompiledBody]:
         if action not in self._actions:
             decl = self.spec.actions[action]
-            self._actions[action] = [*map(self._evaluator.shuffled, decl.parameters)], self._executor.step(decl)
+            self._actions[action] = (
+                [*map(self._evaluator.shuffled, decl.parameters)],
+                self._executor.compile_action(decl),
+            )
         return self._actions[action]
 
 
@@ -160,7 +163,7 @@ class _Metered(Evaluator):
     """Counts the work of compilation and of each loop."""
 
     def __init__(self, instance: Instance, sampler: Sampler) -> None:
-        super().__init__(instance.worlds[0].domains, reads(instance))
+        super().__init__(instance.valuations[0].domains, state_readers(instance))
         self.sampler, self.spend = sampler, sampler.meter.spend
 
     def _compile(self, expr: ir.Expr) -> Eval:
@@ -170,8 +173,8 @@ class _Metered(Evaluator):
         # Proofs do not support these, and their work has no bound.
         return _unbounded if isinstance(expr, ir.Closure | ir.Recursive) else super()._compile(expr)
 
-    def _call(self, name: str, arguments: list[Eval]) -> Eval:
-        call, spend = super()._call(name, arguments), self.spend
+    def _compile_call(self, name: str, arguments: list[Eval]) -> Eval:
+        call, spend = super()._compile_call(name, arguments), self.spend
 
         def counted(s: StateValues, e: Env) -> Any:
             spend(2)
@@ -195,8 +198,8 @@ class _Metered(Evaluator):
 
         return values
 
-    def _interval(self, expr: ir.Interval) -> Eval:
-        numbers = super()._interval(expr)
+    def _compile_interval(self, expr: ir.Interval) -> Eval:
+        numbers = super()._compile_interval(expr)
 
         def counted(s: StateValues, e: Env) -> range:
             found: range = numbers(s, e)
@@ -205,8 +208,8 @@ class _Metered(Evaluator):
 
         return counted
 
-    def _subsets(self, expr: ir.Subsets) -> Eval:
-        whole, subsets = self.collection(expr.operand), super()._subsets(expr)
+    def _compile_subsets(self, expr: ir.Subsets) -> Eval:
+        whole, subsets = self.compile_set(expr.operand), super()._compile_subsets(expr)
 
         def counted(s: StateValues, e: Env) -> Any:
             if (size := len(whole(s, e))) > ir.MOST_IN_SUBSETS:
@@ -226,8 +229,8 @@ class _Metered(Evaluator):
 
         return values
 
-    def picked(self, pick: ir.Pick) -> Eval:
-        return self.shuffled(pick.binder, super().picked(pick))
+    def pick_choices(self, pick: ir.Pick) -> Eval:
+        return self.shuffled(pick.binder, super().pick_choices(pick))
 
     def shuffled(self, binder: ir.Binder, choices: Eval | None = None) -> Eval:
         """The closure for some values of a binder in random order. Each is on the trail while it is being tried."""
@@ -239,7 +242,7 @@ class _Metered(Evaluator):
                 return [*listed(s, e)]
             first = [value for b, value in e[_FIRST] if is_alike(b, binder)]
             if is_large:
-                first = [value for value in first if domains.has(binder.type, value)]
+                first = [value for value in first if domains.contains_value(binder.type, value)]
                 return first + self._drawn(binder.type)
             values = listed(s, e)
             some = sampler.chance.sample(values, min(len(values), _MOST_CHOICES))

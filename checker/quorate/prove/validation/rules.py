@@ -17,7 +17,7 @@ from typing import TypeAlias, TypeVar
 
 from quorate.interpret.display import to_value
 from quorate.interpret.evaluation_errors import EvaluationError
-from quorate.interpret.interpreter import FailedStep, State, Taken
+from quorate.interpret.interpreter import EnabledStep, FailedStep, State
 from quorate.language import types as ty
 from quorate.prove.counting.first_order import has_count
 from quorate.prove.logic import terms as t
@@ -122,7 +122,7 @@ class Rules:
 
     # --- steps
 
-    def step(self, step: Taken) -> Situation | None:
+    def step(self, step: EnabledStep) -> Situation | None:
         """Compare a step from the current state, and return its path. None if the proof leaves that out."""
         action, variables = self.spec.actions[step.action].qualified, self.spec.variables
         changed = {v.name for v, old, new in zip(variables, self.state, step.state, strict=False) if old != new}
@@ -300,7 +300,7 @@ class Rules:
 
 def alarm(what: str, reference: Reference, state: State, choices: Choices, headline: str = _DIFFERENT) -> FalseProof:
     """The error for a difference, with the values for which it occurs."""
-    domains, constants = reference.domains, reference.instance.worlds[0].constants
+    domains, constants = reference.domains, reference.instance.valuations[0].constants
     values: list[tuple[str, ty.Type, object]] = [(c.name, c.type, constants[c.name]) for c in reference.spec.constants]
     values += [(v.name, v.type, value) for v, value in zip(reference.spec.variables, state, strict=False)]
     values += [(binder.name, binder.type, value) for binder, value in choices]

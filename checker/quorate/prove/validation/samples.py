@@ -12,7 +12,7 @@ from quorate.interpret.closures import Eval
 from quorate.interpret.domains import Domains, Value
 from quorate.interpret.evaluate import Evaluator
 from quorate.interpret.evaluation_errors import CutOff, EvaluationError
-from quorate.interpret.instance import Instance, World, default_instance
+from quorate.interpret.instance import Instance, Valuation, default_instance
 from quorate.interpret.interpreter import State
 from quorate.language import ir
 from quorate.language import types as ty
@@ -85,7 +85,7 @@ class Sampler:
         domains = Domains(spec, sizes, families, bounds)
         evaluator = Evaluator(domains, {c.name: read(c.name) for c in spec.constants})
         try:
-            world = World({c.name: constant(c.name) for c in spec.constants}, domains)
+            world = Valuation({c.name: constant(c.name) for c in spec.constants}, domains)
             for range_ in self._ranges:
                 bounds(range_)
         except (SpecError, NoValue, EvaluationError, CutOff):
@@ -131,7 +131,7 @@ class Sampler:
             case ty.Set(item):
                 return frozenset([self.value(domains, item) for _ in range(chance.randint(0, self._density))])
             case ty.Bag(item):
-                messages = sorted(self.value(domains, ty.Set(item)), key=domains.key(item))
+                messages = sorted(self.value(domains, ty.Set(item)), key=domains.optional_sort_key(item))
                 return tuple((message, chance.choice((1, 1, 2, 3))) for message in messages)
             case ty.Map(sender, ty.Map(receiver, ty.Queue(kinds))):
                 senders, receivers = (domains.values(end, self.spec.span) for end in (sender, receiver))
@@ -140,7 +140,7 @@ class Sampler:
             case ty.Map(key, item):
                 return tuple([self.value(domains, item) for _ in range(domains.size(key))])
             case ty.Seq(_, item):
-                length = self._number(0, min(_LONGEST, domains.longest(type_)))
+                length = self._number(0, min(_LONGEST, domains.max_length(type_)))
                 return tuple([self.value(domains, item) for _ in range(length)])
             case ty.Queue():
                 raise TypeError("a queue needs a sender and a receiver")
@@ -169,7 +169,7 @@ class Sampler:
         parts: Sequence[ty.Type] = ()
         match type_:
             case ty.Set(item) if value and chance.random() < 0.6:
-                some = chance.choice(sorted(value, key=domains.key(item)))
+                some = chance.choice(sorted(value, key=domains.optional_sort_key(item)))
                 return value - {some} if chance.random() < 0.5 else value | {self.changed(domains, item, some)}
             case ty.Set(item):
                 return value | {self.value(domains, item)}

@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 from itertools import islice
 from typing import Protocol
 
-from quorate.interpret.interpreter import FailedStep, State, Taken
+from quorate.interpret.interpreter import EnabledStep, FailedStep, State
 from quorate.prove.validation.directed import Seed
 from quorate.prove.validation.reference import Choices, Reference
 from quorate.prove.validation.samples import Sampler
@@ -30,7 +30,7 @@ class Comparisons(Protocol):
     def instance(self) -> None: ...
     def initial(self) -> None: ...
     def any_state(self) -> None: ...
-    def step(self, step: Taken) -> object: ...
+    def step(self, step: EnabledStep) -> object: ...
     def failure(self, step: FailedStep) -> None: ...
 
 
@@ -106,13 +106,13 @@ class StateSampling:
         found = self.some_steps(rules.reference, action, rules.state, first, 1 if first else 4 * _STEPS)
         for step in islice({_kind(rules.state, step): step for step in found}.values(), _STEPS):
             with self.meter.at_most(self.one_state):
-                rules.step(step) if isinstance(step, Taken) else rules.failure(step)
-        return [step.state for step in found if isinstance(step, Taken)]
+                rules.step(step) if isinstance(step, EnabledStep) else rules.failure(step)
+        return [step.state for step in found if isinstance(step, EnabledStep)]
 
     def some_steps(
         self, reference: Reference, action: str, state: State, first: Choices, most: int
-    ) -> list[Taken | FailedStep]:
-        found: list[Taken | FailedStep] = []
+    ) -> list[EnabledStep | FailedStep]:
+        found: list[EnabledStep | FailedStep] = []
         with self.meter.at_most(self.one_state):
             steps = reference.steps(self.numbers[action], state, first)
             with self.meter.at_most(self.one_state if first else min(self.rules.one_test, _ONE_SEARCH), is_test=False):
@@ -123,11 +123,11 @@ class StateSampling:
         """The state after a few random steps."""
         for action in self.chance.sample([*self.numbers], min(len(self.numbers), 8)):
             for step in self.some_steps(reference, action, state, (), 1):
-                state = step.state if isinstance(step, Taken) else state
+                state = step.state if isinstance(step, EnabledStep) else state
         return state
 
 
-def _kind(state: State, step: Taken | FailedStep) -> object:
+def _kind(state: State, step: EnabledStep | FailedStep) -> object:
     """A key for a step. Steps with different keys are likely to take different paths."""
     if isinstance(step, FailedStep):
         return step.error.span.line

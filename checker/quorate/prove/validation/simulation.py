@@ -16,7 +16,7 @@ from typing import TypeAlias, TypeVar
 from quorate.interpret.domains import Value
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.instance import Instance
-from quorate.interpret.interpreter import FailedStep, State, Taken
+from quorate.interpret.interpreter import EnabledStep, FailedStep, State
 from quorate.language import ir
 from quorate.prove.planning.known_start import counts_copies, is_start_known, is_step_known
 from quorate.prove.validation.cross_check import FalseProof
@@ -71,8 +71,8 @@ class _Simulation:
 
     def __init__(self, declared: ir.Spec, instance: Instance, sampler: Sampler, clauses: list[_Clause]) -> None:
         self.sampler, self.meter, self.clauses = sampler, sampler.meter, clauses
-        world = replace(instance.worlds[0], domains=replace(instance.worlds[0].domains, spec=declared))
-        self.declared = Reference(replace(instance, spec=declared, worlds=(world,)), sampler)
+        world = replace(instance.valuations[0], domains=replace(instance.valuations[0].domains, spec=declared))
+        self.declared = Reference(replace(instance, spec=declared, valuations=(world,)), sampler)
         self.proof, self.images = Reference(instance, sampler), Images(world.domains, sampler)
         self.numbers = {action.qualified: i for i, action in enumerate(instance.spec.actions)}
 
@@ -109,16 +109,20 @@ class _Simulation:
             raise self._alarm("an initial state is missing in the proof", ours)
         return ours, theirs
 
-    def step(self, state: State, image: State, step: Taken | FailedStep) -> list[_Pair]:
+    def step(self, state: State, image: State, step: EnabledStep | FailedStep) -> list[_Pair]:
         """Find the step in the proof. Returns the states after it, if it is defined."""
         name = self.declared.spec.actions[step.action].qualified
         others = self.proof.steps(self.numbers[name], image, step.choices) if name in self.numbers else ()
         for other in (each for each in others if _agree(step.choices, each.choices)):
             if isinstance(step, FailedStep) and isinstance(other, FailedStep):
                 return []
-            if isinstance(step, Taken) and isinstance(other, Taken) and self.images.is_image(step.state, other.state):
+            if (
+                isinstance(step, EnabledStep)
+                and isinstance(other, EnabledStep)
+                and self.images.is_image(step.state, other.state)
+            ):
                 return [(step.state, other.state)]
-        what = "is missing" if isinstance(step, Taken) else f"is undefined ({step.error.message}), but not"
+        what = "is missing" if isinstance(step, EnabledStep) else f"is undefined ({step.error.message}), but not"
         raise self._alarm(f"a step of `{name}` {what} in the proof", state, step.choices)
 
     def properties(self, now: _Pair, old: _Pair | tuple[None, None] = (None, None)) -> None:
@@ -157,5 +161,5 @@ def _started(reference: Reference, state: State) -> State | EvaluationError | No
         is_initial = all(reference.value(formula, state) for formula in spec.initially)
     except EvaluationError as error:
         return error
-    in_range = all(reference.domains.has(spec.variables[i].type, state[i]) for i in unknown.values())
+    in_range = all(reference.domains.contains_value(spec.variables[i].type, state[i]) for i in unknown.values())
     return state if is_initial and in_range else None

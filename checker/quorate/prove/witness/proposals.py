@@ -15,7 +15,7 @@ from quorate.interpret.domains import Domains, Value
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.instance import Instance, default_instance
 from quorate.interpret.interpreter import Interpreter, State
-from quorate.interpret.metered import MeteredInterpreter, first_worlds
+from quorate.interpret.metered import MeteredInterpreter, instantiate_metered
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.prove.failures.premises import all_subsets, with_all_sets
@@ -57,12 +57,12 @@ class Proposal:
         computed = {c.name: partial(self._value, c.name, c.type) for c in spec.constants if c.name in self.values}
         given = {*computed, *dict(self.decl.constants)}
         constants = (c if c.name in given else with_integers(c, *_INTEGERS) for c in spec.constants)
-        instance = first_worlds(replace(spec, constants=tuple(constants)), self.decl, computed, meter, worlds)
+        instance = instantiate_metered(replace(spec, constants=tuple(constants)), self.decl, computed, meter, worlds)
         return MeteredInterpreter(Interpreter(instance), meter)
 
     def state(self, interpreter: Interpreter, *, initial: bool) -> State | None:
         """The proposed state in the first world, if it is complete. An `initial` one has the declared values."""
-        variables, domains = interpreter.spec.variables, interpreter.instance.worlds[0].domains
+        variables, domains = interpreter.spec.variables, interpreter.instance.valuations[0].domains
         declared = interpreter.initial_values(0) if initial else ()
         state = []
         for i, v in enumerate(variables):
@@ -76,14 +76,14 @@ class Proposal:
 
     def _value(self, name: str, type_: ty.Type, domains: Domains) -> Value:
         value = from_value(domains, type_, self.values[name])
-        if not domains.has(type_, value):
+        if not domains.contains_value(type_, value):
             raise ValueError(f"`{name}` is not of its type")
         return value
 
 
 def proposal_of(instance: Instance, state: State) -> Proposal:
     """The proposal that gives all values of a state, and of its world."""
-    spec, world = instance.spec, instance.worlds[state[-1]]
+    spec, world = instance.spec, instance.valuations[state[-1]]
     named = [(c.name, c.type, world.constants[c.name]) for c in spec.constants]
     named += [(v.name, v.type, value) for v, value in zip(spec.variables, state, strict=False)]
     values = {name: to_value(world.domains, type_, value) for name, type_, value in named}

@@ -94,7 +94,7 @@ class _RunSearch:
             for state, has_begun in self._states(interpreter, meter):
                 if has_begun and is_assumed(state):
                     return self._fairness(Interpreter(interpreter.instance))
-            return _Found.NO_RUN if len(interpreter.instance.worlds) < _WORLDS else _Found.UNDECIDED
+            return _Found.NO_RUN if len(interpreter.instance.valuations) < _WORLDS else _Found.UNDECIDED
         return failure
 
     def _states(self, interpreter: Interpreter, meter: Meter) -> Iterator[tuple[State, bool]]:
@@ -115,7 +115,7 @@ class _RunSearch:
         for state in interpreter.initial():
             yield from entered(state, begins(state))
         for state, has_begun in found:  # grows
-            for step in interpreter.taken(state):
+            for step in interpreter.enabled_steps(state):
                 if step.action in blind:
                     is_begun = has_begun or (self.clause.premise is not None and begins(step.state))
                     yield from entered(step.state, is_begun)
@@ -192,7 +192,7 @@ def _spare(interpreter: Interpreter, orders: AbstractSet[str]) -> Callable[[Stat
     spec = interpreter.spec
 
     def is_spare(state: State) -> bool:
-        world = interpreter.instance.worlds[state[-1]]
+        world = interpreter.instance.valuations[state[-1]]
         values = [(c.type, world.constants[c.name]) for c in spec.constants]
         values += [(v.type, value) for v, value in zip(spec.variables, state, strict=False)]
         return all(

@@ -15,7 +15,7 @@ from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter
 from quorate.interpret.metered import MeteredInterpreter
 from quorate.interpret.replay import NotARun
-from quorate.interpret.restored_runs import columns, first_states, instance_of, with_known
+from quorate.interpret.restored_runs import first_states, instance_from_origin, overlay_known, trace_columns
 from quorate.language import ir
 from quorate.language.passes.pipelines import as_declared
 from quorate.search.answer import ERROR, Answer, End
@@ -60,13 +60,13 @@ def replay_declared(spec: ir.Spec, results: Iterable[PropertyResult]) -> None:
             meter.limit = meter.spent + _WORK
             with suppress(TooCostly, SpecError, RecursionError):
                 if (key := repr(origin)) not in interpreters:
-                    interpreters[key] = MeteredInterpreter(Interpreter(instance_of(spec, origin)), meter)
+                    interpreters[key] = MeteredInterpreter(Interpreter(instance_from_origin(spec, origin)), meter)
                 _replay(interpreters[key], result.trace, result.kind)
 
 
 def _replay(interpreter: MeteredInterpreter, trace: Trace, kind: str) -> None:
     """A step can leave the declared state as it is: in fair runs, it may change only what is in transit."""
-    spec, known = interpreter.spec, columns(interpreter.instance, trace)
+    spec, known = interpreter.spec, trace_columns(interpreter.instance, trace)
     if kind == "liveness":  # a lie that was lost is sent again, with its ghost updates
         known = {v.name: known[v.name] for v in spec.variables if v.name in known and v.kind != "ghost"}
     states = [*first_states(interpreter, known)]  # they differ only in variables that the run leaves out
@@ -78,7 +78,7 @@ def _replay(interpreter: MeteredInterpreter, trace: Trace, kind: str) -> None:
         if not states or any(each.has_error for each in expansions):
             return  # an error in ghost state that the run leaves out is not a part of its claim
         after = dict.fromkeys([*(state for each in expansions for _, state in each.steps), *states])
-        states = [each for each in after if each == with_known(spec, known, each, number)]
+        states = [each for each in after if each == overlay_known(spec, known, each, number)]
         if not states:
             raise NotARun(f"the declared spec does not have step {number} of the reported run")
     if kind == "deadlock" and states and not any(map(interpreter.is_stuck, states)):

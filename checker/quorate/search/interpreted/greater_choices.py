@@ -98,7 +98,7 @@ def _goes_on(instance: Instance, larger: Interpreter | None, state: State) -> bo
 
 def _same(instance: Instance, other: Instance, state: State) -> Iterator[State]:
     """The state in another instance, in which the open constants can have more values."""
-    constants = instance.worlds[state[-1]].constants
-    for number, world in enumerate(other.worlds):
+    constants = instance.valuations[state[-1]].constants
+    for number, world in enumerate(other.valuations):
         if all(world.constants[name] == constants[name] for name in instance.open):
             yield (*state[:-1], number)

@@ -40,7 +40,7 @@ def with_findings(answer: Answer, first: Answer) -> Answer:
 
 def left_out(problem: Problem, options: Options) -> Answer:
     """The result of checking the invariants and lemmas in these states. Raises SpecError if there are too many."""
-    outside = problem.interpreter.beyond
+    outside = problem.interpreter.cut_interpreter
     checked = [goal for goal in problem.goals if goal.is_violation and goal.kind != "step"]
     if outside is None or not checked or problem.starts:
         return Answer(End.COMPLETE, 0, 0, 0, 0, (), (), {}, ())
@@ -62,9 +62,9 @@ class _LeftOut:
 
     def initial(self) -> Iterator[State]:
         names = [variable.name for variable in self.outside.spec.variables]
-        for world in range(len(self.outside.instance.worlds)):
+        for world in range(len(self.outside.instance.valuations)):
             for pattern in self._patterns(world):
-                pools = zip(names, self.outside.machine(pattern).pools(pattern), strict=True)
+                pools = zip(names, self.outside.machine(pattern).variable_values(pattern), strict=True)
                 for values in itertools.product(*(pool if name in self.read else pool[:1] for name, pool in pools)):
                     yield (*values, world)
 
@@ -75,7 +75,7 @@ class _LeftOut:
         if alike and any(self.inside.initial_solutions(world)):
             return []
         try:
-            return self.outside.initial_solutions(world).listed
+            return self.outside.initial_solutions(world).all_solutions
         except SpecError as error:
             if error.diagnostics[0].code != "Q0508":
                 raise

@@ -39,7 +39,7 @@ def explore(problem: Problem, options: Options, progress: OnProgress = None, sta
     visited: list[State] = []
     actions = len(interpreter.spec.actions)
     answer = search(model, actions, watches, limits, progress, visited if options.inspects_states else None)
-    sizes = interpreter.instance.worlds[0].domains.sizes
+    sizes = interpreter.instance.valuations[0].domains.sizes
     answer = replace(
         answer, view=problem.view, up_to_symmetry=all(sizes[sort.name] == 1 for sort in interpreter.spec.sorts)
     )

@@ -84,12 +84,12 @@ class SampledSteps:
         if self.problem.starts:
             return self.chance.choice(self.problem.starts)
         pattern = self.chance.choice(self._patterns)
-        pools = self.problem.interpreter.machine(pattern).pools(pattern)
+        pools = self.problem.interpreter.machine(pattern).variable_values(pattern)
         return (*map(self.chance.choice, pools), pattern[-1])
 
     @cached_property
     def _patterns(self) -> Sequence[State]:
-        return self.problem.interpreter.some_patterns(_STARTS, self.chance)
+        return self.problem.interpreter.sample_patterns(_STARTS, self.chance)
 
     def reach(self, state: State) -> bool:
         """Add a reachable state. Returns whether it is new."""

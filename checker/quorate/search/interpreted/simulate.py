@@ -12,7 +12,7 @@ from itertools import islice
 from typing import TypeAlias
 
 from quorate.bounds import Bound
-from quorate.interpret.evaluation_errors import EvaluationError, shallow
+from quorate.interpret.evaluation_errors import EvaluationError, guard_recursion
 from quorate.interpret.expansion import Expansion
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter, State
@@ -89,7 +89,7 @@ def simulate(
     SpecError if the instance cannot be made finite.
     """
     options = options or Options()
-    with shallow(spec):
+    with guard_recursion(spec):
         question = problem(Interpreter(instantiate(for_instance(spec, decl), decl)), options)
         samples: list[WalkSample] = []
 

@@ -7,8 +7,8 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field
 
-from quorate.interpret.evaluation_errors import EvaluationError, shallow
-from quorate.interpret.interpreter import FailedStep, Interpreter, State, Taken
+from quorate.interpret.evaluation_errors import EvaluationError, guard_recursion
+from quorate.interpret.interpreter import EnabledStep, FailedStep, Interpreter, State
 from quorate.interpret.replay import TraceWriter
 from quorate.language import ir
 from quorate.language.passes.claims import without_liveness
@@ -32,7 +32,7 @@ def state_graph(
     if the instance cannot be explored.
     """
     options = options or Options()
-    with shallow(spec):
+    with guard_recursion(spec):
         question = problem(interpreter_of(without_liveness(spec), decl, options)[0], options)
         goals = tuple(goal for goal in question.goals if goal.is_violation)
         return _Walk(question.interpreter, goals, question.deadlock, most, options.depth, progress).graph()
@@ -61,7 +61,7 @@ class _Walk:
         initial = len(self.numbers)
         writers: dict[int, TraceWriter] = {}
         for state in self.states:  # grows during the loop
-            world = self.interpreter.world(state)
+            world = self.interpreter.valuation_index(state)
             if world not in writers:
                 writers[world] = TraceWriter(self.interpreter, state)
             at = self.numbers[state]
@@ -69,7 +69,7 @@ class _Walk:
                 self.unexplored.add(at)
                 continue
             self.expand(state, at, writers[world])
-        shown = tuple(writers[self.interpreter.world(s)].state(s) for s in self.states)
+        shown = tuple(writers[self.interpreter.valuation_index(s)].show_state(s) for s in self.states)
         variables = next(iter(writers.values())).variables
         return StateGraph(
             spec=self.interpreter.spec.name,
@@ -99,10 +99,10 @@ class _Walk:
 
     def expand(self, state: State, at: int, writer: TraceWriter) -> None:
         for taken in self.interpreter.steps(state):
-            if isinstance(taken, Taken):
+            if isinstance(taken, EnabledStep):
                 to = self.add(taken.state, self.depths[at] + 1)
                 broken = self.broken_by(state, taken.state)
-                self.edges.setdefault(Edge(at, to, writer.step(state, taken), broken))
+                self.edges.setdefault(Edge(at, to, writer.show_step(state, taken), broken))
             elif isinstance(taken, FailedStep):
                 self.violated[at].add("undefined operation")
         if self.deadlock and self.interpreter.is_stuck(state) and not self.may_stop(state):

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from quorate.interpret.display import to_value
 from quorate.interpret.evaluation_errors import EvaluationError
-from quorate.interpret.interpreter import Interpreter, State, Taken
+from quorate.interpret.interpreter import EnabledStep, Interpreter, State
 from quorate.interpret.runs import Run
 from quorate.language import ir
 from quorate.language.passes.recurrences import is_added
@@ -56,7 +56,7 @@ def advice(interpreter: Interpreter, loop: Loop, violation: Violation, run: Run 
     return "; ".join(filter(None, (_why_stuck(interpreter, loop, unfair, added), ignored)))
 
 
-def _why_stuck(interpreter: Interpreter, loop: Loop, unfair: list[Taken], added: set[int]) -> str:
+def _why_stuck(interpreter: Interpreter, loop: Loop, unfair: list[EnabledStep], added: set[int]) -> str:
     """Words for a loop that no fairness would end. The `unfair` steps leave it. `added` actions do not count."""
     stops = len(loop.states) == 1
     if stops and any(interpreter.spec.actions[step.action].kind not in FAULTS for step in unfair):
@@ -74,7 +74,7 @@ def _why_stuck(interpreter: Interpreter, loop: Loop, unfair: list[Taken], added:
     return ""
 
 
-def _fits_assumptions(step: Taken, violation: Violation) -> bool:
+def _fits_assumptions(step: EnabledStep, violation: Violation) -> bool:
     """Whether a loop may have the step. To make any other one fair would only leave fewer runs to check."""
     try:
         return step.action not in violation.excluded and violation.assumed(step.state)
@@ -132,7 +132,7 @@ def _fix(action: ir.ActionDecl, *others: ir.ActionDecl) -> str:
     return f"add the line {' or '.join(lines)} at the end of the spec"
 
 
-def _names(interpreter: Interpreter, loop: Loop, steps: list[Taken]) -> tuple[str, str, str]:
+def _names(interpreter: Interpreter, loop: Loop, steps: list[EnabledStep]) -> tuple[str, str, str]:
     """The first step of each action, the verb, and the pronoun for them."""
     first: dict[int, str] = {}
     for step in steps:
@@ -143,7 +143,7 @@ def _names(interpreter: Interpreter, loop: Loop, steps: list[Taken]) -> tuple[st
     return f"{', '.join(others)} and {last}", "are", "one of them"
 
 
-def step_name(interpreter: Interpreter, state: State, step: Taken) -> str:
+def step_name(interpreter: Interpreter, state: State, step: EnabledStep) -> str:
     """The step as traces name it: `enter(p0)`, `s0 grant(c0)`, or `c0 on Grant` without the message."""
     action, domains = interpreter.spec.actions[step.action], interpreter.domains(state)
     chosen = step.choices[: len(action.parameters) - (action.handles or action.releases)]

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 
-from quorate.interpret.replay import text
+from quorate.interpret.replay import span_text
 from quorate.language import ir
 from quorate.source import Span
 
@@ -63,7 +63,7 @@ def _of_slow_steps(slow: Sequence[ir.SlowStep]) -> str:
 
 
 def _quoted(span: Span) -> str:
-    return f"`{' '.join(text(span).split())}`"
+    return f"`{' '.join(span_text(span).split())}`"
 
 
 def _of_handlers(network: ir.Network, handlers: Sequence[ir.ActionDecl]) -> Iterator[str]:

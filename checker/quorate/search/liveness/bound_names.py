@@ -37,7 +37,7 @@ def values_of(interpreter: Interpreter, clause: ir.LeadsTo) -> dict[int, list[Va
                     found.get(binders[0].uid, {})[value] = None
                     collect(binders[1:], state, {**names, binders[0].uid: value})
 
-    for world in range(len(interpreter.instance.worlds)):
+    for world in range(len(interpreter.instance.valuations)):
         collect(clause.binders, (*[None] * len(interpreter.spec.variables), world), {})
     return {uid: [*values] for uid, values in found.items()}
 
@@ -46,8 +46,8 @@ def with_exact_ranges(interpreter: Interpreter, clause: ir.LeadsTo) -> ir.LeadsT
     """The clause with types that have all values of its names. None if a record has a field outside of its range."""
     values = values_of(interpreter, clause)
     binders = [replace(b, type=_hull(b.type, values[b.uid], b.span)) if b.uid in values else b for b in clause.binders]
-    for world, binder in product(interpreter.instance.worlds, binders):  # a range can depend on constants
-        if (outside := world.domains.outside(binder.type)) and any(map(outside, values.get(binder.uid, ()))):
+    for world, binder in product(interpreter.instance.valuations, binders):  # a range can depend on constants
+        if (outside := world.domains.range_checker(binder.type)) and any(map(outside, values.get(binder.uid, ()))):
             return None
     return replace(clause, binders=tuple(binders))
 

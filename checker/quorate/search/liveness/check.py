@@ -12,7 +12,7 @@ from contextlib import closing
 from dataclasses import dataclass, field, replace
 
 from quorate.bounds import Bound
-from quorate.interpret.replay import place, text
+from quorate.interpret.replay import span_place, span_text
 from quorate.language import ir
 from quorate.language.passes import fair_loss
 from quorate.language.passes.recurrences import as_stated
@@ -136,7 +136,7 @@ def _on_graph(graph: Graph, wider: WiderSystem, options: Options, obstacles: dic
     try:
         if next(steps.interpreter.initial(), None) is None:
             why = "vacuous: it is about no initial state"
-            unused = (Clause(text(c.span), (), place(c.span)) for p in small.liveness for c in p.clauses)
+            unused = (Clause(span_text(c.span), (), span_place(c.span)) for p in small.liveness for c in p.clauses)
             return LivenessResults(tuple(_holds(p, why, all_runs=exact) for p in small.liveness), tuple(unused))
         with closing(graph.fair_runs(steps, runs_of)) as runs:
             remarks, states = (*runs.notes, *remarks), runs.states
@@ -253,7 +253,7 @@ class _Checker:
             return _holds(self.property_, "", all_runs=all_runs)
         property_ = as_stated(self.property_)
         unused = [c for c in property_.clauses if c.premise is not None and not self.runs.begins(c)]
-        self.vacuous += (Clause(text(clause.span), (), place(clause.span)) for clause in unused)
+        self.vacuous += (Clause(span_text(clause.span), (), span_place(clause.span)) for clause in unused)
         limited = not all_runs and self.runs.limited() and self.runs.find(Question(property_, None)) is None
         stopped = self.violation(within_bounds=True) if limited else None
         if stopped and not self.wider.has_room(property_.name, self.runs.states):

@@ -7,9 +7,9 @@ from contextlib import closing, contextmanager
 from random import Random
 
 from quorate.bounds import EQUAL_LIES, Bound, Constraint, EndOf, Limit
-from quorate.interpret.interpreter import CutStep, Interpreter, State, Taken
+from quorate.interpret.interpreter import CutStep, EnabledStep, Interpreter, State
 from quorate.interpret.metered import MeteredInterpreter
-from quorate.interpret.replay import text
+from quorate.interpret.replay import span_text
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.endless import node_orders
@@ -134,7 +134,7 @@ class Diagnosis:
 
     def _sample_cuts(self, interpreter: Interpreter, chance: Random) -> Iterator[CutStep]:
         """Yield the cut steps of a depth-first search, which tries the steps in random order."""
-        todo, seen, work = interpreter.some_initial(1, chance), set[State](), 0
+        todo, seen, work = interpreter.sample_initial(1, chance), set[State](), 0
         while todo and work < _MAX_STEPS:
             if (state := todo.pop()) not in seen:
                 seen.add(state)
@@ -142,7 +142,7 @@ class Diagnosis:
                 yield from self._own_cuts(outcomes)
                 work += len(outcomes) + 1
                 chance.shuffle(outcomes)
-                todo += (step.state for step in outcomes if isinstance(step, Taken))
+                todo += (step.state for step in outcomes if isinstance(step, EnabledStep))
 
     def _cuts(self, state: State) -> list[CutStep]:
         return self._own_cuts(self.confirmation.steps.interpreter.steps(state))
@@ -176,11 +176,11 @@ class Diagnosis:
             return NO_LIMIT if name in LIMITED else 2 * bound.most + 1
         if any(ty.Order(name) in ty.types_in(constant.type, spec) for constant in spec.constants):
             return None  # it may need an entry for each element
-        return 2 * self.confirmation.steps.interpreter.instance.worlds[0].domains.sizes[name]
+        return 2 * self.confirmation.steps.interpreter.instance.valuations[0].domains.sizes[name]
 
     def _constants(self, property_: ir.Liveness) -> Iterator[LargeConstant]:
         """Yield the numbers in the steps, the types of variables, and the property."""
-        spec, worlds = self.confirmation.bounds.spec, self.confirmation.steps.interpreter.instance.worlds
+        spec, worlds = self.confirmation.bounds.spec, self.confirmation.steps.interpreter.instance.valuations
         for part in reached(spec, (spec.actions, spec.variables, property_)):
             match part:
                 case ir.Read(origin=ir.Origin.BOUND):
@@ -188,6 +188,6 @@ class Diagnosis:
                 case ir.Read(name, type=ty.Int() | ty.Range()) if name in worlds[0].constants:
                     yield LargeConstant(name, max(world.constants[name] for world in worlds), is_open=True)
                 case ir.Const(value, type=ty.Int() | ty.Range()):
-                    yield LargeConstant(text(part.span), value, is_open=False)
+                    yield LargeConstant(span_text(part.span), value, is_open=False)
                 case _:
                     pass

@@ -10,7 +10,7 @@ from quorate.bounds import EndOf
 from quorate.interpret.domains import Value
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.instance import instantiate
-from quorate.interpret.interpreter import CutStep, FailedStep, Interpreter, State, Taken
+from quorate.interpret.interpreter import CutStep, EnabledStep, FailedStep, Interpreter, State
 from quorate.language import ir
 from quorate.language.analyses.endless import node_orders
 from quorate.language.analyses.liveness import fair_leaders
@@ -26,7 +26,7 @@ values: this stands for all groups that begin with them."""
 class FairStep(NamedTuple):
     """A step that changes the state, with its fairness group, or None if it need not be taken."""
 
-    taken: Taken
+    taken: EnabledStep
     group: Group | None
 
 
@@ -75,11 +75,11 @@ class FairSteps:
         """Whether a step that a bound disables belongs to one of these groups."""
         return self._group(state, step) in groups
 
-    def _with_groups(self, state: State, outcomes: Iterable[Taken | CutStep | FailedStep]) -> Enabled:
+    def _with_groups(self, state: State, outcomes: Iterable[EnabledStep | CutStep | FailedStep]) -> Enabled:
         steps, cut, bounded = [], set(), False
         for step in outcomes:
             match step:
-                case Taken():
+                case EnabledStep():
                     if step.state != state:
                         group = self._group(state, step) if self._is_change(state, step.state) else None
                         steps.append(FairStep(step, group))
@@ -97,7 +97,7 @@ class FairSteps:
             return True
         return any(a != b for i, (a, b) in enumerate(zip(before, after, strict=True)) if i not in self._ignored)
 
-    def _group(self, state: State, step: Taken | CutStep) -> Group | None:
+    def _group(self, state: State, step: EnabledStep | CutStep) -> Group | None:
         """The fairness group of a step, or None if it need not be taken."""
         action = self.interpreter.spec.actions[step.action]
         if action.fairness is None:
@@ -108,7 +108,7 @@ class FairSteps:
                 if not self.interpreter.evaluate(action.fairness.where, state, chosen):
                     return None
             except (EvaluationError, KeyError):
-                if isinstance(step, Taken):
+                if isinstance(step, EnabledStep):
                     raise
         known = takewhile(lambda binder: binder.uid in chosen, action.fair_parameters)
         return self._leaders[step.action], tuple(chosen[binder.uid] for binder in known)

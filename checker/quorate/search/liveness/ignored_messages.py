@@ -8,11 +8,11 @@ from contextlib import suppress
 from itertools import islice
 from typing import NamedTuple
 
-from quorate.interpret.connecting import repeated
+from quorate.interpret.connecting import repeat_step
 from quorate.interpret.domains import Value
 from quorate.interpret.evaluation_errors import EvaluationError
-from quorate.interpret.interpreter import CutStep, Interpreter, State, Taken
-from quorate.interpret.replay import TraceWriter, consumed
+from quorate.interpret.interpreter import CutStep, EnabledStep, Interpreter, State
+from quorate.interpret.replay import TraceWriter, consumed_message
 from quorate.interpret.runs import Run
 from quorate.interpret.witness import bindings
 from quorate.language import ir
@@ -37,11 +37,11 @@ def describe_ignored(interpreter: Interpreter, run: Run) -> str:
     They arrive in the run, or wait in its last state.
     """
     actions, last = interpreter.spec.actions, run.states[-1]
-    steps = [*zip(run.states, run.steps, strict=False), *((last, step) for step in interpreter.taken(last))]
+    steps = [*zip(run.states, run.steps, strict=False), *((last, step) for step in interpreter.enabled_steps(last))]
     is_ignored: dict[_Arrival, bool] = {}
     for before, step in reversed(steps):
         action = actions[step.action]
-        if action.kind == "on" and action.role and (message := consumed(action, step)):
+        if action.kind == "on" and action.role and (message := consumed_message(action, step)):
             arrival = _Arrival(action.role, step.choices[0][1], *message)
             is_ignored[arrival] = is_ignored.get(arrival, True) and _has_no_effect(interpreter, run.start, before, step)
     ignored = dict.fromkeys((arrival.role, arrival.kind) for arrival in is_ignored if is_ignored[arrival])
@@ -78,7 +78,7 @@ def _refusing_handlers(
                     yield handler
 
 
-def _has_no_effect(interpreter: Interpreter, start: State, before: State, step: Taken) -> bool:
+def _has_no_effect(interpreter: Interpreter, start: State, before: State, step: EnabledStep) -> bool:
     """Whether a handler changes no variable of the spec, and sends nothing, not even a message that was sent before."""
     variables, kind = interpreter.spec.variables, interpreter.spec.actions[step.action].message
     own = (n for n, each in enumerate(variables) if not each.of_network and each.kind not in ("limit", "observer"))
@@ -86,5 +86,5 @@ def _has_no_effect(interpreter: Interpreter, start: State, before: State, step: 
         return False
     others = {number for number, each in enumerate(variables) if each.message not in (None, kind)}
     unsent = tuple(start[number] if number in others else value for number, value in enumerate(before))
-    again = repeated(interpreter, unsent, step)
-    return again is not None and not any(TraceWriter(interpreter, unsent).sent_by(unsent, again))
+    again = repeat_step(interpreter, unsent, step)
+    return again is not None and not any(TraceWriter(interpreter, unsent).messages_sent_by(unsent, again))

@@ -10,7 +10,7 @@ from collections import Counter
 from collections.abc import Collection, Iterator, Sequence
 from itertools import pairwise
 
-from quorate.interpret.interpreter import State, Taken
+from quorate.interpret.interpreter import EnabledStep, State
 from quorate.interpret.replay import step_between
 from quorate.interpret.runs import Run
 from quorate.search.liveness.fair_steps import FairSteps
@@ -26,7 +26,7 @@ def labelled(fair_steps: FairSteps, states: Sequence[State], loop_from: int, exc
     return Run(states[0], (*stem, *_loop(fair_steps, states[loop_from:], excluded)))
 
 
-def _loop(fair_steps: FairSteps, states: Sequence[State], excluded: Collection[int]) -> Iterator[Taken]:
+def _loop(fair_steps: FairSteps, states: Sequence[State], excluded: Collection[int]) -> Iterator[EnabledStep]:
     """The steps of the loop. Each place takes the waiting group that has the fewest places."""
     enabled = [fair_steps.enabled(state) for state in states]
     places = [

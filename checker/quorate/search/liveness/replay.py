@@ -10,8 +10,8 @@ from dataclasses import replace
 
 from quorate.interpret.closures import Env
 from quorate.interpret.connecting import steps_between
-from quorate.interpret.interpreter import Interpreter, State, Taken
-from quorate.interpret.replay import NotARun, consumed
+from quorate.interpret.interpreter import EnabledStep, Interpreter, State
+from quorate.interpret.replay import NotARun, consumed_message
 from quorate.interpret.runs import Run
 from quorate.language import ir
 from quorate.language.passes.fair_loss import needs_losses
@@ -37,7 +37,7 @@ class Loop:
     """The steps that a run repeats forever, and their states, the first one again at the end, with the steps enabled in
     each."""
 
-    steps: Sequence[Taken]
+    steps: Sequence[EnabledStep]
     states: Sequence[State]
     enabled: Sequence[Enabled]
 
@@ -73,10 +73,10 @@ def check_steps(interpreter: Interpreter, run: Run) -> None:
             raise NotARun(f"step {number} takes a message that is not in transit")
 
 
-def _takes_lost_message(spec: ir.Spec, before: State, step: Taken) -> bool:
+def _takes_lost_message(spec: ir.Spec, before: State, step: EnabledStep) -> bool:
     """Whether the message is not in transit. This reads the state, as guards of fair-lossy links are generated."""
     action = spec.actions[step.action]
-    if (taken := consumed(action, step)) is None or not needs_losses(spec) or is_fair_at_times(spec, action):
+    if (taken := consumed_message(action, step)) is None or not needs_losses(spec) or is_fair_at_times(spec, action):
         return False
     kind, message = taken
     if not is_fair_set(spec.network_of(kind)):

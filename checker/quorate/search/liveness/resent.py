@@ -13,8 +13,8 @@ from typing import TypeAlias
 
 from quorate.interpret.connecting import steps_between
 from quorate.interpret.domains import Value
-from quorate.interpret.interpreter import Interpreter, State, Taken
-from quorate.interpret.replay import NotARun, consumed
+from quorate.interpret.interpreter import EnabledStep, Interpreter, State
+from quorate.interpret.replay import NotARun, consumed_message
 from quorate.interpret.runs import Run
 from quorate.language import ir
 from quorate.language import types as ty
@@ -134,7 +134,7 @@ class _Losses:
         values = zip(self._spec.variables, state, strict=False)
         return tuple(value for v, value in values if v.name not in self._links and v.origin is not ir.Origin.ARRIVALS)
 
-    def _after(self, before: State, step: Taken, in_transit: set[_Copy]) -> State:
+    def _after(self, before: State, step: EnabledStep, in_transit: set[_Copy]) -> State:
         name, actions = self._spec.actions[step.action].qualified, self._recorded.spec.actions
         for idle in (self._is_idle(before), not self._is_idle(before)):
             after = self._state(step.state, in_transit, idle=idle)
@@ -151,14 +151,14 @@ class _Losses:
             found.update((name, node, message) for node, messages in sets for message in messages)
         return found
 
-    def _sent(self, step: Taken) -> set[_Copy]:
+    def _sent(self, step: EnabledStep) -> set[_Copy]:
         action = self._spec.actions[step.action]
         is_added = action.origin is ir.Origin.RESENDING or written(self._spec, action).isdisjoint(self._links)
         return set() if is_added else self._in_transit(step.state)
 
-    def _received(self, step: Taken) -> set[_Copy]:
+    def _received(self, step: EnabledStep) -> set[_Copy]:
         action = self._spec.actions[step.action]
-        if not action.handles or (received := consumed(action, step)) is None:
+        if not action.handles or (received := consumed_message(action, step)) is None:
             return set()
         kind, message = received
         if flying_name(kind) in self._links:

@@ -8,11 +8,11 @@ from dataclasses import replace
 from quorate.interpret.closures import Env
 from quorate.interpret.display import to_value
 from quorate.interpret.evaluation_errors import EvaluationError
-from quorate.interpret.interpreter import Interpreter, State, Taken
+from quorate.interpret.interpreter import EnabledStep, Interpreter, State
 from quorate.interpret.reads import deciding_parts
-from quorate.interpret.replay import NotARun, place, text, trace_from_states, trace_of_steps
+from quorate.interpret.replay import NotARun, span_place, span_text, trace_from_states, trace_of_steps
 from quorate.interpret.runs import Run
-from quorate.interpret.slicing.results import sliced
+from quorate.interpret.slicing.results import add_key_steps
 from quorate.language import ir
 from quorate.language.analyses.liveness import originals
 from quorate.language.passes.observers import CHOSEN
@@ -48,7 +48,7 @@ class LivenessResults:
 
 
 def known(property_: ir.Liveness, status: Status, message: str = "") -> PropertyResult:
-    return PropertyResult(property_.name, property_.kind, status, place(property_.span), message=message)
+    return PropertyResult(property_.name, property_.kind, status, span_place(property_.span), message=message)
 
 
 def unknown(property_: ir.Liveness, why: str) -> PropertyResult:
@@ -64,8 +64,10 @@ def doubt_reason(names: Sequence[str]) -> str:
 def of_error(interpreter: Interpreter, run: Sequence[State], error: EvaluationError) -> PropertyResult:
     """The result for a run that ends with an undefined operation or a value outside its range."""
     name, trace = ERROR_NAMES[error.kind], trace_from_states(interpreter, run, may_leave=True)
-    result = PropertyResult(name, error.kind, Status.VIOLATED, place(error.span), trace, (), error.message, error.code)
-    return sliced(result, interpreter, run)
+    result = PropertyResult(
+        name, error.kind, Status.VIOLATED, span_place(error.span), trace, (), error.message, error.code
+    )
+    return add_key_steps(result, interpreter, run)
 
 
 def violated(
@@ -93,12 +95,12 @@ def violated(
     witnesses = tuple((name, to_value(domains, type_, value)) for name, type_, value in chosen)
     last = run.states[-1 if loop_from is None else loop_from :][-_MOST_EXPLAINED:]
     reads = dict.fromkeys(part for state in last for part in deciding_parts(interpreter, clause.goal, state, names))
-    failed = Clause(text(clause.span), witnesses, place(clause.span), reads=tuple(reads))
+    failed = Clause(span_text(clause.span), witnesses, span_place(clause.span), reads=tuple(reads))
     result = replace(known(property_, Status.VIOLATED), trace=trace, clauses=(failed,))
-    return sliced(result, interpreter, Run(run.start, tuple(declared_steps(interpreter.spec, run.steps))))
+    return add_key_steps(result, interpreter, Run(run.start, tuple(declared_steps(interpreter.spec, run.steps))))
 
 
-def declared_steps(spec: ir.Spec, steps: Sequence[Taken]) -> list[Taken]:
+def declared_steps(spec: ir.Spec, steps: Sequence[EnabledStep]) -> list[EnabledStep]:
     """The steps without the ticks of `language.passes.recurrences`, and without the parameters that it adds."""
     first, found = originals(spec), []
     for step in steps:
@@ -107,5 +109,5 @@ def declared_steps(spec: ir.Spec, steps: Sequence[Taken]) -> list[Taken]:
             found.append(step)
         elif (original := first[action.qualified]) != step.action:
             choices = tuple(each for each in step.choices if each[0] not in action.fair_parameters)
-            found.append(Taken(original, choices, step.state))
+            found.append(EnabledStep(original, choices, step.state))
     return found

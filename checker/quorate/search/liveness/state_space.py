@@ -77,9 +77,9 @@ def state_space(fair_steps: FairSteps, budget: Budget, progress: OnProgress = No
             bounded[at] = frozenset(action for action, _ in found.cut)
         enabled.append(sets.setdefault(found.groups, found.groups))
     graph = _graph(fair_steps, steps, enabled, groups)
-    worlds: list[list[int]] = [[] for _ in interpreter.instance.worlds]
+    worlds: list[list[int]] = [[] for _ in interpreter.instance.valuations]
     for number, state in enumerate(states):
-        worlds[interpreter.world(state)].append(number)
+        worlds[interpreter.valuation_index(state)].append(number)
     return StateSpace(states, graph, initial, worlds, bounded)
 
 

@@ -6,7 +6,7 @@ from collections import deque
 from contextlib import suppress
 
 from quorate.interpret.evaluation_errors import EvaluationError
-from quorate.interpret.interpreter import Interpreter, Taken
+from quorate.interpret.interpreter import EnabledStep, Interpreter
 from quorate.search.liveness.replay import Violation
 
 FAULTS = ("crash", "stop", "lie", "lose", "partition")
@@ -15,7 +15,7 @@ FAULTS = ("crash", "stop", "lie", "lose", "partition")
 _MOST_STEPS = 5_000
 
 
-def nearest_first(interpreter: Interpreter, steps: list[Taken], violation: Violation) -> list[Taken]:
+def nearest_first(interpreter: Interpreter, steps: list[EnabledStep], violation: Violation) -> list[EnabledStep]:
     """The steps, first one that starts a shortest way to the goal without faults, if the search finds one."""
     if len({step.action for step in steps}) < 2:
         return steps

@@ -7,7 +7,7 @@ from dataclasses import replace
 from quorate.interpret.expansion import Expansion
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter, State
-from quorate.interpret.replay import place, text
+from quorate.interpret.replay import span_place, span_text
 from quorate.language import ir
 from quorate.language.analyses.written_branches import WrittenBranch, WrittenBranches
 from quorate.language.passes.branches import Marked
@@ -27,7 +27,7 @@ class BranchRecorder:
 
     def expand(self, state: State) -> Expansion:
         if len(self.taken) < len(self._cleared):
-            for step in self._marked.taken((*state[:-1], *self._cleared, state[-1])):
+            for step in self._marked.enabled_steps((*state[:-1], *self._cleared, state[-1])):
                 self.taken.update(i for i, flag in enumerate(step.state[len(state) - 1 : -1]) if flag)
         return self._real.expand(state)
 
@@ -39,7 +39,7 @@ def coverage_of(spec: ir.Spec, searched: Marked, answer: Answer) -> Coverage:
 
     def result(branch: WrittenBranch) -> BranchCoverage:
         was_taken = branch in taken if branch in measured else None
-        return BranchCoverage(branch.kind, text(branch.condition), place(branch.span), was_taken)
+        return BranchCoverage(branch.kind, span_text(branch.condition), span_place(branch.span), was_taken)
 
     written = dict.fromkeys((*WrittenBranches(spec).in_steps, *searched.branches))
     branches = sorted(map(result, written), key=lambda b: (b.place.file, b.place.line, b.place.column))

@@ -9,7 +9,7 @@ from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from typing import assert_never
 
-from quorate.interpret.replay import place
+from quorate.interpret.replay import span_place
 from quorate.language import ir
 from quorate.language.passes.history import why_history_is_kept
 from quorate.search.capabilities import Preserves
@@ -39,7 +39,7 @@ def expectations(
             met, found = None, "this engine does not count states"
         elif expected.up_to_symmetry and not up_to_symmetry:
             met, found = None, "this search did not use symmetry reduction"
-        return Expectation(as_written(expected), met, found, place(expected.span))
+        return Expectation(as_written(expected), met, found, span_place(expected.span))
 
     def compared(expected: ir.ExpectViolated | ir.ExpectUnreachable) -> Expectation:
         found = _of_property(expected, by_name, complete, preserves)
@@ -87,7 +87,7 @@ def _of_property(
         if Preserves.SHORTEST_RUNS not in preserves and not _is_shorter(result, expected.steps or 0):
             expected = replace(expected, steps=None)  # the checklist keeps the whole line open
         met, found = _violated(result, expected.steps, complete)
-    return Expectation(as_written(expected), met, found, place(expected.span), expected.name)
+    return Expectation(as_written(expected), met, found, span_place(expected.span), expected.name)
 
 
 def _is_shorter(result: PropertyResult | None, steps: int) -> bool:

@@ -15,10 +15,10 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from itertools import combinations, pairwise
 
-from quorate.interpret.connecting import repeated
+from quorate.interpret.connecting import repeat_step
 from quorate.interpret.domains import Value
-from quorate.interpret.interpreter import Interpreter, State, Taken
-from quorate.interpret.replay import TraceWriter, consumed
+from quorate.interpret.interpreter import EnabledStep, Interpreter, State
+from quorate.interpret.replay import TraceWriter, consumed_message
 from quorate.interpret.runs import Run
 from quorate.language import types as ty
 from quorate.search.answer import DEADLOCK, Found
@@ -89,7 +89,7 @@ class _Event:
 
     number: int
     before: State
-    taken: Taken
+    taken: EnabledStep
     sent: tuple[tuple[str, Value], ...]
     causes: tuple[int, ...]
 
@@ -110,8 +110,8 @@ class _Order:
             action = self._interpreter.spec.actions[taken.action]
             is_free = by_rounds and action.kind == "lie"  # a Byzantine node can send its messages in any order
             node = None if action.role is None or is_free else (action.role, taken.choices[0][1])
-            causes = (senders.get(consumed(action, taken)), latest.get(node))
-            sent = tuple(self._writer.sent_by(before, taken))
+            causes = (senders.get(consumed_message(action, taken)), latest.get(node))
+            sent = tuple(self._writer.messages_sent_by(before, taken))
             yield _Event(number, before, taken, sent, tuple(each for each in causes if each is not None))
             senders.update((message, number) for message in sent)
             if node is not None:
@@ -182,7 +182,7 @@ class _Order:
 
     def _from(self, state: State, event: _Event) -> _Event | None:
         """The same step from another state, if it is enabled there and sends the same messages."""
-        taken = repeated(self._interpreter, state, event.taken)
-        if taken is None or tuple(self._writer.sent_by(state, taken)) != event.sent:
+        taken = repeat_step(self._interpreter, state, event.taken)
+        if taken is None or tuple(self._writer.messages_sent_by(state, taken)) != event.sent:
             return None
         return _Event(event.number, state, taken, event.sent, event.causes)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from quorate.interpret.replay import place
+from quorate.interpret.replay import span_place
 from quorate.language import ir
 from quorate.verdict import Assurance, PropertyResult, Status, Verdict
 
@@ -16,7 +16,7 @@ def with_unchecked_liveness(verdict: Verdict, spec: ir.Spec) -> Verdict:
     if not spec.liveness:
         return verdict
     open_ = tuple(
-        PropertyResult(p.name, p.kind, Status.UNKNOWN, place(p.span), message="not checked") for p in spec.liveness
+        PropertyResult(p.name, p.kind, Status.UNKNOWN, span_place(p.span), message="not checked") for p in spec.liveness
     )
     return _with_open(verdict, open_, f"only an exhaustive search checks liveness: {', '.join(p.name for p in open_)}")
 

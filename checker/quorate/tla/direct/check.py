@@ -9,7 +9,7 @@ from copy import copy
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
-from quorate.interpret.replay import place
+from quorate.interpret.replay import span_place
 from quorate.native.build import compiler_notes
 from quorate.search.engine import Unavailable
 from quorate.search.problem import Options
@@ -203,7 +203,7 @@ class DirectCheck:
     def _of_assumptions(self, verdict: Verdict) -> Verdict:
         """The verdict about a configuration without a behaviour. A false assumption has been refused already."""
         spans, unchecked = [each.span for each in self._model.assumptions if each.span], self.module.unchecked
-        result = PropertyResult("ASSUME", "assumption", Status.HOLDS, place(spans[0]) if spans else None)
+        result = PropertyResult("ASSUME", "assumption", Status.HOLDS, span_place(spans[0]) if spans else None)
         if unchecked:
             reason = f"the assumption at {unchecked[0].place} cannot be evaluated"
             return replace(verdict, properties=(replace(result, status=Status.UNKNOWN, message=reason),), reason=reason)

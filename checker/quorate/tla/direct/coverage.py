@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Literal
 
-from quorate.interpret.replay import place
+from quorate.interpret.replay import span_place
 from quorate.native.library import Search
 from quorate.source import Span
 from quorate.tla.direct.graph import STATEMENTS, Code, Node
@@ -51,7 +51,9 @@ class Branches:
     def coverage(self, runtime: Runtime) -> tuple[BranchCoverage, ...]:
         taken = {n.detail for n, found in runtime.remarks() if Remark.TAKEN in found}
         found = (
-            BranchCoverage(kind, _shortened(self._system.model.modules.code(formula)), place(span), number in taken)
+            BranchCoverage(
+                kind, _shortened(self._system.model.modules.code(formula)), span_place(span), number in taken
+            )
             for number, (kind, formula, span) in enumerate(self._branches)
         )
         return tuple(sorted(found, key=lambda each: (each.place.file, each.place.line)))

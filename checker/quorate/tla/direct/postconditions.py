@@ -7,7 +7,7 @@ from contextlib import suppress
 from dataclasses import replace
 from typing import NamedTuple
 
-from quorate.interpret.replay import place
+from quorate.interpret.replay import span_place
 from quorate.tla.configuration import Word
 from quorate.tla.effects.host import Host, LogLine
 from quorate.tla.errors import BadConfiguration, Refusal, TooLarge, Undefined, Unsupported
@@ -45,7 +45,7 @@ class Postconditions:
         if any(word.text == other.text for other in (*config.invariants, *config.properties)):
             raise BadConfiguration(f"`{word.text}` is in two sections", word.span, "delete one of them")
         span = formula.expr.data.span if isinstance(formula.expr.data, Definition) else None
-        return PropertyResult(word.text, KIND, Status.UNKNOWN, place(span or word.span), message=_NOT_CHECKED)
+        return PropertyResult(word.text, KIND, Status.UNKNOWN, span_place(span or word.span), message=_NOT_CHECKED)
 
     def evaluate(self, census: Census, find_deepest: Callable[[], DeepestRun], *, may_exit: bool = False) -> None:
         """Decide them after a search of all states, or one that the module has ended, if it `may_exit`.

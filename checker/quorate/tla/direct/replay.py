@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from itertools import pairwise
 
-from quorate.interpret.replay import place
+from quorate.interpret.replay import span_place
 from quorate.source import Span
 from quorate.tla.clashes import clash_within
 from quorate.tla.direct.liveness import Lasso
@@ -27,7 +27,9 @@ DEADLOCK_RESULT = PropertyResult("Deadlock", "deadlock", Status.UNKNOWN)
 
 
 def open_result(claim: Claim) -> PropertyResult:
-    return PropertyResult(claim.name, claim.occasion.kind, Status.UNKNOWN, place(claim.span) if claim.span else None)
+    return PropertyResult(
+        claim.name, claim.occasion.kind, Status.UNKNOWN, span_place(claim.span) if claim.span else None
+    )
 
 
 def no_initial_state(model: Model) -> Undefined:
@@ -37,7 +39,7 @@ def no_initial_state(model: Model) -> Undefined:
 
 def error_result(error: Undefined, trace: Trace) -> PropertyResult:
     status = Status.UNKNOWN if isinstance(error, PerhapsUndefined) else Status.VIOLATED
-    at, kind = place(error.span) if error.span else None, "undefined"
+    at, kind = span_place(error.span) if error.span else None, "undefined"
     return PropertyResult(ERROR_NAMES[kind], kind, status, at, trace, (), error.message, error.code_of_result)
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from quorate.interpret.replay import place
+from quorate.interpret.replay import span_place
 from quorate.support.plurals import count
 from quorate.tla.clauses import shown_reason
 from quorate.tla.direct.liveness import Lasso
@@ -56,7 +56,7 @@ class Traces(Wording):
     def step(self, taken: Successor) -> Step:
         name, span, parameters = self._labels[taken.label]
         arguments = tuple(zip(parameters, map(self._shown, taken.arguments), strict=False))
-        return Step(name, "action", arguments, place=place(span) if span else None)
+        return Step(name, "action", arguments, place=span_place(span) if span else None)
 
     def neglected_steps(self, lasso: Lasso) -> str:
         """A note on the actions that could leave the loop of a fair run."""

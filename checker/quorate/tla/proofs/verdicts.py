@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
 
-from quorate.interpret.replay import place
+from quorate.interpret.replay import span_place
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis
@@ -116,7 +116,7 @@ class ModuleVerdicts:
         return not is_cut and all(isinstance(each, _UNDEFINED_ALIKE) for each in partial)
 
     def _with_liveness(self, verdict: Verdict, *, is_open: bool) -> Verdict:
-        places = {name: place(span) if span else None for name, span in self._runs.translation.unproved.items()}
+        places = {name: span_place(span) if span else None for name, span in self._runs.translation.unproved.items()}
         items = tuple(Item(Topic.PROPERTY, name, at) for name, at in places.items())
         if not (items and is_open and verdict.assurance is not Assurance.SELECTED):
             return replace(verdict, left_out=items)

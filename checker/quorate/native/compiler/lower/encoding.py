@@ -76,7 +76,7 @@ class Encoding:
             case ty.Set(item):
                 return self.shapes.set_of(self.least_shape(item))
             case ty.Seq(index, item):
-                return SequenceShape(self.shapes.of(index), self.least_shape(item), self.domains.longest(type_))
+                return SequenceShape(self.shapes.of(index), self.least_shape(item), self.domains.max_length(type_))
             case _:
                 return self.shapes.of(type_)
 
@@ -114,7 +114,7 @@ class Encoding:
     def constant(self, name: str) -> tuple[sh.Shape, list[int]]:
         """The shape of a constant, and its value in each world as a number."""
         type_ = next(constant.type for constant in self.instance.spec.constants if constant.name == name)
-        values = [world.constants[name] for world in self.instance.worlds]
+        values = [world.constants[name] for world in self.instance.valuations]
         shape = self.fitting(type_, values)
         return shape, [encode(shape, value) for value in values]
 
@@ -132,7 +132,7 @@ class Encoding:
                 return self.shapes.set_of(inside, max([1, *map(len, values)]))
             case ty.Seq(index, item):
                 inside = self.fitting(item, [x for v in values for x in v])
-                return SequenceShape(self.shapes.of(index), inside, self.domains.longest(type_))
+                return SequenceShape(self.shapes.of(index), inside, self.domains.max_length(type_))
             case _:
                 return self.shapes.of(type_)
 
@@ -143,20 +143,20 @@ def encoding_of(instance: Instance, capacity: int, shorter: Sequence[tuple[str, 
     Raises Unsupported if the ranges of integers depend on constants that the instance leaves open, or if a state is
     too large.
     """
-    domains = instance.worlds[0].domains
-    if any(world.domains is not domains for world in instance.worlds):
+    domains = instance.valuations[0].domains
+    if any(world.domains is not domains for world in instance.valuations):
         raise sh.Unsupported("the ranges of integers depend on a constant that the instance leaves open")
     for part in everything(instance.spec):
         if type(part) is ty.Map and not ty.is_flat(part.key, instance.spec):  # not every code is a key
             why = why_not_sparse(instance.spec, part.key)
             cause = f"{why[0]} ({why[1].source.name}:{why[1].line})" if why else f"`{ty.show(part)}` is not sparse"
             raise sh.Unsupported(f"{cause}, and only the interpreter stores such a map")
-        if type(part) is ty.Set and (empty := domains.without_default(part)):
+        if type(part) is ty.Set and (empty := domains.range_without_default(part)):
             raise sh.Unsupported(f"the values of a sparse map have the empty range `{ty.show(empty)}`")
     shapes, own = sh.Shapes(domains, capacity), dict(shorter)
     placed = [(v.name, sh.shortened(shapes.of(v.type), own.get(v.name, capacity))) for v in instance.spec.variables]
-    if len(instance.worlds) > 1:
-        placed.append((WORLD, sh.Integer(0, len(instance.worlds) - 1)))
+    if len(instance.valuations) > 1:
+        placed.append((WORLD, sh.Integer(0, len(instance.valuations) - 1)))
     if sum(sh.bits(shape) for _, shape in placed) > 8 * MOST_STATE_BYTES:
         raise sh.Unsupported(f"a state needs more than {MOST_STATE_BYTES >> 10} KiB")
     return Encoding(instance, domains, shapes, lay_out(placed), Analysis(instance.spec))

@@ -115,7 +115,7 @@ def sequence(lower: Lowering, expr: ir.SeqLiteral, items: list[Lowered]) -> Lowe
     part: sh.Shape = sh.Nothing()
     for value in items:
         part = sh.join(part, value.shape)
-    shape = sh.Sequence(lower.encoding.shapes.of(expr.type.index), part, lower.encoding.domains.longest(expr.type))
+    shape = sh.Sequence(lower.encoding.shapes.of(expr.type.index), part, lower.encoding.domains.max_length(expr.type))
     shape = _with_room(expr, shape, len(items))
     kept = items[: shape.longest]
 

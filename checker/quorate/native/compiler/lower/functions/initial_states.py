@@ -38,8 +38,8 @@ def _loops(encoding: Encoding, interpreter: Interpreter) -> c.Body:
     """One loop for each world with remaining steps, and one for the listed solutions of the worlds between these."""
     listed: list[State] = []
     loops: list[c.Statement] = []
-    for world in range(len(interpreter.instance.worlds)):
-        for beginnings, rest in interpreter.initial_solutions(world).divisions():
+    for world in range(len(interpreter.instance.valuations)):
+        for beginnings, rest in interpreter.initial_solutions(world).plan_splits():
             if not rest:
                 listed += beginnings
                 break
@@ -117,7 +117,7 @@ def _condition(encoding: Encoding, step: Filter, state: c.Name) -> c.Term:
     lower = ExpressionLowering(encoding, Escape(failure, lambda bound: failure), state)
     for local in subterms(formula):
         if isinstance(local, ir.Local) and local.uid in names:
-            if (outside := encoding.domains.outside(local.type)) and outside(names[local.uid]):
+            if (outside := encoding.domains.range_checker(local.type)) and outside(names[local.uid]):
                 raise sh.Unsupported("a name in `initially` has an integer outside of its range")
             shape = encoding.fitting(local.type, [names[local.uid]])
             lower.names[local.uid] = lookup(local.name, shape, [encode(shape, names[local.uid])], c.ZERO)

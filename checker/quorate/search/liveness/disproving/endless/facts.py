@@ -8,7 +8,7 @@ from functools import lru_cache
 from typing import NamedTuple, TypeAlias
 
 from quorate.interpret.domains import Domains, Value
-from quorate.interpret.interpreter import State, Taken
+from quorate.interpret.interpreter import EnabledStep, State
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.unbounded import counter_of
@@ -65,7 +65,7 @@ class Facts:
         """One fact for the values of some names, or of the first of them."""
         return _joined(fact for b, value in zip(binders, values, strict=False) for fact in self.reader(b.type)(value))
 
-    def of_choices(self, step: Taken) -> StatePart:
+    def of_choices(self, step: EnabledStep) -> StatePart:
         return self.of_values((binder for binder, _ in step.choices), (value for _, value in step.choices))
 
     def mentions(self, type_: ty.Type) -> bool:
@@ -128,7 +128,7 @@ class Facts:
 
     def _set(self, item: ty.Type) -> Reader:
         """The members. If a set of elements has the last one, the elements that it lacks."""
-        member, ordered = self._whole(item, Kept.STORED), self.domains.ordered(item)
+        member, ordered = self._whole(item, Kept.STORED), self.domains.set_sorter(item)
         if not isinstance(item, ty.Order):
             return lambda value: [member(each) for each in ordered(value)]
         every = range(self.domains.size(item))

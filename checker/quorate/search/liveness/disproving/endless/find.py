@@ -156,11 +156,11 @@ class EndlessRuns:
         states: int,
         on_loop: Callable[[], None],
     ) -> Confirmed | Open | None:
-        sizes = self._sizes(source.instance.worlds[0].domains.sizes, 2 * SPARE)
+        sizes = self._sizes(source.instance.valuations[0].domains.sizes, 2 * SPARE)
         follower = Follower(self.bounds, sizes, self.attempt_for(property_), on_loop)
         for lead in sorted(leads, key=lambda each: -each.passes):
             run = Run.from_states(source, [*lead.states])
-            target = ClauseChoice(property_, lead.clause, source.world(run.start), lead.names)
+            target = ClauseChoice(property_, lead.clause, source.valuation_index(run.start), lead.names)
             with self.attempt_for(property_).of_a_search():
                 if found := follower.follow(target, run):
                     return found

@@ -74,7 +74,7 @@ class Period:
 
 def measured(run: RepeatedRun) -> Numbers:
     """The measures of the numbers for the steps in play, and for the orders in which the run moves on."""
-    return Numbers(_in_play(run), run.system.interpreter.instance.worlds[run.view.target.world], run.moving)
+    return Numbers(_in_play(run), run.system.interpreter.instance.valuations[run.view.target.world], run.moving)
 
 
 def period(run: RepeatedRun) -> Period | None:

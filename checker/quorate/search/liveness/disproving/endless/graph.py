@@ -14,7 +14,7 @@ from operator import ge
 from typing import NamedTuple
 
 from quorate.interpret.evaluation_errors import EvaluationError
-from quorate.interpret.interpreter import State, Taken
+from quorate.interpret.interpreter import EnabledStep, State
 from quorate.interpret.runs import Run
 from quorate.search.liveness.disproving.endless.outline import StateOutline
 from quorate.search.liveness.disproving.endless.view import ClauseView, Key
@@ -138,7 +138,7 @@ class OutlineGraph:
                 node.edges, node.failed = [], True
         return node.edges
 
-    def _counted(self, node: Node, step: Taken) -> tuple[int, ...] | None:
+    def _counted(self, node: Node, step: EnabledStep) -> tuple[int, ...] | None:
         """The counts after a step. None if a limit of 0 excludes it, or if it chooses a spare element."""
         limits, label = self.limits[step.action], (step.action, *[(b.uid, value) for b, value in step.choices])
         if label not in self._is_spare:

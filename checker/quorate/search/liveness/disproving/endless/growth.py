@@ -24,7 +24,7 @@ from quorate.interpret.domains import Domains, Value
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.execute import Executor
 from quorate.interpret.instance import Instance
-from quorate.interpret.interpreter import Interpreter, Machine, State, Taken, reads
+from quorate.interpret.interpreter import CompiledSpec, EnabledStep, Interpreter, State, state_readers
 from quorate.interpret.metered import MeteredEvaluator
 from quorate.interpret.replay import NotARun
 from quorate.interpret.runs import Run
@@ -76,7 +76,7 @@ def _is_recurrent(run: RepeatedRun, start: int, endless: Instance, counters: _Co
     gaps = zip(_gaps(counters.values(run.states[start])), strides, strict=True)
     wider = (gap + unknowns.unknown(number) * stride for number, (gap, stride) in enumerate(gaps))
     first = state = unknowns.note(counters.with_values(run.states[start], [*accumulate(wider)]))
-    symbolic, steps = FairSteps(_NotingInterpreter(endless, unknowns)), list[Taken]()
+    symbolic, steps = FairSteps(_NotingInterpreter(endless, unknowns)), list[EnabledStep]()
     for before, step in zip(run.states[start:], run.steps[start:], strict=False):
         place = [each.taken for each in run.system.steps_of_action(before, step.action)].index(step)
         choices = [each.taken for each in symbolic.enabled(state).steps if each.taken.action == step.action]
@@ -157,14 +157,14 @@ class _NotingInterpreter(Interpreter):
         self.unknowns = unknowns
         super().__init__(instance)
 
-    def _compiled(self, domains: Domains) -> Machine:
+    def _compile_spec(self, domains: Domains) -> CompiledSpec:
         evaluator = _NotingEvaluator(domains, self)
-        return Machine(self.spec, evaluator, Executor(evaluator, self.spec, evaluator.on_demand))
+        return CompiledSpec(self.spec, evaluator, Executor(evaluator, self.spec, evaluator.compile_lazily))
 
 
 class _NotingEvaluator(MeteredEvaluator):
     def __init__(self, domains: Domains, interpreter: _NotingInterpreter) -> None:
-        super().__init__(domains, reads(interpreter.instance), interpreter.unknowns.meter)
+        super().__init__(domains, state_readers(interpreter.instance), interpreter.unknowns.meter)
         self._note = interpreter.unknowns.note
 
     def _compile(self, expr: ir.Expr) -> Eval:

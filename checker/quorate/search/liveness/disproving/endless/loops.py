@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 
-from quorate.interpret.interpreter import Taken
+from quorate.interpret.interpreter import EnabledStep
 from quorate.search.liveness.disproving.endless.graph import Node, OutlineGraph, ShiftEdge
 from quorate.search.liveness.fair_graph import FairGraph, GraphStep, fair_components
 from quorate.search.liveness.fair_runs import fair_loop
@@ -22,7 +22,7 @@ class LoopCandidate:
     loop: Sequence[ShiftEdge]
 
     @property
-    def steps(self) -> list[Taken]:
+    def steps(self) -> list[EnabledStep]:
         """The steps of the stem and of one round."""
         return [edge.step.taken for edge in (*self.start.stem()[1], *self.loop)]
 

@@ -33,7 +33,7 @@ class System(FairSteps):
         self.bounds, self.sizes, self.detail = bounds, tuple(sizes), detail
         self._meter = meter or Meter(sys.maxsize)
         super().__init__(MeteredInterpreter(bounds.lifted(self.sizes), self._meter))
-        self.facts = Facts(self.interpreter.instance.worlds[0].domains, tuple(bounds.counters))
+        self.facts = Facts(self.interpreter.instance.valuations[0].domains, tuple(bounds.counters))
         self.start = Start(bounds.spec, self.facts.orders)
         self.work = 0
         readers = self.facts.variables
@@ -92,7 +92,7 @@ class System(FairSteps):
         """Return the `enabled` steps of one action, without evaluating the others."""
         if (steps := self._of_action.get((state, action))) is None:
             with self._limit_for_a_state():
-                steps = self._with_groups(state, self.interpreter.machine(state).labelled(state, action)).steps
+                steps = self._with_groups(state, self.interpreter.machine(state).labelled_steps(state, action)).steps
             self._of_action[state, action] = steps
             self._meter.spend(self._per_step * len(steps))
         return steps
@@ -132,7 +132,7 @@ class System(FairSteps):
 
     def fixed(self, world: int, binders: Iterable[ir.Binder], names: Env) -> frozenset[Element]:
         """The elements that constants and the names of a clause denote."""
-        constants, spec = self.interpreter.instance.worlds[world].constants, self.bounds.spec
+        constants, spec = self.interpreter.instance.valuations[world].constants, self.bounds.spec
         declared = (c for c in spec.constants if c.origin is not ir.Origin.BOUND)
         values = [(c.type, constants[c.name]) for c in declared if not self.start.is_table(c.type)]
         values += [(binder.type, names[binder.uid]) for binder in binders]

@@ -9,8 +9,8 @@ from itertools import chain
 from operator import ge
 
 from quorate.bounds import Limit
-from quorate.interpret.interpreter import CutStep, State, Taken
-from quorate.interpret.replay import NotARun, consumed
+from quorate.interpret.interpreter import CutStep, EnabledStep, State
+from quorate.interpret.replay import NotARun, consumed_message
 from quorate.interpret.runs import Run
 from quorate.language import ir
 from quorate.search.liveness.disproving.endless.attempt import Attempt, LooseEnd
@@ -49,7 +49,7 @@ class RepeatedRun:
     def __init__(self, view: ClauseView, start: Node, source: ClauseView, attempt: Attempt) -> None:
         """Follows the stem of a node, which belongs to the view `source`. Raises Stuck, NoRoom and `OBSTACLES`."""
         self.view, self.system, self._source, self.attempt = view, view.system, source, attempt
-        self.steps: list[Taken] = []
+        self.steps: list[EnabledStep] = []
         self.obstacle, self.has_guessed = "", False
         self._node, stem = start.stem()
         interpreter, recorded = self.system.interpreter, self._node.state
@@ -224,8 +224,10 @@ class RepeatedRun:
 
     def _successors(self, state: State, actions: Iterable[int]) -> list[State | None]:
         """The other states to which these actions lead, and None for each step that is undefined or meets a bound."""
-        steps = (step for action in actions for step in self.system.interpreter.machine(state).labelled(state, action))
-        return [after for step in steps if (after := step.state if isinstance(step, Taken) else None) != state]
+        steps = (
+            step for action in actions for step in self.system.interpreter.machine(state).labelled_steps(state, action)
+        )
+        return [after for step in steps if (after := step.state if isinstance(step, EnabledStep) else None) != state]
 
     def _closest(self, edge: ShiftEdge, steps: Sequence[FairStep]) -> FairStep:
         """The step to a state like the target of an edge, or else one with its choices, apart from elements."""
@@ -254,7 +256,7 @@ class RepeatedRun:
         steps = self._avoiding_goal(self.system.enabled(self.states[-1]).steps)
         messages = {(actions[action].message, *values[-1:]) for action, values in waiting if actions[action].handles}
         losses = (s for s in steps if actions[s.taken.action].kind == "lose")
-        losing = (s for s in losses if consumed(actions[s.taken.action], s.taken) in messages)
+        losing = (s for s in losses if consumed_message(actions[s.taken.action], s.taken) in messages)
         taking = (s for s in steps if s.group in waiting)
         disabling = (s for s in steps if not waiting <= self._groups(s.taken.state))
         return next(chain(losing, taking, disabling), None)

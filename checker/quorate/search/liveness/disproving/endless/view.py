@@ -30,7 +30,7 @@ class ClauseChoice:
 
 def clause_choices(instance: Interpreter, property_: ir.Liveness) -> Iterator[ClauseChoice]:
     """Each clause for each world of the instance and each choice of its names."""
-    for world in range(len(instance.instance.worlds)):
+    for world in range(len(instance.instance.valuations)):
         for state in islice(initial_states(instance, world), 1):
             for clause in property_.clauses:
                 for names in bindings(instance, clause.binders, state, {}):

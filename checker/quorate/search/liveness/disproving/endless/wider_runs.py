@@ -11,7 +11,7 @@ from collections.abc import Iterator, Sequence
 from itertools import islice
 
 from quorate.interpret.instance import Instance
-from quorate.interpret.interpreter import State, Taken
+from quorate.interpret.interpreter import EnabledStep, State
 from quorate.interpret.runs import Run
 from quorate.language import ir
 from quorate.language.analyses.unbounded import given_bounds, unbounded_in
@@ -33,10 +33,10 @@ _MOST_COUNTERPARTS = 32
 
 def targets_of(wider: WiderRun, property_: ir.Liveness, instance: Instance) -> Iterator[ClauseChoice]:
     """Yield the clause of a property and the world of the instance that a run is about, if there are such."""
-    constants = wider.instance.worlds[wider.run.start[-1]].constants
+    constants = wider.instance.valuations[wider.run.start[-1]].constants
     for clause in (each for each in property_.clauses if each.span == wider.clause.span):
         names = {a.uid: wider.names[b.uid] for a, b in zip(clause.binders, wider.clause.binders, strict=True)}
-        for number, world in enumerate(instance.worlds):
+        for number, world in enumerate(instance.valuations):
             if all(world.constants[name] == constants[name] for name in instance.open):
                 yield ClauseChoice(property_, clause, number, names)
 
@@ -105,7 +105,7 @@ class _Replay:
             and not (v.holds_messages or v.origin is ir.Origin.ARRIVALS or view.system.facts.mentions(v.type))
             and not unbounded_in(v.type, view.system.bounds.spec)
         ]
-        self.path: list[tuple[Taken | None, State]] = []
+        self.path: list[tuple[EnabledStep | None, State]] = []
         self.view = view
         self.longest: Run | None = None  # the first path that has followed the most steps
         self._farthest = 0
@@ -117,7 +117,7 @@ class _Replay:
     def counterparts(self, attempt: Attempt) -> Iterator[Run]:
         """Yield a real run for each state in which one can end, and for each state in which its loop can begin."""
         starts = initial_states(self._system.interpreter, self._world)
-        todo: list[Iterator[tuple[Taken | None, State]]] = [((None, state) for state in starts)]
+        todo: list[Iterator[tuple[EnabledStep | None, State]]] = [((None, state) for state in starts)]
         seen: set[tuple[int, State, State | None]] = set()
         while todo:
             attempt.count_state()
@@ -139,7 +139,7 @@ class _Replay:
     def _agrees(self, state: State, number: int) -> bool:
         return all(state[ours] == self._states[number][theirs] for ours, theirs in self._shared)
 
-    def _moves(self, state: State, number: int) -> Iterator[tuple[Taken | None, State]]:
+    def _moves(self, state: State, number: int) -> Iterator[tuple[EnabledStep | None, State]]:
         """The ways to follow the step with this number: with its choices, with others, or not at all.
 
         The copies of an action lead to the same states, but serve other fairness conditions. So its own copy is first.

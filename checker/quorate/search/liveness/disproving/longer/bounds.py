@@ -9,7 +9,7 @@ from functools import cached_property
 from math import inf
 
 from quorate.bounds import Limit
-from quorate.interpret.interpreter import Interpreter, State, Taken
+from quorate.interpret.interpreter import EnabledStep, Interpreter, State
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses import expanded_size
@@ -76,7 +76,7 @@ class Bounds:
         )
         actions = (replace(a, body=(*(s for s in a.body if s not in constraints_of(a)),)) for a in self.spec.actions)
         spec = replace(self.spec, liveness=tuple(premises), actions=tuple(actions))
-        return Numbers(spec, self.instance.instance.worlds[0], names)
+        return Numbers(spec, self.instance.instance.valuations[0], names)
 
     @cached_property
     def _measures(self) -> Numbers:
@@ -148,7 +148,7 @@ class Bounds:
 
     @property
     def doubled_orders(self) -> dict[str, int]:
-        sizes = self.instance.instance.worlds[0].domains.sizes
+        sizes = self.instance.instance.valuations[0].domains.sizes
         return {name: 2 * sizes[name] for name in (*self.orders, *self.counted)}
 
     @property
@@ -199,12 +199,12 @@ class Bounds:
         """The limits that count the steps of an action."""
         return [name for name in self.limits if counts_action(name, self.spec.actions[action])]
 
-    def exceeded(self, steps: Iterable[Taken]) -> dict[str, int]:
+    def exceeded(self, steps: Iterable[EnabledStep]) -> dict[str, int]:
         """Return the limits that these steps exceed, each with the number of its steps."""
         counts = Counter(name for step in steps for name in self.limits_of(step.action))
         return {name: count for name, count in counts.items() if count > self.limits[name]}
 
-    def exceeded_stops(self, steps: Iterable[Taken]) -> dict[str, int]:
+    def exceeded_stops(self, steps: Iterable[EnabledStep]) -> dict[str, int]:
         """Return `exceeded` for the steps that stop a node for good."""
         return self.exceeded(step for step in steps if self.spec.actions[step.action].kind == "stop")
 
@@ -216,7 +216,11 @@ class Bounds:
 def bounds_of(interpreter: Interpreter, spec: ir.Spec, without_end: frozenset[str]) -> Bounds:
     """The bounds of an instance. `spec` is its spec without limits, and `without_end` has its endless orders."""
     instance = interpreter.instance
-    sizes, given, kinds = instance.worlds[0].domains.sizes, dict(instance.decl.limits), {a.kind for a in spec.actions}
+    sizes, given, kinds = (
+        instance.valuations[0].domains.sizes,
+        dict(instance.decl.limits),
+        {a.kind for a in spec.actions},
+    )
     endless = sorted(without_end)
     types = counted_types(spec, (spec.actions, spec.variables, spec.initially))
     counted = tuple(name for name in endless if ty.Order(name) in types)

@@ -8,7 +8,7 @@ from itertools import islice
 
 from quorate.interpret.domains import Value
 from quorate.interpret.evaluation_errors import EvaluationError
-from quorate.interpret.interpreter import Interpreter, State, Taken
+from quorate.interpret.interpreter import EnabledStep, Interpreter, State
 from quorate.interpret.runs import Run
 from quorate.language import ir
 from quorate.search.liveness.disproving.longer.resizing import Resizing, initial_states, is_assumed, label_of
@@ -26,7 +26,7 @@ class Counterparts:
 
     def __init__(self, instance: Interpreter, longer: FairSteps) -> None:
         self.longer, self._spec = longer, longer.interpreter.spec
-        worlds = zip(instance.instance.worlds, longer.interpreter.instance.worlds, strict=True)
+        worlds = zip(instance.instance.valuations, longer.interpreter.instance.valuations, strict=True)
         self._resizings = [Resizing(old.domains, new.domains) for old, new in worlds]
         self._starts: dict[int, dict[State, State]] = {}
 
@@ -40,7 +40,7 @@ class Counterparts:
                     found.append(each)
         return [*dict.fromkeys(found)] or [*filter(None, [self._listed(state[-1]).get(self._chosen(state))])]
 
-    def of_steps(self, steps: Sequence[Taken], before: State | None) -> list[State | None]:
+    def of_steps(self, steps: Sequence[EnabledStep], before: State | None) -> list[State | None]:
         """For each step, the state to which the same choices lead from the counterpart `before`, if there is one."""
         if before is None:
             return [None] * len(steps)
@@ -48,7 +48,7 @@ class Counterparts:
         after: dict[tuple[int, tuple[Value, ...]], State] = {}
         with suppress(SpecError, EvaluationError):
             for each in self.longer.interpreter.steps(before):
-                if isinstance(each, Taken) and each.action in actions:
+                if isinstance(each, EnabledStep) and each.action in actions:
                     label = each.action, tuple(resizing.restricted(b.type, value) for b, value in each.choices)
                     if label not in after or label == label_of(each):
                         after[label] = each.state
@@ -84,7 +84,9 @@ class Counterparts:
                     is_fair = False
         return is_fair
 
-    def _lasso(self, first: State, stem: Sequence[Taken], loop: Sequence[Taken]) -> tuple[list[State], int] | None:
+    def _lasso(
+        self, first: State, stem: Sequence[EnabledStep], loop: Sequence[EnabledStep]
+    ) -> tuple[list[State], int] | None:
         """The states of the stem and of as many rounds as lead back to a state, and the number of that state."""
         states, starts = [first], dict[State, int]()
         for steps in (stem, *[loop] * _ROUNDS):
@@ -102,7 +104,7 @@ class Counterparts:
         resizing = self._resizings[state[-1]]
 
         def extended(variable: ir.VariableDecl, value: Value) -> Value:
-            stays = variable.holds_messages or (not repeat_sets and resizing.new.has(variable.type, value))
+            stays = variable.holds_messages or (not repeat_sets and resizing.new.contains_value(variable.type, value))
             return value if stays else resizing.extended(variable.type, value)
 
         given = self.longer.interpreter.initial_values(state[-1])

@@ -15,7 +15,7 @@ from typing import NamedTuple, assert_never
 
 from quorate.bounds import Limit
 from quorate.interpret.domains import Domains
-from quorate.interpret.instance import World
+from quorate.interpret.instance import Valuation
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.unbounded import counter_of
@@ -55,7 +55,7 @@ class Numbers:
     `modulus` changes no remainder of a growing number.
     """
 
-    def __init__(self, spec: ir.Spec, world: World, growing: Iterable[str]) -> None:
+    def __init__(self, spec: ir.Spec, world: Valuation, growing: Iterable[str]) -> None:
         self._spec, self._world, self._growing = spec, world, {*growing, _OTHER}
         self._types = {v.name: v.type for v in spec.variables} | {c.name: c.type for c in spec.constants}
         self._names: dict[int, _Term] = {}

@@ -9,8 +9,8 @@ from typing import assert_never
 
 from quorate.interpret.connecting import steps_of
 from quorate.interpret.domains import Domains, Value
-from quorate.interpret.instance import Instance, World
-from quorate.interpret.interpreter import Interpreter, State, Taken
+from quorate.interpret.instance import Instance, Valuation
+from quorate.interpret.interpreter import EnabledStep, Interpreter, State
 from quorate.interpret.runs import Run
 from quorate.language import ir
 from quorate.language import types as ty
@@ -35,11 +35,11 @@ def larger(instance: Instance, spec: ir.Spec, sizes: Mapping[str, int]) -> Inter
         return Domains(spec, {**old.sizes, **orders}, old.families, bounds, old.names)
 
     worlds = []
-    for world in instance.worlds:
+    for world in instance.valuations:
         pattern = Resizing(world.domains, resized(world.domains))
         constants = {c.name: pattern.extended(c.type, world.constants[c.name]) for c in spec.constants}
-        worlds.append(World(constants | most, pattern.new))
-    return Interpreter(replace(instance, spec=spec, worlds=tuple(worlds)))
+        worlds.append(Valuation(constants | most, pattern.new))
+    return Interpreter(replace(instance, spec=spec, valuations=tuple(worlds)))
 
 
 def initial_states(interpreter: Interpreter, world: int) -> Iterator[State]:
@@ -66,7 +66,7 @@ def begun(run: Run, target: Interpreter) -> Run | None:
     first = next((each for each in starts if all(each[number] == run.start[number] for number in free)), None)
     if first is None:
         return None
-    steps: list[Taken] = []
+    steps: list[EnabledStep] = []
     for wanted in run.steps:
         enabled = steps_of(target, steps[-1].state if steps else first, wanted.action)
         if (step := next((each for each in enabled if label_of(each) == label_of(wanted)), None)) is None:
@@ -75,7 +75,7 @@ def begun(run: Run, target: Interpreter) -> Run | None:
     return Run(first, tuple(steps))
 
 
-def label_of(step: Taken) -> tuple[int, tuple[Value, ...]]:
+def label_of(step: EnabledStep) -> tuple[int, tuple[Value, ...]]:
     """The action of a step, and its choices."""
     return step.action, tuple(value for _, value in step.choices)
 
@@ -108,10 +108,10 @@ class Resizing:
                 return value
             case ty.Map(key, item):
                 entries = zip(self.new.values(key, self.new.spec.span), value, strict=True)
-                return tuple(self.restricted(item, each) for k, each in entries if self.old.has(key, k))
+                return tuple(self.restricted(item, each) for k, each in entries if self.old.contains_value(key, k))
             case ty.Set(item):
                 members = (self.restricted(item, each) for each in value)
-                return frozenset(each for each in members if self.old.has(item, each))
+                return frozenset(each for each in members if self.old.contains_value(item, each))
             case _:
                 return self.by_parts(type_, value, self.restricted)
 

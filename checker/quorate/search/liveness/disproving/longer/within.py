@@ -50,7 +50,7 @@ def _pairs(instance: Interpreter, counterparts: Counterparts) -> Iterator[tuple[
     while todo:
         state, counterpart = todo.pop()
         yield state, counterpart
-        steps = list(instance.taken(state))
+        steps = list(instance.enabled_steps(state))
         for step, other in zip(steps, counterparts.of_steps(steps, counterpart), strict=True):
             if (after := paired(step.state, other)) not in seen:
                 seen.add(after)

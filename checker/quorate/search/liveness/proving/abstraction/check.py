@@ -103,7 +103,7 @@ class _Attempts:
 
     def _holds(self, precision: Precision, keeping: _Keeping) -> bool:
         network, growth = Network(self._system.spec, keeping.most, latest=keeping.latest), Growth(keeping.items)
-        worlds = range(len(self._system.instance.worlds))
+        worlds = range(len(self._system.instance.valuations))
         try:
             return not any(may_be_violated(self._graph(each, precision, network, growth)) for each in worlds)
         except Unsupported:

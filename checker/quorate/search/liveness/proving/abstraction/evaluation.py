@@ -12,7 +12,7 @@ from typing import Any
 from quorate.interpret.closures import Env, Eval, StateValues
 from quorate.interpret.domains import Domains, Value
 from quorate.interpret.evaluate import Evaluator
-from quorate.interpret.interpreter import defined
+from quorate.interpret.interpreter import cutoff_as_error
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.ir import build
@@ -109,7 +109,7 @@ class CaseEvaluator(Evaluator):
                 parts = [*map(go, items)]
                 return lambda s, e: self.set_of([part(s, e) for part in parts])
             case ir.Binary("in", item, whole) if self._has_numbers(item.type):
-                value, values = go(item), self.collection(whole)
+                value, values = go(item), self.compile_set(whole)
                 return lambda s, e: _is_in(value(s, e), values(s, e))
             case (
                 ir.Length(whole)
@@ -137,7 +137,7 @@ class CaseEvaluator(Evaluator):
 
     def _sending(self, store: Eval, kind: t.Type, messages: Eval) -> Eval:
         assert isinstance(kind, t.Message)
-        outside = self.domains.outside(kind) or (lambda _: None)
+        outside = self.domains.range_checker(kind) or (lambda _: None)
 
         def with_more(s: StateValues, e: Env) -> Value:
             old, new = store(s, e), [*messages(s, e)]
@@ -151,7 +151,9 @@ class CaseEvaluator(Evaluator):
         name = ir.Binder("whole", whole.type, None, expr.span)
         usual = super()._compile(rebuild(expr, [build.use(name), *others])) if isinstance(whole.type, t.Seq) else refuse
         collection, method = self._compile(whole), _METHODS[type(expr)]
-        arguments = [defined(self._compile(each)) for each in others]  # the end of an order must not hide a bad key
+        arguments = [
+            cutoff_as_error(self._compile(each)) for each in others
+        ]  # the end of an order must not hide a bad key
 
         def operation(s: StateValues, e: Env) -> Value:
             value = e[name.uid] = collection(s, e)
@@ -168,8 +170,8 @@ class CaseEvaluator(Evaluator):
 
         return counted
 
-    def _interval(self, expr: ir.Interval) -> Eval:
-        interval = super()._interval(expr)
+    def _compile_interval(self, expr: ir.Interval) -> Eval:
+        interval = super()._compile_interval(expr)
 
         def counted(s: StateValues, e: Env) -> Value:
             numbers = interval(s, e)
@@ -178,8 +180,8 @@ class CaseEvaluator(Evaluator):
 
         return counted
 
-    def _subsets(self, expr: ir.Subsets) -> Eval:
-        whole, subsets = self._compile(expr.operand), super()._subsets(expr)
+    def _compile_subsets(self, expr: ir.Subsets) -> Eval:
+        whole, subsets = self._compile(expr.operand), super()._compile_subsets(expr)
 
         def counted(s: StateValues, e: Env) -> Value:
             self._cases.meter.spend(5 << len(whole(s, e)))

@@ -47,11 +47,11 @@ class EndlessDomains(Domains):
 
         return EndlessDomains(domains.spec, domains.sizes, domains.families, bounds, domains.names)
 
-    def longest(self, type_: t.Seq) -> int:
-        return cast(int, inf) if can_grow(self.spec, type_) else super().longest(type_)
+    def max_length(self, type_: t.Seq) -> int:
+        return cast(int, inf) if can_grow(self.spec, type_) else super().max_length(type_)
 
-    def outside(self, type_: t.Type) -> Callable[[Value], tuple[int, int, int] | None] | None:
-        usual = super().outside(type_)
+    def range_checker(self, type_: t.Type) -> Callable[[Value], tuple[int, int, int] | None] | None:
+        usual = super().range_checker(type_)
         if usual is None or not isinstance(type_, t.Set | t.Seq | t.Map):
             return usual
         return lambda value: value.check_type(type_) if isinstance(value, Forgotten) else usual(value)
@@ -64,7 +64,7 @@ class Contents:
         self.type, item = type_, t.component_types(type_)[-1]
         is_listed = not has_counter(domains.spec, item) and domains.size(item) <= _MOST_CHOICES
         self.items = domains.values(item, domains.spec.span) if is_listed else ()
-        self.outside = domains.outside(item) or (lambda _: None)
+        self.outside = domains.range_checker(item) or (lambda _: None)
 
 
 class Forgotten(Opaque):

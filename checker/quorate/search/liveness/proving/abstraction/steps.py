@@ -14,9 +14,9 @@ from quorate.interpret.closures import Env, Eval
 from quorate.interpret.domains import Value
 from quorate.interpret.evaluate import OLD
 from quorate.interpret.evaluation_errors import CutOff
-from quorate.interpret.execute import Executor, ends
+from quorate.interpret.execute import Executor, run_body
 from quorate.interpret.instance import Instance
-from quorate.interpret.interpreter import State, defined, reads
+from quorate.interpret.interpreter import State, cutoff_as_error, state_readers
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.analyses.endless import node_orders
@@ -65,11 +65,11 @@ class Stepper:
     def __init__(self, instance: Instance, world: int, layouts: Layouts, network: Network, growth: Growth) -> None:
         self._spec = spec = instance.spec
         self._world, self._layouts, self._cases, self._network = world, layouts, layouts.cases, network
-        self._domains = domains = EndlessDomains.of(instance.worlds[world].domains)
-        self._evaluator = evaluator = CaseEvaluator(domains, reads(instance), layouts.cases)
+        self._domains = domains = EndlessDomains.of(instance.valuations[world].domains)
+        self._evaluator = evaluator = CaseEvaluator(domains, state_readers(instance), layouts.cases)
         plain = tuple(replace(v, type=t.Bool()) if v.holds_messages else v for v in spec.variables)
         executor = Executor(evaluator, replace(spec, variables=plain))
-        self._bodies = [*map(executor.step, spec.actions)]
+        self._bodies = [*map(executor.compile_action, spec.actions)]
         self._stores = {i: self._store(v.type) for i, v in enumerate(spec.variables) if v.holds_messages}
         self._weight = sum(map(self._entries, (v.type for v in plain))) // 10  # the work to copy and compare a state
         self._own = itemgetter(*(i for i in range(len(plain)) if i not in self._stores), -1, -1)
@@ -126,7 +126,7 @@ class Stepper:
     def _value(self, expr: ir.Expr, state: State, names: Env) -> Value:
         """The value of an expression in the current case."""
         if id(expr) not in self._compiled:
-            self._compiled[id(expr)] = defined(self._evaluator.compile(expr))
+            self._compiled[id(expr)] = cutoff_as_error(self._evaluator.compile(expr))
         return self._compiled[id(expr)](state, names)
 
     def _bindings(self, binders: Sequence[ir.Binder], state: State, names: Env) -> Iterator[Env]:
@@ -136,7 +136,7 @@ class Stepper:
             return
         first = binders[0]
         if id(first) not in self._compiled:
-            self._compiled[id(first)] = defined(self._evaluator.choices(first))
+            self._compiled[id(first)] = cutoff_as_error(self._evaluator.choices(first))
         for value in self._compiled[id(first)](state, {**names}):
             yield from self._bindings(binders[1:], state, {**names, first.uid: value})
 
@@ -169,7 +169,7 @@ class Stepper:
     def _effects(self, number: int, variables: Item, state: State, names: Env) -> list[Effect]:
         action, found = self._spec.actions[number], []
         taken = {action.message} if action.receives else set[Hashable]()
-        for end in ends(self._bodies[number], list(state), {**names}):
+        for end in run_body(self._bodies[number], list(state), {**names}):
             if isinstance(end, CutOff) and end.bound in self._real_ends:
                 continue
             if isinstance(end, Exception):
