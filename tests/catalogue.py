@@ -16,7 +16,7 @@ from typing import Any
 
 import pytest
 from quorate.language.ir import InstanceDecl, Spec
-from quorate.language.load import Loaded, load, load_source
+from quorate.language.load import LoadedSpec, load, load_source
 from quorate.language.syntax.compose import Reader
 from quorate.language.syntax.parser import read_source
 from quorate.source import Source
@@ -73,7 +73,7 @@ def is_quick(path: Path, quick: Set[str] = QUICK) -> bool:
 
 
 @cache
-def loaded(path: Path) -> Loaded:
+def loaded(path: Path) -> LoadedSpec:
     return load(path)
 
 

@@ -10,7 +10,7 @@ import pytest
 from quorate.explain import Page, codes, names, page
 from quorate.interpret.instance import default_instance
 from quorate.language.elaborate.system.node_faults import KINDS
-from quorate.language.lint import advice
+from quorate.language.lint import heuristic_warnings
 from quorate.language.load import load_source
 from quorate.language.syntax.parser import read_source
 from quorate.prove.planning.obligations import plan
@@ -72,7 +72,7 @@ def diagnostics(code: str, text: str) -> tuple[Diagnostic, ...]:
             source, read=lambda name: Source(name, others[name]) if name in others else read_source(name)
         )
         if not code.startswith(EXPLORED):
-            return *loaded.warnings, *advice(loaded.written)
+            return *loaded.warnings, *heuristic_warnings(loaded.written)
         decl = loaded.spec.instances[0] if loaded.spec.instances else default_instance(loaded.spec)
         verdict = check(loaded.spec, decl, Options(budget=Budget(600)))
     except SpecError as error:

@@ -3,10 +3,10 @@
 from functools import cache
 
 from quorate.language.syntax import tree as s
-from quorate.language.syntax.compose import key
-from quorate.language.syntax.inherited_proofs import private_from
+from quorate.language.syntax.compose import declaration_key
+from quorate.language.syntax.inherited_proofs import private_proof_index
 from quorate.language.syntax.parser import parse, read_source
-from quorate.language.syntax.visible_names import declared
+from quorate.language.syntax.visible_names import declared_names
 
 
 @cache
@@ -15,7 +15,7 @@ def public_names(path):
     file, problems = parse(read_source(path))
     assert not problems
     kept = (item for item in file.items if isinstance(item, s.InstanceItem | s.FormerNameItem))
-    return frozenset(name for item in (*file.items[: private_from(file)], *kept) for name in _names(item))
+    return frozenset(name for item in (*file.items[: private_proof_index(file)], *kept) for name in _names(item))
 
 
 def _names(item):
@@ -30,11 +30,11 @@ def _names(item):
         case s.RoleItem(_, role, members):
             yield from (f"{name} of {role.text}" for member in members for name in _names(member))
         case s.EnumItem() | s.MessageItem():
-            yield from (f"{key(item)[0]} {name}" for name, _ in declared([item]))
+            yield from (f"{declaration_key(item)[0]} {name}" for name, _ in declared_names([item]))
         case s.RecordItem(_, name, fields):
             yield from (f"record {name.text}.{field.name.text}" for field in fields)
         case _:
-            yield " ".join(key(item))
+            yield " ".join(declaration_key(item))
             yield from (f"property {a.name.text}" for a in s.walk(item) if isinstance(a, s.AssertStatement) and a.name)
 
 

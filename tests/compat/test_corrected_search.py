@@ -103,7 +103,7 @@ def test_a_search_without_old_connections_starts_again(tmp_path, monkeypatch):
     Path("walkers.spec").write_text(BREAKING)
     with monkeypatch.context() as earlier:
         earlier.setattr(resuming, "MEANING", 1)
-        earlier.setattr(OldConnections, "exist", False)
+        earlier.setattr(OldConnections, "crash_breaks_queues", False)
         fewer = verdict("--disk", "states", "--memory", "1M", "--depth", "6")
     found, new = verdict("--disk", "states", "--resume", "--depth", "6"), verdict("--depth", "6")
     assert found["census"] == new["census"] != fewer["census"]

@@ -8,7 +8,7 @@ from random import Random
 import pytest
 import quorate
 from quorate.language.load import reload
-from quorate.language.passes.peeks import peeked
+from quorate.language.passes.peeks import transit_variables_read
 from quorate.verdict import Conforms, Status
 
 from tests.conform.checking import check
@@ -100,7 +100,7 @@ def test_fair_lossy_links_lose_only_their_messages(own: str) -> None:
 )
 def test_proofs_replace_only_uses_that_allow_more_steps(look: str, is_replaced: bool) -> None:
     spec = reload(two_messages(SET, "fifo", look, "define waits = flying B to Node").typed, "set")
-    assert any(peeked(spec, action) for action in spec.actions) is not is_replaced
+    assert any(transit_variables_read(spec, action) for action in spec.actions) is not is_replaced
 
 
 @pytest.mark.slow

@@ -11,7 +11,7 @@ from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.language.ir import Expr
-from quorate.language.passes.pipelines import for_instance
+from quorate.language.passes.pipelines import prepare_for_instance
 
 from tests.catalogue import by_spec, loaded
 
@@ -41,7 +41,7 @@ def answer(interpreter: Interpreter, clause: Expr, state: State) -> bool | str:
 def test_steps_equal_those_of_the_interpreter(path: Path) -> None:
     spec = loaded(path).spec
     decl = spec.instances[0]
-    instance = instantiate(for_instance(spec, decl), decl)
+    instance = instantiate(prepare_for_instance(spec, decl), decl)
     reference, driver = Interpreter(instance), Driver(instance)
     for state in states(reference, 60):
         expected = reference.expand(state)
@@ -59,7 +59,7 @@ def test_steps_equal_those_of_the_interpreter(path: Path) -> None:
 def test_values_equal_those_of_the_interpreter(path: Path) -> None:
     spec = loaded(path).spec
     decl = spec.instances[0]
-    instance = instantiate(for_instance(spec, decl), decl)
+    instance = instantiate(prepare_for_instance(spec, decl), decl)
     reference, driver = Interpreter(instance), Driver(instance)
     properties = [p for p in instance.spec.properties if p.kind in ("invariant", "lemma", "reachable", "terminal")]
     for state in states(reference, 20)[::3]:

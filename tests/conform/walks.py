@@ -16,7 +16,7 @@ from quorate.interpret.interpreter import State
 from quorate.interpret.replay import TraceWriter
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.passes.pipelines import for_instance
+from quorate.language.passes.pipelines import prepare_for_instance
 from quorate.scenarios.documents import trace_value
 
 from tests.catalogue import loaded
@@ -45,7 +45,7 @@ class Walk:
             if received is not None:
                 alike = names[received]
                 once = network_of(received[0]).kind != "set"
-                takes = once and self.writer.spec.actions[done.taken.action].receives
+                takes = once and self.writer.spec.actions[done.taken.action].takes_message
                 name = alike.pop(0) if takes else alike[-1]
                 if not event["action"].startswith("lose "):
                     event["received"] = name
@@ -70,7 +70,7 @@ class EventWriter:
 
     def __init__(self, full_spec: ir.Spec, decl: ir.InstanceDecl) -> None:
         self.full_spec, self.decl = full_spec, replace(decl, limits=())
-        self.driver = Driver(instantiate(for_instance(full_spec, self.decl), self.decl))
+        self.driver = Driver(instantiate(prepare_for_instance(full_spec, self.decl), self.decl))
         self.spec = self.driver.spec
         self.visible = [(i, v) for i, v in enumerate(self.spec.variables) if v.kind in ("state", "durable", "volatile")]
 
@@ -143,7 +143,7 @@ class EventWriter:
     def received(self, done: TakenStep) -> tuple[str, Value] | None:
         given = done.taken.choices[: len(self.spec.actions[done.taken.action].parameters)]
         taken = [(b.type.name, value) for b, value in given if isinstance(b.type, ty.Message)]
-        return taken[0] if taken and not self.spec.actions[done.taken.action].releases else None
+        return taken[0] if taken and not self.spec.actions[done.taken.action].sends_queued_message else None
 
     def sent(self, before: State, done: TakenStep) -> Sequence[tuple[str, Value]]:
         sets = {m.name for m in self.spec.messages if self.spec.network_of(m.name).kind == "set"}

@@ -10,10 +10,10 @@ from quorate.bounds import Limit
 from quorate.language import ir
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.constructs import groups
-from quorate.language.passes.constraints import on_states, on_steps
-from quorate.language.passes.pipelines import for_instance
+from quorate.language.passes.constraints import state_constraints, step_constraints
+from quorate.language.passes.pipelines import prepare_for_instance
 from quorate.language.passes.sparse_maps.selection import has_sparse_maps
-from quorate.language.traverse import everything, reached, subterms
+from quorate.language.traverse import subterms, walk_parts, walk_with_callees
 from quorate.verdict import Census
 
 
@@ -83,8 +83,10 @@ def of_model(spec: ir.Spec, decl: ir.InstanceDecl, census: Census) -> set[Featur
     A fault counts only if the census has such a step.
     """
     taken = {count.name for count in census.actions if count.taken}
-    of_roles = reached(spec, [action.body for action in spec.actions if action.role and action.qualified in taken])
-    starts, spec = spec.initially, for_instance(spec, decl)
+    of_roles = walk_with_callees(
+        spec, [action.body for action in spec.actions if action.role and action.qualified in taken]
+    )
+    starts, spec = spec.initially, prepare_for_instance(spec, decl)
     written = tuple(action.body for action in spec.actions if action.kind in ("action", "timeout", "on"))
     found = {*_network(spec.network), *_steps(a for a in spec.actions if a.qualified in taken)}
     found |= _operations(spec, (written, spec.procedures, decl.constraints))
@@ -97,14 +99,14 @@ def of_model(spec: ir.Spec, decl: ir.InstanceDecl, census: Census) -> set[Featur
         Feature.PEEK: any(_looks_at_message(action) for action in spec.actions if action.qualified in taken),
         Feature.SINGLE: spec.fixed_sizes,
         Feature.BUFFERED: any(v.kind == "synced" for v in spec.variables),
-        Feature.INITIALLY: any(analysis.reads(each).isdisjoint(v.name for v in messages) for each in starts),
+        Feature.INITIALLY: any(analysis.variables_read(each).isdisjoint(v.name for v in messages) for each in starts),
         Feature.INITIAL_MESSAGES: any(v.initial is None or _has_message(v.initial) for v in messages),
         Feature.AFTER_ANY: len(spec.actions) > 1 and all(action.ghost_updates for action in spec.actions),
         Feature.LATE_GUARD: any(map(_has_late_guard, written)),
         Feature.SPARSE_MAP: has_sparse_maps(spec),
-        Feature.CONSTRAINT: on_states(decl.constraints),
-        Feature.STEP_CONSTRAINT: on_steps(decl.constraints),
-        Feature.LIMIT: any(isinstance(part, Limit) for part in everything(spec.actions)),
+        Feature.CONSTRAINT: state_constraints(decl.constraints),
+        Feature.STEP_CONSTRAINT: step_constraints(decl.constraints),
+        Feature.LIMIT: any(isinstance(part, Limit) for part in walk_parts(spec.actions)),
     }
     return found | {feature for feature, has in present.items() if has}
 
@@ -114,7 +116,7 @@ def of_claims(spec: ir.Spec, claims: Collection[Claim]) -> set[Feature]:
     kinds, names = {claim.kind for claim in claims}, {claim.name for claim in claims}
     analysis, stored = Analysis(spec), {v.name: v.kind for v in spec.variables}
     clauses = (clause for p in spec.properties if p.name in names for clause in p.clauses)
-    read = {stored[name] for clause in clauses for name in analysis.reads(clause)}
+    read = {stored[name] for clause in clauses for name in analysis.variables_read(clause)}
     present = {
         Feature.GHOST: "ghost" in read,
         Feature.SENT: "sent" in read,
@@ -162,14 +164,14 @@ def _steps(actions: Iterable[ir.ActionDecl]) -> Iterator[Feature]:
             yield Feature.LINK if action.role else Feature.PARTITION
         if action.interrupts:
             yield Feature.SYNC
-        if action.releases:
+        if action.sends_queued_message:
             yield Feature.AFTER_SYNC
 
 
 def _operations(spec: ir.Spec, parts: tuple[object, ...]) -> set[Feature]:
     """The features of the expressions in these parts, and in the definitions that they use."""
     analysis, found = Analysis(spec), set[Feature]()
-    for part in everything(parts):
+    for part in walk_parts(parts):
         if isinstance(part, ir.Call):
             found |= _operations(spec, (analysis.definitions[part.name].body,))
         elif isinstance(part, ir.SentMatch):
@@ -182,6 +184,6 @@ def _operations(spec: ir.Spec, parts: tuple[object, ...]) -> set[Feature]:
             found.add(Feature.FLYING)
         elif isinstance(part, ir.Ahead | ir.Positions):
             found.add(Feature.QUEUE_ORDER)
-        elif isinstance(part, ir.Node) and groups.PARTIAL.has_root(part) and not analysis.total(part):
+        elif isinstance(part, ir.Node) and groups.PARTIAL.has_root(part) and not analysis.is_total(part):
             found.add(Feature.ASSERT if ir.is_assertion(part) else Feature.PARTIAL)
     return found

@@ -18,7 +18,7 @@ from unittest.mock import patch
 from quorate.export import terms as tla
 from quorate.interpret.execute import Executor
 from quorate.interpret.instance import _ValuationSearch
-from quorate.language.control_paths import _Lowering
+from quorate.language.control_paths import _SymbolicExecutor
 from quorate.language.elaborate.system.network import Networking
 from quorate.native.compiler.lower import quantifiers
 from quorate.native.compiler.lower.functions.actions import ActionSteps
@@ -95,7 +95,7 @@ FAULTS = {
         "constants_exist", 14, (_ValuationSearch._check_fits, "sorted(value, key=domains.key(item))", "()")
     ),
     "disabled_but_undefined": fault(
-        "induction_agrees", 2545, (_Lowering.disabled, "if not at.items", "if True or not at.items")
+        "induction_agrees", 2545, (_SymbolicExecutor.end_at_false_guard, "if not at.items", "if True or not at.items")
     ),
     "duel_by_pick": fault(
         "rankings_hold",
@@ -122,11 +122,11 @@ FAULTS = {
         (ActionSteps.under, "if is_ghost", "if False"),
         (_Taking.must_be_defined, "if is_ghost", "if False"),
     ),
-    "lie_again": fault("induction_agrees", 538, (Networking.is_new, "or self._forgets(decl)", "")),
+    "lie_again": fault("induction_agrees", 538, (Networking.new_message_condition, "or self._forgets(decl)", "")),
     "literal_beyond_window": fault(
         "bounded_runs_agree", 37, (_Names.bind, "if domain is None else self.within(domain, env)", "")
     ),
-    "loss_is_a_step": fault("induction_agrees", 4, (Networking._is_lost, "and not self._forgets(decl)", "")),
+    "loss_is_a_step": fault("induction_agrees", 4, (Networking._may_be_lost, "and not self._forgets(decl)", "")),
     "negative_prefix": fault("bounded_runs_agree", 1952, (definedness._has_prefix, "if end.sort == t.INT", "if False")),
     "parameter_from_none": fault(
         "bounded_runs_agree", 417, (_Taking.parameter, "if binder.domain is not None", "if False")

@@ -12,7 +12,7 @@ from quorate.interpret.interpreter import CompiledSpec, Interpreter, state_reade
 from quorate.interpret.replay import span_text
 from quorate.language import ir
 from quorate.language.load import load_source
-from quorate.language.passes.branches import marked
+from quorate.language.passes.branches import with_branch_flags
 from quorate.search.problem import Options
 from quorate.source import Source, SpecError
 
@@ -78,7 +78,10 @@ class LoggingInterpreter(Interpreter):
 def compare(source, engine):
     """Returns the branches that were compared."""
     spec = load_source(Source("random.spec", source)).spec
-    written = {(b.kind, span_text(b.condition), b.span.line, b.span.column): b.condition for b in marked(spec).branches}
+    written = {
+        (b.kind, span_text(b.condition), b.span.line, b.span.column): b.condition
+        for b in with_branch_flags(spec).branches
+    }
     if not written:
         return []
     kept, decl, options = [], spec.instances[0], Options(depth=5, states=300, stop_at_first=False, symmetry=False)

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 from quorate.interpret.instance import default_instance
-from quorate.language.load import Loaded, load_source
+from quorate.language.load import LoadedSpec, load_source
 from quorate.report.formats.json import document, read_document
 from quorate.report.results import Report, of_verdict
 from quorate.report.text.style import Style
@@ -38,7 +38,7 @@ def damaged(rng: random.Random, damages: Sequence[Damage], most: int) -> str:
     return mutated(rng.choices(TEXTS, WEIGHTS)[0], rng, damages, most)
 
 
-def load(text: str, read=read) -> Loaded | None:
+def load(text: str, read=read) -> LoadedSpec | None:
     """Return the spec, or None if it has errors. All errors are checked."""
     try:
         return load_source(Source("damaged.spec", text), read=read)

@@ -11,7 +11,7 @@ from quorate.interpret.replay import trace_of_steps
 from quorate.interpret.watching import Watcher
 from quorate.language.load import load_source
 from quorate.language.passes.claims import without_liveness
-from quorate.language.passes.pipelines import for_stepping
+from quorate.language.passes.pipelines import prepare_for_stepping
 from quorate.search.problem import first_state
 from quorate.source import Source, SpecError
 
@@ -22,7 +22,7 @@ def compared_ghosts(spec):
     """Compares the variables that do not belong to a role, and returns the number of ghosts that changed."""
     decl, chance = spec.instances[0], random.Random(0)
     try:
-        interpreter = Interpreter(instantiate(without_liveness(for_stepping(spec, decl)), decl))
+        interpreter = Interpreter(instantiate(without_liveness(prepare_for_stepping(spec, decl)), decl))
         start = state = first_state(interpreter)
     except SpecError:  # the random assumptions contradict each other
         return 0

@@ -13,7 +13,7 @@ from quorate.ci.run_job import perform_job
 from quorate.ci.settings import find_settings
 from quorate.language import ir
 from quorate.language.load import load_source
-from quorate.language.traverse import everything
+from quorate.language.traverse import walk_parts
 from quorate.prove.prove import planned
 from quorate.prove.solver.cache import HintCache
 from quorate.prove.solver.discharge import Discharger, ProofOptions
@@ -117,7 +117,7 @@ def _has_the_steps_of(spec: ir.Spec, base: ir.Spec) -> bool:
 
     def lines(of: ir.Spec) -> set[tuple[str, int]]:
         actions = tuple(replace(action, fairness=None) for action in of.actions)
-        parts = everything((of.variables, of.initially, of.procedures, actions))
+        parts = walk_parts((of.variables, of.initially, of.procedures, actions))
         return {_origin(part) for part in parts if hasattr(part, "span")}
 
     return lines(spec) == lines(base) and {*map(_origin, base.definitions)} <= {*map(_origin, spec.definitions)}

@@ -43,14 +43,14 @@ def test_keywords_are_those_of_the_parser(path: Path, monkeypatch: pytest.Monkey
 def parsed_words(source: Source, monkeypatch: pytest.MonkeyPatch) -> dict[tuple[int, int, str], bool]:
     """Whether each word of a text, with its line and column, is a keyword for the parser."""
     found = {}
-    original = parser._Grammar.terminal
+    original = parser._Grammar.classify_symbol
 
     def terminal(*arguments: Any) -> Any:
         leaf = original(*arguments)
         found[leaf.span.line, leaf.span.column, leaf.text] = leaf.type != "NAME"
         return leaf
 
-    monkeypatch.setattr(parser._Grammar, "terminal", terminal)
+    monkeypatch.setattr(parser._Grammar, "classify_symbol", terminal)
     parse(source)
     return found
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from quorate.infer.text.patch import Patch, Premises, make_patch
 from quorate.language import ir
-from quorate.language.load import expressions_about, load_source
+from quorate.language.load import load_source, make_expression_reader
 from quorate.source import Source, SpecError
 
 from tests.edits import replaced
@@ -42,7 +42,7 @@ def spec_of(text: str, base: str = "") -> ir.Spec:
 
 def amend(text: str, *proofs: Premises, removed: tuple[str, ...] = (), base: str = "") -> Patch:
     spec = spec_of(text, base)
-    return make_patch(spec, [expressions_about(spec, {})("not green", None)], proofs, removed)
+    return make_patch(spec, [make_expression_reader(spec, {})("not green", None)], proofs, removed)
 
 
 def test_the_first_lemma_stands_before_the_instances_and_their_comments() -> None:

@@ -22,7 +22,7 @@ from quorate.infer.text.formulas import clause_text
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter
 from quorate.language import ir
-from quorate.language.load import as_written, load_source
+from quorate.language.load import load_source, with_total_maps
 from quorate.native import build
 from quorate.source import Source
 
@@ -300,7 +300,7 @@ instance two
 
 @pytest.mark.slow
 def test_sparse_maps_are_sampled_and_those_with_a_union_of_keys_are_read():
-    source = ClauseSource(as_written(spec_of(MIXED)))
+    source = ClauseSource(with_total_maps(spec_of(MIXED)))
     clauses = [clause for p in source.spec.properties for clause in p.clauses]
     assert [source.survives_sample(Conjecture(str(i), x, 0)) for i, x in enumerate(clauses)] == [
         True,
@@ -336,7 +336,7 @@ instance two
 
 @pytest.mark.slow
 def test_a_map_with_records_as_keys_is_read():
-    source = ClauseSource(as_written(spec_of(LINKS)))
+    source = ClauseSource(with_total_maps(spec_of(LINKS)))
     clauses = [clause for p in source.spec.properties for clause in p.clauses]
     assert [source.survives_sample(Conjecture(str(i), x, 0)) for i, x in enumerate(clauses)] == [True, False]
 

@@ -18,7 +18,7 @@ from quorate.language import ir
 from quorate.language.canonical import canonical_form
 from quorate.language.formula_printer import FormulaPrinter
 from quorate.language.load import load, load_source, reload
-from quorate.language.traverse import binders, bottom_up, subterms
+from quorate.language.traverse import binders, rewrite_bottom_up, subterms
 from quorate.source import Source
 
 from tests.catalogue import PROTOCOLS, ROOT, one_in, sample
@@ -298,7 +298,7 @@ def test_the_properties_of_the_gallery_are_read_back_unchanged(name: str) -> Non
     texts = printed(spec, formulas)
     for formula, text, again in zip(formulas, texts, read(spec, *texts), strict=True):
         # `[… for …]` is read as a fold of another kind, and `a < b < c` as a conjunction of its own.
-        before, after = (canonical_form(bottom_up(each, flat)) for each in (formula, again))
+        before, after = (canonical_form(rewrite_bottom_up(each, flat)) for each in (formula, again))
         assert before == after or "fold" in text, text
 
 

@@ -8,7 +8,7 @@ from quorate.failed_proofs.suspects import find_refutation
 from quorate.infer.repair import repair
 from quorate.infer.results import RepairOptions
 from quorate.infer.search.sizes import ScopeSizes
-from quorate.language.analyses.sizes import all_sizes, resized
+from quorate.language.analyses.sizes import all_sizes, with_sizes
 from quorate.prove.prove import planned
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.support.budget import UNLIMITED
@@ -54,7 +54,7 @@ instance small
 def test_only_a_number_that_ends_the_keys_of_a_map_is_a_size():
     doors = spec(DOORS.format(assumed="N > 0", guard="false", n=3))
     assert all_sizes(doors, doors.instances[0]) == {"Key": 1, "N": 3}
-    assert all_sizes(doors, resized(doors.instances[0], {"Key": 2, "N": 4})) == {"Key": 2, "N": 4}
+    assert all_sizes(doors, with_sizes(doors.instances[0], {"Key": 2, "N": 4})) == {"Key": 2, "N": 4}
 
 
 @pytest.mark.slow

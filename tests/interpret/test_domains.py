@@ -6,7 +6,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 from quorate.interpret.display import from_value, to_value
-from quorate.interpret.domains import HUGE, MAX_VALUES, Domains
+from quorate.interpret.domains import MAX_TYPE_SIZE, MAX_VALUES, Domains
 from quorate.language import types as ty
 from quorate.language.ir import Const
 from quorate.source import SpecError
@@ -113,8 +113,8 @@ def test_from_value_does_not_list_a_range() -> None:
 
 def test_huge_sizes_are_capped() -> None:
     sets = ty.Set(ty.Set(ty.Set(ty.Set(ty.Sort("Node")))))
-    assert DOMAINS.size(ty.Map(sets, sets)) == HUGE
-    assert DOMAINS.size(ty.Range(integer(0), integer(10**30))) == HUGE
+    assert DOMAINS.size(ty.Map(sets, sets)) == MAX_TYPE_SIZE
+    assert DOMAINS.size(ty.Range(integer(0), integer(10**30))) == MAX_TYPE_SIZE
 
 
 def test_large_domain_is_rejected_where_it_must_be_listed() -> None:

@@ -10,7 +10,7 @@ from quorate.interpret.slicing import key_steps, results
 from quorate.interpret.slicing.writes import Writes
 from quorate.interpret.witness import explain_false
 from quorate.language.load import load_source
-from quorate.language.passes.pipelines import for_instance
+from quorate.language.passes.pipelines import prepare_for_instance
 from quorate.search.check import check
 from quorate.search.problem import Options
 from quorate.source import Source
@@ -64,7 +64,7 @@ def any_length(monkeypatch):
 def slice_of_relay(body):
     """The slice for `Empty` of a run that takes each other step before `finish`, whether that needs it or not."""
     spec = load_source(Source("slice.spec", replaced(RELAY, ("BODY", body)))).spec
-    interpreter = Interpreter(instantiate(for_instance(spec, spec.instances[0]), spec.instances[0]))
+    interpreter = Interpreter(instantiate(prepare_for_instance(spec, spec.instances[0]), spec.instances[0]))
     states = [next(interpreter.initial())]
     while following := [each.state for each in interpreter.enabled_steps(states[-1]) if each.state != states[-1]]:
         states.append(following[0])

@@ -7,7 +7,7 @@ import sys
 import quorate
 from quorate.language import canonical, ir
 from quorate.language.canonical import canonical_form
-from quorate.language.traverse import everything
+from quorate.language.traverse import walk_parts
 from quorate.native.disk.checkpoint import digest
 
 from tests.edits import replaced
@@ -57,4 +57,4 @@ def test_another_process_does_not_reuse_the_uids_of_a_spec_that_it_gets(tmp_path
     script = f"import pickle, pathlib; pickle.loads(pathlib.Path({str(tmp_path / 'spec')!r}).read_bytes())\n"
     script += "from quorate.language import ir; print(ir.new_uid())"
     first = int(subprocess.run([sys.executable, "-c", script], capture_output=True, check=True).stdout)
-    assert first > max(part.uid for part in everything(typed) if isinstance(part, ir.Binder))
+    assert first > max(part.uid for part in walk_parts(typed) if isinstance(part, ir.Binder))

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 from quorate.cli import run
-from quorate.language.lint import advice
+from quorate.language.lint import heuristic_warnings
 from quorate.search.check import check
 
 from tests.edits import replaced
@@ -36,7 +36,7 @@ instance small
 
 @pytest.mark.parametrize("guard", ["now != end", "3 > now", "now + 1 <= end", "Cache.filled <= now and is_early(now)"])
 def test_a_guard_that_stops_a_clock_is_found(guard: str) -> None:
-    assert [each.code for each in advice(spec(replaced(STOPPED, ("now < end", guard))))] == ["Q0820"]
+    assert [each.code for each in heuristic_warnings(spec(replaced(STOPPED, ("now < end", guard))))] == ["Q0820"]
 
 
 @pytest.mark.parametrize(
@@ -49,7 +49,7 @@ def test_a_guard_that_stops_a_clock_is_found(guard: str) -> None:
     ],
 )
 def test_deadlines_and_counters_are_not_stopped_clocks(edit: tuple[str, str]) -> None:
-    assert not [*advice(spec(replaced(STOPPED, edit)))]
+    assert not [*heuristic_warnings(spec(replaced(STOPPED, edit)))]
 
 
 def test_lint_and_the_verdict_name_it_but_no_build_fails(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:

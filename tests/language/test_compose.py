@@ -7,10 +7,10 @@ from pathlib import Path
 import pytest
 from quorate.language import ir
 from quorate.language.canonical import canonical_form
-from quorate.language.elaborate.context import Failed
-from quorate.language.elaborate.statements import Bodies
-from quorate.language.load import Loaded, load, load_source, reload
-from quorate.language.syntax.compose import chain, sources
+from quorate.language.elaborate.context import ElaborationFailed
+from quorate.language.elaborate.statements import BodyElaborator
+from quorate.language.load import LoadedSpec, load, load_source, reload
+from quorate.language.syntax.compose import source_with_bases, sources_with_dependencies
 from quorate.search.check import check
 from quorate.source import Diagnostic, Source, SpecError
 
@@ -63,7 +63,7 @@ instance small
 INSTANCE = "instance small\n    Node = 1\n    top = 2\n    allow deadlock\n"
 
 
-def loaded(text: str, **bases: str) -> Loaded:
+def loaded(text: str, **bases: str) -> LoadedSpec:
     """Return the spec `main.spec` with this text, next to `base.spec` and other files, by name."""
     texts = {"base": BASE, **bases}
 
@@ -261,7 +261,7 @@ def test_sources_are_all_files_of_a_spec(tmp_path: Path) -> None:
     (tmp_path / "base.spec").write_text(BASE)
     (tmp_path / "middle.spec").write_text("spec Middle extends base\n")
     (tmp_path / "main.spec").write_text("# no more than\nspec Main extends middle\n\nthe first = declaration is read\n")
-    found = sources(tmp_path / "main.spec")
+    found = sources_with_dependencies(tmp_path / "main.spec")
     assert [Path(source.name).name for source in found] == ["main.spec", "middle.spec", "base.spec"]
     assert found[2].text == BASE
     assert load(tmp_path / "middle.spec").spec.name == "Middle"
@@ -278,7 +278,7 @@ def test_a_file_that_several_others_extend_is_composed_once() -> None:
         bases = f" extends a{level - 1}, b{level - 1}" if level else ""
         return Source(name, f"spec {Path(name).stem.upper()}{bases}\n")
 
-    found = chain(Source("main.spec", "spec Main extends a40, b40\n"), read)
+    found = source_with_bases(Source("main.spec", "spec Main extends a40, b40\n"), read)
     assert len(found) == 83 and reads < 200
 
 
@@ -287,7 +287,7 @@ def test_a_base_has_the_suffix_of_the_file_that_extends_it() -> None:
         return Source(name, "spec Base\n")
 
     names = ("a/main.spec", "a/main.quorate", "a/main.txt")
-    found = [chain(Source(name, "spec Main extends base\n"), read)[1].name for name in names]
+    found = [source_with_bases(Source(name, "spec Main extends base\n"), read)[1].name for name in names]
     assert found == ["a/base.spec", "a/base.quorate", "a/base.spec"]
 
 
@@ -358,7 +358,7 @@ def test_errors_have_the_right_place(text: str, bases: dict[str, str], expected:
     assert [f[: len(e)] for f, e in zip(found, expected, strict=True)] == expected
 
 
-def warned(result: Loaded) -> list[str]:
+def warned(result: LoadedSpec) -> list[str]:
     return [f"{d.span.place} {d.message}" for d in result.warnings if d.code == "Q0218" and d.span]
 
 
@@ -541,8 +541,8 @@ def test_the_extension_of_a_restart_has_no_parameter() -> None:
 
 def test_a_part_that_is_left_out_without_an_error_is_an_internal_error(monkeypatch: pytest.MonkeyPatch) -> None:
     def fails(*_: object) -> None:
-        raise Failed
+        raise ElaborationFailed
 
-    monkeypatch.setattr(Bodies, "_assign", fails)
+    monkeypatch.setattr(BodyElaborator, "_elaborate_assignment", fails)
     with pytest.raises(AssertionError, match="left out without an error"):
         loaded("spec Main extends base\n")

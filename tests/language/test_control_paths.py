@@ -8,7 +8,7 @@ from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import CutStep, EnabledStep, Interpreter
 from quorate.language import control_paths as cp
 from quorate.language.load import load_source
-from quorate.language.passes.pipelines import for_instance
+from quorate.language.passes.pipelines import prepare_for_instance
 from quorate.source import Source
 
 HEAD = """spec Paths
@@ -40,7 +40,7 @@ STATES = [(*values, 0, 0) for values in product((0, 1), (None, True), (False,), 
 def interpreter_of(bodies, constraint=""):
     actions = "".join(f"action a{i}\n" + "".join(f"    {line}\n" for line in body) for i, body in enumerate(bodies))
     spec = load_source(Source("paths.spec", f"{HEAD}{actions}instance i\n    Term = 2\n    {constraint}\n")).spec
-    return Interpreter(instantiate(for_instance(spec, spec.instances[0]), spec.instances[0]))
+    return Interpreter(instantiate(prepare_for_instance(spec, spec.instances[0]), spec.instances[0]))
 
 
 def end_of(interpreter, path, state):
@@ -67,7 +67,7 @@ def end_of(interpreter, path, state):
 
 def assert_same_ends(bodies, constraint=""):
     interpreter = interpreter_of(bodies, constraint)
-    paths = [cp.paths(interpreter.spec, action) for action in interpreter.spec.actions]
+    paths = [cp.control_paths_of(interpreter.spec, action) for action in interpreter.spec.actions]
     seen = set()
     for state in STATES:
         steps = {

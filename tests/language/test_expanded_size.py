@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from quorate.language.control_paths import paths
+from quorate.language.control_paths import control_paths_of
 from quorate.source import SpecError
 
 from tests.language.typed import diagnostics, spec
@@ -44,7 +44,7 @@ def test_a_step_that_is_cheap_to_evaluate_is_refused_only_where_it_is_expanded(w
     assert not spec(HEAD + doubling(8, *way)).oversized
     large = spec(HEAD + doubling(40, *way))
     with pytest.raises(SpecError) as error:
-        paths(large, large.actions[0])
+        control_paths_of(large, large.actions[0])
     assert [d.code for d in error.value.diagnostics] == ["Q0417"]
 
 

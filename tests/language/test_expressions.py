@@ -10,7 +10,7 @@ import quorate
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.traverse import children
-from quorate.language.types import erased
+from quorate.language.types import erase_ranges
 
 from tests.catalogue import loaded, one_in
 from tests.edits import replaced
@@ -160,17 +160,19 @@ def test_bound_names_are_unique_and_operands_have_matching_types(name: str, netw
         todo += children(expr)
         match expr:
             case ir.Binary(operator="==" | "!=" | "<" | "<=" | ">" | ">=" | "union" | "intersect" | "minus" | "subset"):
-                assert erased(expr.left.type) == erased(expr.right.type), shown(expr)
+                assert erase_ranges(expr.left.type) == erase_ranges(expr.right.type), shown(expr)
             case ir.If():
-                assert erased(expr.then.type) == erased(expr.otherwise.type) == erased(expr.type)
+                assert erase_ranges(expr.then.type) == erase_ranges(expr.otherwise.type) == erase_ranges(expr.type)
             case ir.Lift():
-                assert isinstance(expr.type, t.Option) and erased(expr.type.item) == erased(expr.operand.type)
+                assert isinstance(expr.type, t.Option) and erase_ranges(expr.type.item) == erase_ranges(
+                    expr.operand.type
+                )
             case ir.Unwrap():
                 assert isinstance(expr.operand.type, t.Option)
             case ir.WithAt():
                 assert isinstance(expr.type, t.Map | t.Seq)
                 item = expr.type.value if isinstance(expr.type, t.Map) else expr.type.item
-                assert erased(item) == erased(expr.value.type), shown(expr)
+                assert erase_ranges(item) == erase_ranges(expr.value.type), shown(expr)
 
 
 def test_a_constant_of_an_order_can_bound_a_range():

@@ -376,8 +376,8 @@ def test_the_examples_apply_every_fix_that_the_source_can_make(monkeypatch: pyte
         for frame, _ in traceback.walk_stack(sys._getframe()):
             if frame.f_globals["__name__"].startswith("quorate."):
                 _, line, _, column = list(frame.f_code.co_positions())[frame.f_lasti // 2]
-                rows = [frame.f_locals["self"]] if frame.f_code is habits.Habit.advising.__code__ else []
-                if frame.f_code is foreign_calls.report_if_known.__code__ and "text" in frame.f_locals:
+                rows = [frame.f_locals["self"]] if frame.f_code is habits.Habit.add_advice.__code__ else []
+                if frame.f_code is foreign_calls.report_if_foreign_call.__code__ and "text" in frame.f_locals:
                     rows.append(frame.f_locals["form"])
                 for edit in fix.edits:
                     origins.setdefault(edit, set()).update([(frame.f_code.co_filename, line, column), *rows])

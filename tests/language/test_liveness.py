@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 from quorate.language import ir
-from quorate.language.passes.pipelines import for_instance
-from quorate.language.traverse import free as free_names
+from quorate.language.passes.pipelines import prepare_for_instance
+from quorate.language.traverse import free_uids as free_names
 from quorate.prove.instance.induction import prove_instance
 from quorate.source import Source
 from quorate.verdict import Outcome, Status
@@ -179,7 +179,7 @@ def test_bound_names_are_unique() -> None:
 
 def test_an_instance_without_liveness_properties_has_no_fairness() -> None:
     lock = spec(LOCK)
-    two, safety = (for_instance(lock, decl) for decl in lock.instances)
+    two, safety = (prepare_for_instance(lock, decl) for decl in lock.instances)
     assert (len(two.liveness), len(two.rankings)) == (3, 2) and action(two, "enter").fairness is not None
     assert not safety.liveness and not safety.rankings and not any(a.fairness for a in safety.actions)
 
@@ -214,7 +214,10 @@ instance safety
     check Fine
 """
     answers = spec(text)
-    kept = [{v.name for v in for_instance(answers, decl).variables if v.kind == "sent"} for decl in answers.instances]
+    kept = [
+        {v.name for v in prepare_for_instance(answers, decl).variables if v.kind == "sent"}
+        for decl in answers.instances
+    ]
     assert kept == [{"sent Ask", "sent Answer"}, set()]
 
 

@@ -4,7 +4,7 @@ import re
 
 import pytest
 import quorate
-from quorate.language.elaborate.formulas.collections import DEFAULT_FUNCTIONS
+from quorate.language.elaborate.formulas.collections import OVERRIDABLE_FUNCTIONS
 
 from tests.edits import replaced
 from tests.language.test_compose import loaded
@@ -108,7 +108,7 @@ def test_a_private_proof_cannot_take_a_built_in_word():
         quorate.loads(f"{POPS}private proof\n{TAIL}")
 
 
-@pytest.mark.parametrize("word", DEFAULT_FUNCTIONS)
+@pytest.mark.parametrize("word", OVERRIDABLE_FUNCTIONS)
 def test_each_function_that_a_spec_can_declare_gets_the_warning(tmp_path, word):
     base, own = replaced(POPS, ("tail", word)), replaced(TAIL, ("tail", word))
     (tmp_path / "base.spec").write_text(base)

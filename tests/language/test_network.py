@@ -51,7 +51,7 @@ def network(flags: str, *, as_set: bool = False) -> ir.Spec:
 
 
 def state(of: ir.Spec) -> dict[str, str]:
-    return {v.name: show(v.type) for v in of.variables if v.of_network}
+    return {v.name: show(v.type) for v in of.variables if v.is_network_state}
 
 
 def parameters(of: ir.Spec, name: str) -> list[str]:

@@ -8,7 +8,7 @@ from quorate.language import ir
 from quorate.language.analyses.liveness import checked_liveness
 from quorate.language.load import load
 from quorate.language.passes import pipelines
-from quorate.language.traverse import binders, children, everything, expressions
+from quorate.language.traverse import binders, children, expressions, walk_parts
 from quorate.search.liveness.graphs import graphs_of
 
 from tests.mutants import SPECS
@@ -22,7 +22,7 @@ def faults(spec):
     values = [each.name for each in (*spec.variables, *spec.constants)]
     definitions, procedures = ({each.name for each in part} for part in (spec.definitions, spec.procedures))
     yield from (f"`{name}` is declared twice" for name in set(values) if values.count(name) > 1)
-    for part in everything(replace(spec, instances=(), refinements=(), proofs=(), step_proofs=(), rankings=())):
+    for part in walk_parts(replace(spec, instances=(), refinements=(), proofs=(), step_proofs=(), rankings=())):
         match part:
             case ir.Read(name) | ir.Assign(name) if name not in values:
                 yield f"`{name}` is not declared"
@@ -81,10 +81,10 @@ def passes_run(monkeypatch):
 def test_each_pass_leaves_a_well_formed_spec(path, passes_run):
     spec = load(path).spec
     assert [*faults(spec)] == []
-    pipelines.for_traces(spec)
+    pipelines.prepare_for_traces(spec)
     for decl in spec.instances:
-        pipelines.for_instance(spec, decl)
-        pipelines.for_stepping(spec, decl)
+        pipelines.prepare_for_instance(spec, decl)
+        pipelines.prepare_for_stepping(spec, decl)
         if checked_liveness(spec, decl):
             assert [fault for graph in graphs_of(spec, decl)[1] for fault in faults(graph)] == []
     assert "without_history" in passes_run

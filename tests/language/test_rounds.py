@@ -6,7 +6,7 @@ from __future__ import annotations
 import pytest
 from quorate.check.engines import engine
 from quorate.interpret.instance import default_instance
-from quorate.language.passes.lies import with_waiting_lies
+from quorate.language.passes.lies import with_delayed_lies
 from quorate.language.types import show
 from quorate.prove.prove import prove
 from quorate.prove.solver.discharge import ProofOptions
@@ -62,7 +62,7 @@ def test_correct_nodes_do_not_wait_for_byzantine_ones() -> None:
 def test_one_byzantine_message_is_in_transit_at_a_time() -> None:
     def waiting(text):
         of = spec(text)
-        return with_waiting_lies(of, default_instance(of))
+        return with_delayed_lies(of, default_instance(of))
 
     assert body(waiting(liars()), "Node.lie Word")[:3] == [
         "require (self in faulty)",

@@ -5,7 +5,7 @@ from quorate.check.instance import check_instance
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter
-from quorate.language.load import expressions_about, load_source
+from quorate.language.load import load_source, make_expression_reader
 from quorate.search.problem import Options
 from quorate.source import Source, SpecError
 
@@ -32,7 +32,7 @@ def test_a_branch_that_no_key_reaches_is_not_evaluated():
 
 
 def test_an_expression_from_outside_cannot_list_sparse_maps():
-    read = expressions_about(load_source(Source("unreached.spec", UNREACHED)).spec, {"T": 1})
+    read = make_expression_reader(load_source(Source("unreached.spec", UNREACHED)).spec, {"T": 1})
     with pytest.raises(SpecError, match="its maps are sparse"):
         read("exists f in Map[K, 0..2]: f != m", None)
 
@@ -101,4 +101,4 @@ def test_an_expression_from_outside_evaluates_the_key_of_an_empty_map(lookup):
     spec = load_source(Source("failing.spec", FAILING.format(line="skip", size=1) + more)).spec
     interpreter = Interpreter(instantiate(spec, spec.instances[0]))
     with pytest.raises(EvaluationError):
-        interpreter.evaluate(expressions_about(spec, {"T": 1})(lookup, None), next(iter(interpreter.initial())))
+        interpreter.evaluate(make_expression_reader(spec, {"T": 1})(lookup, None), next(iter(interpreter.initial())))

@@ -9,7 +9,7 @@ from quorate.interpret.instance import default_instance
 from quorate.language import ir
 from quorate.language.passes.history import without_history
 from quorate.language.passes.limits import with_limits
-from quorate.language.passes.pipelines import for_instance
+from quorate.language.passes.pipelines import prepare_for_instance
 from quorate.language.types import show
 
 from tests.edits import replaced
@@ -102,7 +102,7 @@ HISTORY = {"had", "turns", "copy", "by_branch", "by_let", "unread", "Node.past",
 def instance(name: str) -> ir.Spec:
     of = spec(GHOSTS)
     (decl,) = (i for i in of.instances if i.name == name)
-    return for_instance(of, decl)
+    return prepare_for_instance(of, decl)
 
 
 @pytest.mark.parametrize(
@@ -194,7 +194,7 @@ action {again}
 def test_the_monotonic_message_set_is_not_ghost_state() -> None:
     of = spec(replaced(GHOSTS, ("network reordering", "network lossy, duplicating, reordering")))
     (plain,) = (i for i in of.instances if i.name == "plain")
-    assert {"sent Ping", "sent Ack"} <= {v.name for v in for_instance(of, plain).variables}
+    assert {"sent Ping", "sent Ack"} <= {v.name for v in prepare_for_instance(of, plain).variables}
 
 
 # --- limits -----------------------------------------------------------------------------------------
@@ -229,7 +229,7 @@ instance limited
 def limited(network: str) -> ir.Spec:
     text = replaced(LIMITS, ("{network}", network), ("        tell(self)", "        send Ping to self"))
     of = spec(text)
-    return for_instance(of, of.instances[0])
+    return prepare_for_instance(of, of.instances[0])
 
 
 @pytest.mark.parametrize(
@@ -260,7 +260,7 @@ def test_a_limit_counts_messages_that_procedures_send() -> None:
         LIMITS, ("{network}", "reordering"), ("    on Ping\n        tell(self)\n", "    on Ping\n        skip\n")
     )
     of = spec(text + "action outside(n in Node)\n    tell(n)\n")
-    found = for_instance(of, of.instances[0])
+    found = prepare_for_instance(of, of.instances[0])
     assert body(found, "outside") == ["tell(n)", "within (QueueLength(flying Ping) <= 3) [messages <= 3]"]
     assert len(body(found, "Node.on Ping")) == 2
 
@@ -268,7 +268,7 @@ def test_a_limit_counts_messages_that_procedures_send() -> None:
 def test_recorded_messages_are_not_in_transit() -> None:
     text = replaced(LIMITS, ("{network}", "reordering"), ("tell(self)", "skip")) + "invariant I\n    sent Ping == {}\n"
     of = spec(text)
-    found = for_instance(of, of.instances[0])
+    found = prepare_for_instance(of, of.instances[0])
     assert "sent Ping" in {v.name for v in found.variables}
     assert body(found, "Node.greet")[-1] == "within (QueueLength(flying Ping) <= 3) [messages <= 3]"
 

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 import quorate
 from quorate.formatting.formatter import format_source
-from quorate.language.analyses.meaning import differences
+from quorate.language.analyses.meaning import meaning_differences
 from quorate.lsp.rename import renamable, rename
 from quorate.lsp.workspace import Workspace
 from quorate.source import Source
@@ -209,8 +209,8 @@ def test_a_private_proof_cannot_change_the_assertions(tmp_path: Path, head: str,
 @pytest.mark.parametrize("change", [("ok = x < 3", "ok = true"), ("g := x", "g := 0"), ("ok and", "ok or")])
 def test_an_assertion_is_part_of_the_meaning(change: tuple[str, str]) -> None:
     text = counter(more=WATCHED.format(" ok and low"))
-    assert list(differences(spec(text), spec(replaced(text, change))))
-    assert not list(differences(spec(text), spec(text + "lemma L\n    ok\n")))
+    assert list(meaning_differences(spec(text), spec(replaced(text, change))))
+    assert not list(meaning_differences(spec(text), spec(text + "lemma L\n    ok\n")))
 
 
 def test_assertions_alone_are_something_to_check() -> None:

@@ -7,8 +7,8 @@ from typing import Any
 
 import pytest
 from quorate.language.syntax import tree as s
-from quorate.language.syntax.compose import combine, sources
-from quorate.language.syntax.keywords import words
+from quorate.language.syntax.compose import combine_parsed_files, sources_with_dependencies
+from quorate.language.syntax.keywords import word_set
 from quorate.language.syntax.parser import parse, parse_expression
 from quorate.source import Source
 
@@ -122,7 +122,7 @@ def test_the_sources_of_a_spec_include_those_that_it_refines(tmp_path: Path) -> 
     }
     for name, text in files.items():
         (tmp_path / f"{name}.spec").write_text(text)
-    assert [Path(source.name).stem for source in sources(tmp_path / "a.spec")] == ["a", "b", "c", "d"]
+    assert [Path(source.name).stem for source in sources_with_dependencies(tmp_path / "a.spec")] == ["a", "b", "c", "d"]
 
 
 def test_lines_of_an_instance() -> None:
@@ -162,7 +162,7 @@ instance @
 """
 
 
-SOFT = words("sum fold reach is initially refinement taken constraint engine up symmetry any always decreases")
+SOFT = word_set("sum fold reach is initially refinement taken constraint engine up symmetry any always decreases")
 
 
 @pytest.mark.parametrize("word", sorted(SOFT))
@@ -182,6 +182,6 @@ def test_initial_conditions_fair_choices_and_refinements_can_be_replaced() -> No
     old = "initially Start\n    p\nfair any a or b\nrefinement R of one\n"
     new = "replace initially Start\n    q\nreplace strongly fair any a or b\nreplace refinement R of other\n"
     variant = parse(Source("b.spec", "spec B extends a\n" + new))
-    whole, problems = combine([parse(Source("a.spec", "spec A\n" + old)), variant])
+    whole, problems = combine_parsed_files([parse(Source("a.spec", "spec A\n" + old)), variant])
     assert not problems
     assert set(whole.items) == {getattr(each, "item", each) for each in variant[0].items}

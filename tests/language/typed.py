@@ -11,8 +11,8 @@ from dataclasses import dataclass
 from typing import Literal
 
 from quorate.language import ir
-from quorate.language.analyses.liveness import bound_names, formulas
-from quorate.language.load import Loaded, load_source
+from quorate.language.analyses.liveness import liveness_binders, liveness_formulas
+from quorate.language.load import LoadedSpec, load_source
 from quorate.language.traverse import binders, children
 from quorate.language.types import show
 from quorate.source import Diagnostic, Source, SpecError
@@ -20,7 +20,7 @@ from quorate.source import Diagnostic, Source, SpecError
 from tests.pages import read
 
 
-def loaded(text: str, network: Literal["declared", "set"] = "declared") -> Loaded:
+def loaded(text: str, network: Literal["declared", "set"] = "declared") -> LoadedSpec:
     """Return the spec for a text without its first line break, with its lint warnings."""
     return load_source(Source("test.spec", text.lstrip("\n")), network, read)
 
@@ -216,7 +216,7 @@ def parts(of: ir.Spec) -> Parts:
     roots += [clause for p in of.properties for clause in p.clauses]
     roots += [v.initial for v in of.variables if v.initial is not None]
     roots += [b.domain for b in bound if b.domain is not None]
-    return Parts((*roots, *formulas(of)), (*bound, *bound_names(of)))
+    return Parts((*roots, *liveness_formulas(of)), (*bound, *liveness_binders(of)))
 
 
 def all_uids(of: ir.Spec) -> list[int]:

@@ -10,9 +10,9 @@ from pathlib import Path
 import pytest
 from quorate.language import ir
 from quorate.language.canonical import canonical_form
-from quorate.language.elaborate.formulas.collections import BUILTIN_FUNCTIONS, DEFAULT_FUNCTIONS
+from quorate.language.elaborate.formulas.collections import BUILTIN_FUNCTIONS, OVERRIDABLE_FUNCTIONS
 from quorate.language.syntax import tree as s
-from quorate.language.syntax.keywords import TYPES, VALUES, words
+from quorate.language.syntax.keywords import TYPES, VALUES, word_set
 from quorate.lsp.index import Index
 from quorate.lsp.references import references, start
 from quorate.lsp.rename import Refused, applied, renamable, rename
@@ -25,12 +25,12 @@ from tests.edits import replaced
 ALL = [
     pytest.param(path, id=path.stem, marks=() if path.stem == "paxos_liveness" else pytest.mark.slow) for path in SPECS
 ]
-PREDEFINED = {*TYPES, *VALUES - {"self"}, *BUILTIN_FUNCTIONS, *DEFAULT_FUNCTIONS} | words(
+PREDEFINED = {*TYPES, *VALUES - {"self"}, *BUILTIN_FUNCTIONS, *OVERRIDABLE_FUNCTIONS} | word_set(
     """next prev moved reaches majority Deadlock on lose heal crashes timeouts partitions messages lossy duplicating
     reordering fifo breaking synchronous crash stop byzantine partition link fair restart synced queued any copies
     ahead positions initially auto interpreter native reduced every step"""
 )
-GENERATED = words("self from to stopped crash stop")
+GENERATED = word_set("self from to stopped crash stop")
 
 
 def identifiers(index: Index) -> list[Span]:

@@ -11,7 +11,7 @@ from unittest.mock import patch
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter
 from quorate.language.ir import InstanceDecl, Spec
-from quorate.language.passes.pipelines import for_instance
+from quorate.language.passes.pipelines import prepare_for_instance
 from quorate.native.compiler.lower import context
 from quorate.native.compiler.lower.functions import actions
 from quorate.native.engine import explore as compiled
@@ -64,7 +64,7 @@ def nothing_expanded() -> Iterator[None]:
 
 
 def question_of(spec: Spec, decl: InstanceDecl, options: Options) -> Problem:
-    return problem(Interpreter(instantiate(for_instance(spec, decl), decl)), options)
+    return problem(Interpreter(instantiate(prepare_for_instance(spec, decl), decl)), options)
 
 
 def both(spec: Spec, decl: InstanceDecl, **options: Any) -> tuple[Summary, Summary]:

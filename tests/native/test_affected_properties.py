@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 from quorate.language.analyses.expressions import Analysis
-from quorate.language.control_paths import paths
+from quorate.language.control_paths import control_paths_of
 from quorate.native.compiler.affected_properties import Touch
 from quorate.search.problem import Options, Problem
 
@@ -52,7 +52,7 @@ def touched(task: Problem) -> dict[str, list[set[str]]]:
     names = {touch.bit(i): goal.name for i, goal in enumerate(task.goals) if goal.kind != "probe"}
     return {
         action.qualified: [
-            {name for bit, name in names.items() if touch.by(path) & bit} for path in paths(spec, action)
+            {name for bit, name in names.items() if touch.by(path) & bit} for path in control_paths_of(spec, action)
         ]
         for action in spec.actions
     }
@@ -105,7 +105,9 @@ def test_a_step_property_may_fail_in_a_step_that_changes_nothing(condition: str,
     touch = Touch(Analysis(spec), task.goals)
     (number,) = (i for i, goal in enumerate(task.goals) if goal.kind == "step")
     assert bool(touch.still & touch.bit(number)) is still
-    everywhere = all(touch.by(path) & touch.bit(number) for action in spec.actions for path in paths(spec, action))
+    everywhere = all(
+        touch.by(path) & touch.bit(number) for action in spec.actions for path in control_paths_of(spec, action)
+    )
     assert everywhere is still
 
 
@@ -114,7 +116,7 @@ def test_goals_beyond_the_word_share_its_last_bit() -> None:
     spec = task.interpreter.spec
     touch = Touch(Analysis(spec), task.goals)
     assert [touch.bit(i) for i in (0, 54, 55, 64, 71)] == [1, 1 << 54, 1 << 55, 1 << 55, 1 << 55]
-    by = {action.qualified: touch.by(path) for action in spec.actions for path in paths(spec, action)}
+    by = {action.qualified: touch.by(path) for action in spec.actions for path in control_paths_of(spec, action)}
     assert by["write_a"] == 2**56 - 1
     assert by["write_b"] == 1 << 55
     assert by["write_unread"] == 0
@@ -153,7 +155,12 @@ def nodes(property_: str) -> set[str] | None:
     touch = Touch(Analysis(spec), task.goals)
     if 0 not in touch.local:
         return None
-    return {action.name for action in spec.actions for path in paths(spec, action) if touch.node(path) is not None}
+    return {
+        action.name
+        for action in spec.actions
+        for path in control_paths_of(spec, action)
+        if touch.node(path) is not None
+    }
 
 
 @pytest.mark.parametrize(

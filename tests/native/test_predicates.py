@@ -12,7 +12,7 @@ from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.language.ir import Property
-from quorate.language.passes.pipelines import for_instance
+from quorate.language.passes.pipelines import prepare_for_instance
 
 from tests.catalogue import by_spec, loaded
 
@@ -50,7 +50,7 @@ def cached(interpreter: Interpreter, p: Property, states: list[State]) -> list[b
 def test_cached_values_of_clauses_are_correct(path: Path) -> None:
     spec = loaded(path).spec
     decl = replace(spec.instances[0], only=None)  # its `check` line may name only liveness properties
-    interpreter = Interpreter(instantiate(for_instance(spec, decl), decl))
+    interpreter = Interpreter(instantiate(prepare_for_instance(spec, decl), decl))
     states = mixed(interpreter, random.Random(0))
     answers = set()
     for p in interpreter.spec.properties:

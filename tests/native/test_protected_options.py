@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 from quorate.language.analyses.expressions import Analysis
-from quorate.language.analyses.protection import Protection
+from quorate.language.analyses.protection import GuardedDefinedness
 
 from tests.native.agreeing import both
 from tests.search.exploring import first, spec_of
@@ -55,7 +55,7 @@ def spec_with(condition):
 @pytest.mark.parametrize(("condition", "is_protected"), CASES)
 def test_protection(condition, is_protected):
     spec = spec_with(condition)
-    assert Protection(Analysis(spec)).is_defined(spec.properties[0].clauses[0]) == is_protected
+    assert GuardedDefinedness(Analysis(spec)).is_defined(spec.properties[0].clauses[0]) == is_protected
 
 
 @pytest.mark.slow

@@ -151,7 +151,7 @@ SKIPPED = """
 @pytest.mark.slow
 @pytest.mark.parametrize("explore", [native.explore, reduced.explore], ids=["plain", "reduced"])
 def test_an_undefined_argument_that_compiled_code_skips_is_found(explore, monkeypatch):
-    monkeypatch.setattr(control_paths.build, "after", lambda _, body: body)
+    monkeypatch.setattr(control_paths.build, "evaluate_after", lambda _, body: body)
     with pytest.raises(EnginesDiffer, match="a step is undefined"):
         explore(replace(question(SKIPPED), deadlock=False), OPTIONS)
 
@@ -253,7 +253,7 @@ def test_a_wider_problem_that_lacks_runs_is_found(monkeypatch):
 
     def without_handlers(spec, network):
         wider = reload(spec, network)
-        return replace(wider, actions=tuple(action for action in wider.actions if not action.handles))
+        return replace(wider, actions=tuple(action for action in wider.actions if not action.is_handler))
 
     monkeypatch.setattr(loading, "reload", without_handlers)
     spec = spec_of(TOKEN.format(network="reordering", invariant="not first.inside"))

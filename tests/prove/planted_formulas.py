@@ -7,7 +7,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 
 from quorate.language.analyses.expressions import Analysis
-from quorate.language.control_paths import _Lowering
+from quorate.language.control_paths import _SymbolicExecutor
 from quorate.prove.counting import facts, thresholds
 from quorate.prove.logic import choices, definedness, evaluate, normal_forms, values
 from quorate.prove.planning import guidance, obligations, quorums, transitions
@@ -107,7 +107,7 @@ invariant NeverFails
 
 def _unused_argument(parameters: str, guard: str) -> Planted:
     spec = replaced(HANDOVER, ("PARAMETERS", parameters), ("GUARD", guard))
-    return fault(spec, _Lowering._opened, "build.after(partial,", "build.after([],")
+    return fault(spec, _SymbolicExecutor._inline_calls_reading, "build.after(partial,", "build.after([],")
 
 
 _ONE_KEY = "expr.binder.uid, self.signature.arbitrary(expr.binder.type))"
@@ -119,7 +119,9 @@ REVERTED = {
     "needs_five_nodes": _unused_argument("group in Set[Node]", "size(group) > 4"),
     "needs_seven_nodes": _unused_argument("group in Set[Node]", "size(group) > 6"),
     "needs_exact_integers": _unused_argument("a, b, c in 0..9999", "a == 4711 and b == 815 and c == a + 1"),
-    "order_of_effects": fault(RENEWAL, _Lowering._shared, "if variable in at.pending and", "if False and"),
+    "order_of_effects": fault(
+        RENEWAL, _SymbolicExecutor._name_parts_of_update, "if variable in at.pending and", "if False and"
+    ),
 }
 """Each of these specs is false, and the solver proves it with the fault."""
 
@@ -237,9 +239,11 @@ FORMULAS = {
     "range_is_not_checked": fault(OFFERS, transitions._Taking.assign, "if has_range(", "if False and has_range("),
     "unwrap_is_total": fault(OFFERS, definedness._operation, "e.option(expr.operand, env).some", "t.TRUE"),
     "or_guards_like_and": fault(OFFERS, definedness._in_turn, "t.not_(value) if until else value", "value"),
-    "clause_is_taken_as_total": fault(OFFERS, Analysis.total_root, "_ALWAYS_DEFINED.has_root(expr)", "True"),
+    "clause_is_taken_as_total": fault(OFFERS, Analysis.is_total_root, "_ALWAYS_DEFINED.has_root(expr)", "True"),
     "negated_iff": fault(OFFERS, normal_forms.negation_normal, "t.or_(a, b), t.or_", "a, t.or_"),
-    "else_ends_the_step": fault(OFFERS, _Lowering.choice, "choice.otherwise + rest", "choice.otherwise"),
+    "else_ends_the_step": fault(
+        OFFERS, _SymbolicExecutor.execute_choice, "choice.otherwise + rest", "choice.otherwise"
+    ),
     "check_assumes_later_guards": fault(
         STEPS,
         transitions.transition,
@@ -247,7 +251,9 @@ FORMULAS = {
         "tuple(replace(each, facts=tuple(taking.facts)) for each in taking.checks)",
     ),
     "first_assignment_wins": fault(STEPS, transitions._Taking.assign, " and known[0] == expr", ""),
-    "definition_reads_old_state": fault(STEPS, _Lowering._opened, "e.name) & written", "e.name) <= written"),
+    "definition_reads_old_state": fault(
+        STEPS, _SymbolicExecutor._inline_calls_reading, "e.name) & written", "e.name) <= written"
+    ),
     "choices_share_a_symbol": fault(STEPS, transitions._Taking.parameter, "(binder.name, count,", "(binder.name, 1,"),
     "append_loses_the_item": fault(STEPS, Evaluator.sequence_value, "t.eq(p, last)", "t.eq(p, whole.length)"),
     "frame_is_too_large": fault(STEPS, Planner.is_untouched, "path.writes.isdisjoint(", "not path.writes.issubset("),

@@ -7,7 +7,7 @@ from unittest import mock
 
 import pytest
 import z3
-from quorate.language.analyses.endless import endless_orders
+from quorate.language.analyses.endless import unbounded_orders
 from quorate.language.analyses.finiteness import Finiteness
 from quorate.prove.liveness.orders import needing_an_end
 from quorate.prove.prove import planned, prove
@@ -133,7 +133,7 @@ INFINITE = [
 def test_the_form_of_a_set_shows_whether_it_is_finite(each: str, finite: bool) -> None:
     loaded = spec(f"{STATE}{{{each}}}\n")
     (found,) = loaded.rankings[0].sets
-    assert (not Finiteness(loaded, {"T"}).unbounded(found.binders, found.where)) is finite
+    assert (not Finiteness(loaded, {"T"}).unbounded_binders(found.binders, found.where)) is finite
 
 
 @pytest.mark.parametrize(
@@ -141,7 +141,7 @@ def test_the_form_of_a_set_shows_whether_it_is_finite(each: str, finite: bool) -
     [("paxos", {"Ballot"}), ("bakery", {"Number"}), ("ricart_agrawala", {"Stamp"}), ("ring_election", set())],
 )
 def test_orders_of_nodes_and_of_their_identities_are_finite(name: str, orders: set[str]) -> None:
-    assert endless_orders(spec((SPECS / f"{name}.spec").read_text(encoding="ascii"))) == orders
+    assert unbounded_orders(spec((SPECS / f"{name}.spec").read_text(encoding="ascii"))) == orders
 
 
 # --- the facts that a proof uses
@@ -257,7 +257,7 @@ def test_an_abstract_spec_is_proved_without_ends(tmp_path: Path) -> None:
 
 
 def test_ghost_code_does_not_make_an_order_end():
-    assert endless_orders(spec(DUEL + "after accept\n    assert Some: size(Ballot) > 0\n")) == {"Ballot"}
+    assert unbounded_orders(spec(DUEL + "after accept\n    assert Some: size(Ballot) > 0\n")) == {"Ballot"}
 
 
 def test_a_counterexample_shows_no_step_that_only_reaches_the_end_of_an_order() -> None:

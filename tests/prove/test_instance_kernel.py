@@ -3,7 +3,7 @@
 from dataclasses import replace
 
 import pytest
-from quorate.language.control_paths import paths
+from quorate.language.control_paths import control_paths_of
 from quorate.prove.instance import induction, unrolling
 from quorate.prove.instance.bounded_check import ENGINE
 from quorate.prove.instance.induction import _Induction, prove_instance
@@ -74,7 +74,10 @@ def first_path(self, number):
 
 
 PLANS = {
-    "a path is missing": (COUNTER, (unrolling, "paths", lambda *arguments: paths(*arguments)[:1])),
+    "a path is missing": (
+        COUNTER,
+        (unrolling, "control_paths_of", lambda *arguments: control_paths_of(*arguments)[:1]),
+    ),
     "circular": (COUNTER, (induction, "_items", circular)),
     "a goal is missing": (FALSE_AT_FIRST, (_Induction, "base", lambda *_: None)),
     "may not assume": (UNDEFINED, assuming(lambda goal: Statement(Says.ENTERED, goal.state))),

@@ -81,7 +81,7 @@ def compared(text, **options):
 
 
 _TOTAL = "if self.symbols.total(sender, receiver) or"
-_PATTERN = messages._some, "[*partial, found]", "[found]"
+_PATTERN = messages._some_message_matches_formula, "[*partial, found]", "[found]"
 FALSE_PROOFS = {
     "a queue needs a sender without receivers": fault(
         late("fifo", "send M(zero) from the leader to each p in {q in Node | done}"),
@@ -96,27 +96,32 @@ FALSE_PROOFS = {
 }
 
 _RECORDS = "if self._records(decl):"
-_FORGETS = Networking.send, _RECORDS, "if self._records(decl) and not self._forgets(decl):"
+_FORGETS = Networking.send_statements, _RECORDS, "if self._records(decl) and not self._forgets(decl):"
 _ANOTHER = "then=flying, otherwise=less"
 FAULTS = {
     "a message is not recorded": ("step of `Node.ping` is missing", fault(ping("fifo"), *_FORGETS)),
     "a round has no second copy": (
         "step of `Node.on M` is missing",
-        fault(ping("synchronous"), Networking._take_one, _ANOTHER, "then=less, otherwise=less"),
+        fault(ping("synchronous"), Networking._remove_one_copy, _ANOTHER, "then=less, otherwise=less"),
     ),
     "an outbox has no second copy": (
         "step of `Node.send M` is missing",
-        fault(ping("fifo", sync=" after sync"), Outbox._taken_out, "if not self.of(decl).abstract:", "if True:"),
+        fault(
+            ping("fifo", sync=" after sync"),
+            Outbox._remove_waiting_message,
+            "if not self.of(decl).abstract:",
+            "if True:",
+        ),
     ),
     "a loss is no step": (
         "step of `lose M` is missing",
-        fault(ping("lossy, reordering"), Networking._is_lost, " and not self._forgets(decl)", ""),
+        fault(ping("lossy, reordering"), Networking._may_be_lost, " and not self._forgets(decl)", ""),
     ),
     "a lie is told only once": (
         "step of `Node.lie M` is missing",
         fault(
             ping("reordering", "    fault byzantine where self in liars\nconstant liars: Set[Node]\n"),
-            Networking.is_new,
+            Networking.new_message_condition,
             "or self._forgets(decl)",
             "",
         ),
@@ -125,13 +130,16 @@ FAULTS = {
         "`Quiet` is true only in the proof",
         fault(
             ping("synchronous", "invariant Quiet\n    not flying M(true)\n"),
-            *(messages._some, '"==", value', '"!=", value'),
+            *(messages._some_message_matches_formula, '"==", value', '"!=", value'),
         ),
     ),
     "a step property differs": (
         "`Quiet` is true only in the proof",
         fault(
-            ping("synchronous", "step Quiet\n    not flying M(true)\n"), messages._some, '"==", value', '"!=", value'
+            ping("synchronous", "step Quiet\n    not flying M(true)\n"),
+            messages._some_message_matches_formula,
+            '"==", value',
+            '"!=", value',
         ),
     ),
     "a first message is not recorded": ("initial state is missing", fault(start("zero"), *_FORGETS)),

@@ -131,7 +131,7 @@ invariant Quiet
 def test_the_test_of_a_complete_search_notices_a_message_that_dies_too_early() -> None:
     asked = problem_with("require not sent Done(r) and sent Vote(r)")
     parts = split(asked)
-    wrong = replace(parts.lifetime("Vote"), in_centre=build.truth(False, asked.interpreter.spec.span))
+    wrong = replace(parts.lifetime("Vote"), in_centre=build.boolean(False, asked.interpreter.spec.span))
     with pytest.raises(EnginesDiffer, match="does not cover"):
         search(asked, replace(parts, lifetimes=(wrong,)), Options(threads=1))
 

@@ -205,7 +205,7 @@ def test_a_constraint_does_not_apply_to_a_parameter_outside_of_its_range(domain)
 @compiled
 @pytest.mark.every_commit
 def test_the_sample_of_the_declared_instance_notices_a_constraint_that_is_too_strong(monkeypatch) -> None:
-    monkeypatch.setattr("quorate.reduction.local_constraints.within", lambda *_: ())
+    monkeypatch.setattr("quorate.reduction.local_constraints.in_range_conditions", lambda *_: ())
     with pytest.raises(EnginesDiffer, match="`Spare` is violated"):
         reduced(OUTSIDE.format(domain="live union {0}"))
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 from textwrap import dedent
 
-from quorate.language.load import Loaded, load_source
+from quorate.language.load import LoadedSpec, load_source
 from quorate.language.syntax.parser import read_source
 from quorate.search.check import check
 from quorate.search.problem import Options
@@ -22,7 +22,7 @@ COUNTER = """
 """
 
 
-def loaded(text: str, abstract: str = COUNTER, **others: str) -> Loaded:
+def loaded(text: str, abstract: str = COUNTER, **others: str) -> LoadedSpec:
     """The spec with these declarations, which can refine the file `abstract` and the `others`."""
     texts = {"concrete": text, "abstract": abstract, **others}
 

@@ -37,7 +37,9 @@ def test_random_refinements_agree(check: str, specs: int) -> None:
 
 def test_the_comparison_finds_guards_that_are_ignored(monkeypatch: pytest.MonkeyPatch) -> None:
     def unguarded(step: ir.AbstractStep) -> ir.Expr:
-        return steps.formula(replace(step, body=tuple(each for each in step.body if not isinstance(each, ir.Require))))
+        return steps.step_formula(
+            replace(step, body=tuple(each for each in step.body if not isinstance(each, ir.Require)))
+        )
 
-    monkeypatch.setattr(elaboration, "formula", unguarded)
+    monkeypatch.setattr(elaboration, "step_formula", unguarded)
     assert any(Campaign(0).examine(COUNTER.format(most), "refinements_agree") for most in range(1, 20))

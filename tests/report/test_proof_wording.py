@@ -7,7 +7,7 @@ import quorate
 from quorate.infer.answers import find_lemmas
 from quorate.infer.results import RepairProgress
 from quorate.infer.text.patch import Patch, Premises, make_patch
-from quorate.language.load import expressions_about, load_source
+from quorate.language.load import load_source, make_expression_reader
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.report.text import proof, repair
 from quorate.report.text.style import Style
@@ -41,7 +41,7 @@ instance small
 
 def with_lemma(clause: str, text: str = JOBS) -> Patch:
     spec = load_source(Source("jobs.spec", text)).spec
-    return make_patch(spec, [expressions_about(spec, {})(clause, None)], [Premises("Safe", (0,))])
+    return make_patch(spec, [make_expression_reader(spec, {})(clause, None)], [Premises("Safe", (0,))])
 
 
 def test_a_failed_proof_names_each_failure_once() -> None:

@@ -10,7 +10,7 @@ from quorate.interpret.instance import default_instance, instantiate
 from quorate.interpret.interpreter import Interpreter
 from quorate.language.ir import InstanceDecl, Spec
 from quorate.language.load import load_source
-from quorate.language.passes.pipelines import for_instance
+from quorate.language.passes.pipelines import prepare_for_instance
 from quorate.search.check import check
 from quorate.search.engine import Engine
 from quorate.search.interpreted.reference import INTERPRETER
@@ -31,7 +31,7 @@ def first(spec: Spec) -> InstanceDecl:
 def interpreter_of(text: str) -> Interpreter:
     """An interpreter for the first instance of a spec."""
     spec = spec_of(text)
-    return Interpreter(instantiate(for_instance(spec, first(spec)), first(spec)))
+    return Interpreter(instantiate(prepare_for_instance(spec, first(spec)), first(spec)))
 
 
 def verdict_of(text: str, engine: Engine = INTERPRETER, **options: Any) -> Verdict:

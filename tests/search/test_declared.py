@@ -122,13 +122,13 @@ def test_the_replay_notices_a_deadlock_that_a_pass_has_made(monkeypatch):
 
 @pytest.mark.every_commit
 def test_the_sample_notices_lies_that_wait_although_they_are_counted(monkeypatch):
-    monkeypatch.setattr(lies, "_can_wait", lambda *_: True)
+    monkeypatch.setattr(lies, "_can_delay_lies", lambda *_: True)
     with pytest.raises(EnginesDiffer, match="`Claim` is violated"):
         verdict(COPIES)
 
 
 @pytest.mark.every_commit
 def test_the_sample_notices_an_error_in_a_ghost_that_was_removed(monkeypatch):
-    monkeypatch.setattr(history._History, "needed", lambda _: frozenset())
+    monkeypatch.setattr(history._HistoryDependencies, "needed_variables", lambda _: frozenset())
     with pytest.raises(EnginesDiffer, match="a step is undefined or out of range"):
         verdict(COUNTING)

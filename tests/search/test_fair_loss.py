@@ -15,7 +15,7 @@ from quorate.interpret.interpreter import Interpreter
 from quorate.interpret.replay import NotARun
 from quorate.language.load import load_source
 from quorate.language.passes import links
-from quorate.language.passes.pipelines import for_fair_runs
+from quorate.language.passes.pipelines import prepare_for_fair_runs
 from quorate.prove.prove import prove
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.report.text.trace import event
@@ -142,9 +142,11 @@ instance one
 
 
 def test_the_replay_refuses_a_step_that_takes_a_lost_message(monkeypatch) -> None:
-    into = links.Transit.into
-    monkeypatch.setattr(links.Transit, "into", lambda self, a: None if a.interrupts else into(self, a))
-    monkeypatch.setattr(graphs, "can_resend", lambda *_: False)
+    into = links.TransitRewriter.links_into_handler
+    monkeypatch.setattr(
+        links.TransitRewriter, "links_into_handler", lambda self, a: None if a.interrupts else into(self, a)
+    )
+    monkeypatch.setattr(graphs, "resending_preserves_verdict", lambda *_: False)
     with pytest.raises(NotARun, match="not in transit"):
         verdict(IN_A_HANDLER)
 
@@ -174,7 +176,7 @@ def test_the_page_shows_the_same_fair_runs() -> None:
     def graph(text):
         loaded = spec(text)
         (decl,) = loaded.instances
-        steps = FairSteps(Interpreter(instantiate(for_fair_runs(loaded, decl), decl)))
+        steps = FairSteps(Interpreter(instantiate(prepare_for_fair_runs(loaded, decl), decl)))
         found = state_space(steps, UNLIMITED).graph
         kinds = [[(step.group is None, step.group in found.strong) for step in out] for out in found.steps]
         return sorted(map(sorted, kinds)), result(verdict(text)).status

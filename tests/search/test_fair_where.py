@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from quorate.export.tla import export
-from quorate.language.passes.links import is_fair_at_times
+from quorate.language.passes.links import has_state_dependent_fairness
 
 from tests.prove.proving import spec
 
@@ -43,9 +43,9 @@ instance one
 
 def test_a_constant_is_not_state():
     of = spec(FLIPS.format("always_fair"))
-    assert not any(is_fair_at_times(of, action) for action in of.actions)
+    assert not any(has_state_dependent_fairness(of, action) for action in of.actions)
     varying = spec(FLIPS.format("always_fair and ready"))
-    assert [a.qualified for a in varying.actions if is_fair_at_times(varying, a)] == [
+    assert [a.qualified for a in varying.actions if has_state_dependent_fairness(varying, a)] == [
         "Node.on Ping",
         "Node.crash in Ping",
     ]

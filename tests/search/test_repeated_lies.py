@@ -86,7 +86,7 @@ def test_a_violation_that_needs_two_equal_lies_is_found(name, network, using):
 
 @pytest.mark.parametrize(("name", "network"), CASES)
 def test_each_of_these_violations_is_missed_if_the_lies_wait(name, network, monkeypatch):
-    monkeypatch.setattr("quorate.language.passes.lies._can_wait", lambda *_: True)
+    monkeypatch.setattr("quorate.language.passes.lies._can_delay_lies", lambda *_: True)
     monkeypatch.setattr("quorate.search.check.sample_declared", lambda *_, **__: None)
     assert result(verdict_of(noticing(name, network, "messages <= 3")), "P").status is Status.HOLDS
 

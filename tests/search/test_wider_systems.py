@@ -36,7 +36,7 @@ def compared(seed, text_of=retry_text, more=1):
     found = answer(text)
     assert answer(text_of(seed, as_order=False)) == found, f"as a number:\n{text}"
     if "fair lossy, duplicating" in text:
-        with patch.object(graphs, "can_resend", return_value=False):
+        with patch.object(graphs, "resending_preserves_verdict", return_value=False):
             assert answer(text) == found, f"with all messages in transit:\n{text}"
     if found == ALL:
         with WITHOUT_WIDER:
@@ -113,7 +113,7 @@ def test_a_retry_is_decided_without_its_bounds(edits, expected):
 
 
 def test_messages_that_become_equal_must_not_become_fair():
-    with patch.object(counters, "_may_lose", return_value=False):
+    with patch.object(counters, "_may_lose_messages", return_value=False):
         assert answer(replaced(RETRY, LOSSY), "auto") == ALL
 
 

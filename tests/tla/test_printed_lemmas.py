@@ -15,8 +15,8 @@ from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter
 from quorate.interpret.overrides import with_overrides
 from quorate.language import types as ty
-from quorate.language.load import expressions_about
-from quorate.language.passes.pipelines import for_stepping
+from quorate.language.load import make_expression_reader
+from quorate.language.passes.pipelines import prepare_for_stepping
 from quorate.tla.decoding import Decoder
 from quorate.tla.importer import Import
 from quorate.tla.proofs.printer import ModulePrinter
@@ -74,9 +74,9 @@ class Translation:
         self.imported = Import(Request(path, for_proof=True, is_kept=True, unbounded=True, lemmas=lemmas))
         self.runs, self.spec = self.imported.runs, self.imported.loaded.written
         self.printer = ModulePrinter(self.imported.loaded.spec, self.runs.written, self.runs.translation)
-        self.read = expressions_about(self.spec, {})
+        self.read = make_expression_reader(self.spec, {})
         decl = with_overrides(self.spec, self.spec.instances[0], dict.fromkeys(self.runs.written.types.limits, "4"))
-        self.interpreter = Interpreter(instantiate(for_stepping(self.spec, decl), decl))
+        self.interpreter = Interpreter(instantiate(prepare_for_stepping(self.spec, decl), decl))
 
     def tla(self, text):
         return self.printer.text(self.read(text, ty.Bool()))

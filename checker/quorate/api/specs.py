@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, TypeAlias
 
 from quorate.language import ir
 from quorate.language.canonical import canonical_form
-from quorate.language.load import Loaded, extended
+from quorate.language.load import LoadedSpec, reload_with_invariants
 from quorate.source import Diagnostic, Source, SpecError
 from quorate.support.budget import Budget
 from quorate.support.frozen import frozen
@@ -30,7 +30,7 @@ if TYPE_CHECKING:
 EngineName: TypeAlias = ir.EngineChoice
 
 
-def spec_of(loaded: Loaded) -> Spec:
+def spec_of(loaded: LoadedSpec) -> Spec:
     return Spec(loaded.spec.name, loaded.warnings, loaded.spec)
 
 
@@ -80,7 +80,7 @@ class Spec:
 
     def with_invariants(self, *formulas: str) -> Spec:
         """The spec with more invariants, like `--invariant`. Raises SpecError if one has an error."""
-        return spec_of(extended(self.typed, formulas))
+        return spec_of(reload_with_invariants(self.typed, formulas))
 
     def watch(self, verdict: Verdict, *expressions: str) -> Verdict:
         """A verdict of this spec with the values of the expressions in each `Trace.watched`, like `--watch`.

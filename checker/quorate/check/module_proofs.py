@@ -10,7 +10,7 @@ from contextlib import contextmanager, suppress
 from dataclasses import replace
 
 from quorate.language import ir
-from quorate.language.load import Loaded, reload
+from quorate.language.load import LoadedSpec, reload
 from quorate.prove.missing_intersections import with_intersections
 from quorate.prove.preview import Preview
 from quorate.prove.prove import prove
@@ -69,7 +69,7 @@ class ModuleProof:
             except SpecError:
                 raise error from None
         ModuleWatcher(self._import.module, watches)
-        if not self.spec.provable:
+        if not self.spec.provable_claims:
             hint = "list an invariant in the configuration, or name one with `--invariant`"
             raise BadConfiguration(f"`{request.config_path}` has no property of safety to prove", None, hint)
 
@@ -78,7 +78,7 @@ class ModuleProof:
         return self._import.loaded.spec
 
     @property
-    def loaded(self) -> Loaded:
+    def loaded(self) -> LoadedSpec:
         return self._import.loaded
 
     @property

@@ -15,7 +15,7 @@ from typing import Literal, TypeAlias
 
 from quorate.check.module_proofs import ModuleProof, Tick, is_safety_proved, no_tick
 from quorate.language import ir
-from quorate.language.load import reloaded
+from quorate.language.load import reload_with_warnings
 from quorate.prove.missing_intersections import missing_intersections
 from quorate.prove.solver.cache import HintCache
 from quorate.prove.solver.discharge import ProofOptions
@@ -128,7 +128,7 @@ def _is_proved(verdict: Verdict) -> bool:
 def _new_clauses(repair: ProofRepair, assumed: ModuleProof) -> list[ir.Expr]:
     """Return the clauses of the lemmas that the search has added to the translation."""
     names = {lemma.name for lemma in repair.lemmas}
-    properties = reloaded(assumed.spec, "declared", repair.text).written.properties if names else ()
+    properties = reload_with_warnings(assumed.spec, "declared", repair.text).written.properties if names else ()
     return [clause for claim in properties if claim.name in names for clause in claim.clauses]
 
 

@@ -91,7 +91,7 @@ def _prove_model(job: Job, request: Request, threads: int | None) -> JobVerdict:
 def job_agenda(spec: Spec, job: Job) -> tuple[Item, ...]:
     """Return the items that a job must decide."""
     if job.kind == "proof":
-        return proof_agenda(spec.leaving_out(job.left_out))
+        return proof_agenda(spec.without_liveness_properties(job.left_out))
     return instance_agenda(spec, find_instance(spec, job.name))
 
 

@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from quorate.check.module_proofs import ModuleProof
     from quorate.check.modules import ModuleInstance
     from quorate.interpret.watching import Watcher
-    from quorate.language.load import Loaded
+    from quorate.language.load import LoadedSpec
     from quorate.tla.request import ModuleChoice, Request
 
 
@@ -31,7 +31,7 @@ class LoadedSpecs:
     about their settings, and about modules without a configuration.
     """
 
-    loaded: tuple[tuple[str, Loaded], ...]
+    loaded: tuple[tuple[str, LoadedSpec], ...]
     refused: tuple[tuple[str, tuple[Diagnostic, ...]], ...]
     modules: tuple[ModuleInstance, ...] = ()
     settings_warnings: tuple[Diagnostic, ...] = ()
@@ -72,7 +72,7 @@ def distinct_paths(paths: Iterable[str]) -> list[str]:
 
 def read_specs(paths: Iterable[str], invariants: Sequence[str] = ()) -> LoadedSpecs:
     """Loads each file, ignoring repeated names. For `invariants`, see `load`."""
-    loaded: list[tuple[str, Loaded]] = []
+    loaded: list[tuple[str, LoadedSpec]] = []
     refused: list[tuple[str, tuple[Diagnostic, ...]]] = []
     for path in distinct_paths(paths):
         from quorate.language.load import load

@@ -18,7 +18,7 @@ from quorate.cli.output.progress import ProofProgressLine
 from quorate.cli.output.report_files import STDOUT
 from quorate.cli.proof_limits import ProofLimits
 from quorate.language import ir
-from quorate.language.load import Loaded
+from quorate.language.load import LoadedSpec
 from quorate.report.formats.cache import VerdictCache
 from quorate.report.results import Result, interrupted, of_verdict, unknown
 from quorate.report.text.proof import answer, dot, report
@@ -102,7 +102,7 @@ class ProofRequest:
         return self.instance is None and given - {"timeout", "seed", "jobs", "hunt"} == {"cache"}
 
 
-def _prove(path: str, loaded: Loaded, request: ProofRequest, console: Console, watcher: Watcher | None) -> Result:
+def _prove(path: str, loaded: LoadedSpec, request: ProofRequest, console: Console, watcher: Watcher | None) -> Result:
     def new_verdict() -> Verdict:
         with _profiled_options(request, console) as options:
             own = options if watcher is None else replace(options, failures=None)  # a stored run lacks its `Origin`

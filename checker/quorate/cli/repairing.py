@@ -24,7 +24,7 @@ from quorate.cli.output.spec_files import apply_changes, edit_in_place, is_curre
 from quorate.cli.proof_limits import ProofLimits
 from quorate.cli.proving import proof_options
 from quorate.language import ir
-from quorate.language.load import Loaded, load
+from quorate.language.load import LoadedSpec, load
 from quorate.report.formats.json import decode, document, encode
 from quorate.report.formats.repair import repair_to_json
 from quorate.report.results import Result, interrupted, invalid, of_verdict, unknown
@@ -85,10 +85,10 @@ def repair_files(found: LoadedSpecs, request: RepairRequest, formats: Formats, c
         _require_savable(proof.request)
     results, repairs, advice = list[Result](), list[object](), dict[str, NextCommand | None]()
     settled = set[str]()
-    subjects: list[tuple[str, Loaded | ModuleProof]] = [*(_bases_first(found) if request.write else found.loaded)]
+    subjects: list[tuple[str, LoadedSpec | ModuleProof]] = [*(_bases_first(found) if request.write else found.loaded)]
     for path, subject in (*subjects, *((each.request.path, each) for each in found.proofs)):
         try:
-            if isinstance(subject, Loaded):
+            if isinstance(subject, LoadedSpec):
                 search = _FileSearch(path, _reload_if_edited(path, subject, request), request, console)
             else:
                 search = _ModuleSearch(subject, request, console)
@@ -120,7 +120,7 @@ def repair_files(found: LoadedSpecs, request: RepairRequest, formats: Formats, c
     return code
 
 
-def _bases_first(found: LoadedSpecs) -> Iterator[tuple[str, Loaded]]:
+def _bases_first(found: LoadedSpecs) -> Iterator[tuple[str, LoadedSpec]]:
     """The files, each after those that it extends or refines. So no edit changes a spec that already has its result."""
     left = dict(found.loaded)
     bases = {path: {os.path.realpath(base.name) for base in loaded.spec.bases} for path, loaded in found.loaded}
@@ -130,7 +130,7 @@ def _bases_first(found: LoadedSpecs) -> Iterator[tuple[str, Loaded]]:
         yield first, left.pop(first)
 
 
-def _reload_if_edited(path: str, loaded: Loaded, request: RepairRequest) -> Loaded:
+def _reload_if_edited(path: str, loaded: LoadedSpec, request: RepairRequest) -> LoadedSpec:
     """The spec with the lemmas that earlier searches have written. Raises SpecError and Stopped."""
     if not request.write or all(map(is_current, loaded.sources)):
         return loaded
@@ -141,7 +141,7 @@ def _reload_if_edited(path: str, loaded: Loaded, request: RepairRequest) -> Load
 class _FileSearch:
     """The search in one file. The cache keeps its repair for `--write`, and its candidates for `--resume`."""
 
-    def __init__(self, path: str, loaded: Loaded, request: RepairRequest, console: Console) -> None:
+    def __init__(self, path: str, loaded: LoadedSpec, request: RepairRequest, console: Console) -> None:
         self.path, self.loaded, self.request, self.console = path, loaded, request, console
         self.store = Store(directory("repairs"))
         self.candidates_key = digest("candidates", os.path.realpath(path))

@@ -26,9 +26,9 @@ from quorate.conform.stepping.foldable import FoldingAnalysis
 from quorate.conform.stepping.undecided_guards import undecided_guards
 from quorate.interpret.instance import MAX_ELEMENTS
 from quorate.language import ir
-from quorate.language.analyses.first_elements import ordered_sorts
-from quorate.language.passes.peeks import peeked
-from quorate.language.passes.pipelines import for_traces
+from quorate.language.analyses.first_elements import sorts_ordered_by_choose
+from quorate.language.passes.peeks import transit_variables_read
+from quorate.language.passes.pipelines import prepare_for_traces
 from quorate.source import Diagnostic, SpecError
 from quorate.support.budget import STOPS, Budget
 from quorate.support.frozen import frozen
@@ -86,7 +86,7 @@ def conform(
         hint = f"pass the file of the spec `{trace.header.spec}`"
         raise SpecError([Diagnostic("Q1005", message, hint=hint)])
     guards = undecided_guards(spec, renaming.undecided)
-    written, spec = spec, for_traces(spec)
+    written, spec = spec, prepare_for_traces(spec)
     _check_ordered(spec, trace.header)
     job = PieceJob(
         spec,
@@ -149,7 +149,7 @@ def _unchecked_assertion_notes(written: ir.Spec, spec: ir.Spec) -> Iterator[str]
 
 def _check_ordered(spec: ir.Spec, header: Header) -> None:
     """Raise SpecError (Q0616) if `choose` needs the order of a sort, and the header does not give it."""
-    for name, span in ordered_sorts(spec).items():
+    for name, span in sorts_ordered_by_choose(spec).items():
         if name not in header.nodes:
             message = f"`choose` needs the order of the elements of `{name}`, but the trace does not list them"
             hint = f'list them in the header, the preferred one first: `"nodes": {{"{name}": […]}}`; or write `pick`'
@@ -181,7 +181,7 @@ def _why_indivisible(job: PieceJob) -> str:
     """The reason why the trace cannot be checked in pieces; empty if it can."""
     if job.spec.other_networks:
         return "some messages have a network of their own"
-    if any(peeked(job.spec, action) for action in job.spec.actions):
+    if any(transit_variables_read(job.spec, action) for action in job.spec.actions):
         return "a step reads the messages in transit"
     if job.spec.network is not None and job.spec.network.breaking:
         return "in a `breaking` network, the position of a restart depends on all later events"
@@ -299,7 +299,7 @@ def _result_notes(job: PieceJob, found: Findings) -> Iterator[str]:
     if not found.deviates:
         return
     yield from sorted(found.notes)
-    for name in ordered_sorts(job.spec):
+    for name in sorts_ordered_by_choose(job.spec):
         yield f"`choose` took the elements of {name} in the order of the header; the trace may fit another order"
     if job.renaming.hidden and job.renaming.most_hidden is not None:
         names, most = ", ".join(job.renaming.hidden), job.renaming.most_hidden

@@ -26,9 +26,9 @@ from quorate.interpret.watching import Watcher, property_named
 from quorate.interpret.witness import deadlock_note, explain_false, explain_true
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.load import expressions_about
+from quorate.language.load import make_expression_reader
 from quorate.language.passes.claims import without_liveness
-from quorate.language.passes.pipelines import for_stepping
+from quorate.language.passes.pipelines import prepare_for_stepping
 from quorate.search.answer import Answer
 from quorate.search.problem import first_state
 from quorate.search.progress import Progress
@@ -44,7 +44,7 @@ class Session(Walk[EnabledStep]):
         super().__init__()
         self.spec, self.decl = spec, decl
         # Ghost state is kept, unlike in a search, so that expressions can use it.
-        bounded = without_liveness(for_stepping(spec, decl))
+        bounded = without_liveness(prepare_for_stepping(spec, decl))
         self._interpreter = Interpreter(instantiate(bounded, decl))
         self._start = first_state(self._interpreter)
         self._cut_off: tuple[State, tuple[EnabledStep, ...]] | None = None
@@ -205,7 +205,7 @@ class Session(Walk[EnabledStep]):
 
     @cached_property
     def _read_expression(self) -> Callable[[str, ty.Type | None], ir.Expr]:
-        return expressions_about(self.spec, self._interpreter.domains(self._start).sizes)
+        return make_expression_reader(self.spec, self._interpreter.domains(self._start).sizes)
 
     def _expression(self, text: str, wanted: ty.Type | None = None) -> ir.Expr:
         expr = property_named(self.spec, text) or self._read_expression(text, wanted)

@@ -26,10 +26,10 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.endless import node_types
 from quorate.language.analyses.order_bounds import passed_orders
-from quorate.language.control_paths import Bound, Check, Choose, Define, Guard, Item, Path, Update, paths
+from quorate.language.control_paths import Bound, Check, Choose, Define, Guard, Item, Path, Update, control_paths_of
 from quorate.language.elaborate.instances import LIMITS
 from quorate.language.ir import build
-from quorate.language.traverse import bottom_up, statements
+from quorate.language.traverse import rewrite_bottom_up, statements
 from quorate.support.frozen import frozen
 
 Formula: TypeAlias = list[str]
@@ -109,14 +109,14 @@ class ActionTranslator:
         """The paths of an action, with one guard for each conjunct."""
         return tuple(
             replace(path, items=tuple(part for item in path.items for part in self._split_item(item)))
-            for path in paths(self.spec, action)
+            for path in control_paths_of(self.spec, action)
         )
 
     def _split_item(self, item: Item) -> list[Item]:
         match item:
             case Guard(condition):
                 if self._is_false(condition):
-                    return [replace(item, condition=build.truth(False, item.span))]
+                    return [replace(item, condition=build.boolean(False, item.span))]
                 if isinstance(condition, ir.Not) and self._is_false(condition.operand):
                     return []
                 parts = condition.items if isinstance(condition, ir.And) else (condition,)
@@ -131,7 +131,7 @@ class ActionTranslator:
     def _is_false(self, condition: ir.Expr) -> bool:
         """Whether a conjunction contains the constant false, and no operation that may be undefined."""
         parts = condition.items if isinstance(condition, ir.And) else ()
-        return any(isinstance(p, ir.Const) and not p.value for p in parts) and self.expressions.analysis.total(
+        return any(isinstance(p, ir.Const) and not p.value for p in parts) and self.expressions.analysis.is_total(
             condition
         )
 
@@ -310,7 +310,7 @@ class ActionTranslator:
         def new_value(expr: ir.Expr) -> ir.Expr:
             return after_step.get(expr.name, expr) if isinstance(expr, ir.Read) else expr
 
-        limits = [bottom_up(_limit_condition(bound), new_value) for bound in path.limits]
+        limits = [rewrite_bottom_up(_limit_condition(bound), new_value) for bound in path.limits]
         cases = [self._some_false(bounds, scope)] if bounds else []
         if limits:
             passed = [self.expressions.lines(condition, scope) for condition in bounds]

@@ -15,7 +15,7 @@ from quorate.interpret.instance import Instance
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis
-from quorate.language.traverse import everything, free
+from quorate.language.traverse import free_uids, walk_parts
 from quorate.source import Span
 
 GREATEST_INTEGER = 2**31 - 1
@@ -144,10 +144,10 @@ def check_integers(instance: Instance) -> None:
         valuation.domains, {name: _constant_reader(value) for name, value in valuation.constants.items()}
     )
     steps = (spec.actions, spec.procedures, spec.initially)
-    for part in everything((spec.records, spec.messages, spec.variables, spec.definitions, steps, spec.claims)):
+    for part in walk_parts((spec.records, spec.messages, spec.variables, spec.definitions, steps, spec.claims)):
         match part:
             case ir.Const(type=ty.Int() | ty.Range()) | ir.Binary("+" | "-" | "*"):
-                if not free(part) and not analysis.reads(part) and analysis.total(part):
+                if not free_uids(part) and not analysis.variables_read(part) and analysis.is_total(part):
                     _check_integer(evaluator.compile(part)((), {}), part.span)
 
 

@@ -77,11 +77,14 @@ class InitTranslator:
             return [self.type_formula(unknown.pop(name)) for name in list(unknown) if name in needed]
 
         while todo:
-            movable = [*takewhile(self.analysis.total, todo)] or todo[:1]
+            movable = [*takewhile(self.analysis.is_total, todo)] or todo[:1]
             sources = [(formula, *found) for formula in movable for found in self._sources(formula, unknown)]
             if not sources:
                 formula = todo.pop(0)
-                yield from (*enumerated(self.analysis.reads(formula)), self.actions.guard_lines(formula, TlaScope()))
+                yield from (
+                    *enumerated(self.analysis.variables_read(formula)),
+                    self.actions.guard_lines(formula, TlaScope()),
+                )
                 continue
             formula, name, found = min(sources, key=lambda source: len(source[2].reads & unknown.keys()))
             yield from enumerated(found.reads | self.expressions.type_reads(unknown[name].type))
@@ -94,7 +97,7 @@ class InitTranslator:
 
     def _sources(self, formula: ir.Expr, unknown: dict[str, ir.VariableDecl]) -> Iterator[tuple[str, InitialValues]]:
         """The unknown variables to which the formula can give values."""
-        for name in (name for name in unknown if name in self.analysis.reads(formula)):
+        for name in (name for name in unknown if name in self.analysis.variables_read(formula)):
             read = ir.Read(name, type=unknown[name].type, span=formula.span)
             found = self._candidates(formula, read, read.type, TlaScope())
             if found is not None and name not in found.reads:
@@ -106,19 +109,19 @@ class InitTranslator:
             case ir.Binary("==" | "in" | "subset"):
                 return self._comparison_candidates(formula, target, type_, scope)
             case ir.Call():
-                return self._candidates(self.analysis.unfolded(formula), target, type_, scope)
+                return self._candidates(self.analysis.unfold_call(formula), target, type_, scope)
             case ir.Quantified("forall", (key, *others), None, body):
                 rest = replace(formula, binders=tuple(others)) if others else body
                 return self._entry_candidates(key, rest, target, type_, scope)
-            case ir.And(items=items) if self.analysis.total(formula):
+            case ir.And(items=items) if self.analysis.is_total(formula):
                 first = next(filter(None, (self._candidates(item, target, type_, scope) for item in items)), None)
                 return first and first._replace(is_exact=False)
-            case ir.Or(items=items) if self.analysis.total(formula):
+            case ir.Or(items=items) if self.analysis.is_total(formula):
                 cases = [found for item in items if (found := self._candidates(item, target, type_, scope))]
                 if len(cases) == len(items):
                     union = reduce(lambda a, b: infix(a, "\\union", b), (case.as_set for case in cases))
                     return InitialValues(union, frozenset[str]().union(*(case.reads for case in cases)))
-            case ir.Quantified("exists", (first_, *others), _, body) if self.analysis.total(formula):
+            case ir.Quantified("exists", (first_, *others), _, body) if self.analysis.is_total(formula):
                 name, inner = self.expressions.bind(first_, scope)
                 rest = replace(formula, binders=tuple(others)) if others else body
                 if found := self._candidates(rest, target, type_, inner):
@@ -140,7 +143,7 @@ class InitTranslator:
             if not isinstance(type_, ty.Set):
                 return None
             term = terms.subsets(infix(term, "\\intersect", self.expressions.type_set(type_.item)))
-        return InitialValues(term, self.analysis.reads(right), is_equation, is_exact=True)
+        return InitialValues(term, self.analysis.variables_read(right), is_equation, is_exact=True)
 
     def _entry_candidates(
         self, key: ir.Binder, formula: ir.Expr, target: ir.Expr, type_: ty.Type, scope: TlaScope

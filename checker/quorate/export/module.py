@@ -31,11 +31,11 @@ from quorate.interpret.instance import Instance
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expanded_size import require_expandable
-from quorate.language.analyses.order_bounds import false_past_the_end
+from quorate.language.analyses.order_bounds import guard_against_order_ends
 from quorate.language.ir import build
-from quorate.language.passes.constraints import on_states, on_steps, or_unchanged
+from quorate.language.passes.constraints import allow_stuttering, state_constraints, step_constraints
 from quorate.language.passes.views import hidden_variables
-from quorate.language.traverse import everything
+from quorate.language.traverse import walk_parts
 
 
 class Module:
@@ -48,8 +48,8 @@ class Module:
     def __init__(self, spec: ir.Spec, names: Names, instances: Sequence[Instance], deadlock: bool) -> None:
         require_expandable(spec)
         self.spec, self.names, self.deadlock = spec, names, deadlock
-        self.open, self.constraints = instances[0].open, on_states(instances[0].decl.constraints)
-        self.step_constraints = on_steps(instances[0].decl.constraints)
+        self.open, self.constraints = instances[0].open, state_constraints(instances[0].decl.constraints)
+        self.step_constraints = step_constraints(instances[0].decl.constraints)
         self.view, self.view_name = instances[0].decl.view, names.fresh_name("StateView", ())
         self.hidden = hidden_variables(spec, self.view)
         self.has_faults = not all(action.prevents_deadlock for action in spec.actions)
@@ -200,8 +200,8 @@ class Module:
                 *definition_lines("Constraint", self.expressions.lines(build.all_of(self.constraints), TlaScope())),
             )
         if self.step_constraints:
-            allowed = or_unchanged(build.all_of(self.step_constraints), self.spec)
-            allowed = false_past_the_end(allowed, self.expressions.analysis)
+            allowed = allow_stuttering(build.all_of(self.step_constraints), self.spec)
+            allowed = guard_against_order_ends(allowed, self.expressions.analysis)
             yield from ("", *definition_lines("StepConstraint", self.expressions.lines(allowed, TlaScope(primed=True))))
         if (count := self.actions.message_count()) is not None:
             yield from ("", *definition_lines("MessageCount", self.expressions.lines(count, TlaScope())))
@@ -213,7 +213,7 @@ class Module:
         """The assumptions about constants that are the same in all runs."""
         for assumption in (p for p in self.spec.properties if p.kind == "assume"):
             yield from ("", *comment) if (comment := self.comments.for_declaration(assumption)) else ()
-            for clause in (c for c in assumption.clauses if not self.expressions.analysis.reads(c)):
+            for clause in (c for c in assumption.clauses if not self.expressions.analysis.variables_read(c)):
                 yield from [""] * (not comment) + prefix_lines("ASSUME ", self.expressions.lines(clause, TlaScope()))
 
     def view_definition(self, view: ir.View) -> Iterator[str]:
@@ -235,7 +235,7 @@ class Module:
             *definition_lines("TypeOK", conjunction([initial.type_formula(v) for v in self.spec.variables])),
         )
         assumed = (clause for p in self.spec.properties if p.kind == "assume" for clause in p.clauses)
-        conjuncts = initial.conjuncts(self.open, [c for c in assumed if self.expressions.analysis.reads(c)])
+        conjuncts = initial.conjuncts(self.open, [c for c in assumed if self.expressions.analysis.variables_read(c)])
         yield from ("", *self.comments.init_comments(), *definition_lines("Init", conjunction([*conjuncts])))
 
     def parameters(self, declared: ir.ActionDecl | ir.DefinitionDecl) -> tuple[list[Tla], TlaScope]:
@@ -358,7 +358,7 @@ def _sort_declarations(
     def visit(name: str, above: frozenset[str]) -> None:
         if name in done or name in above:
             return
-        for part in everything(by_name[name]):
+        for part in walk_parts(by_name[name]):
             if isinstance(part, ir.Call | ty.Record | ty.Message) and part.name in by_name:
                 visit(part.name, above | {name})
         done[name] = by_name[name]

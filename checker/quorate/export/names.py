@@ -10,11 +10,11 @@ from itertools import count
 from quorate.export.helpers import HELPERS
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.syntax.keywords import words
-from quorate.language.traverse import everything
+from quorate.language.syntax.keywords import word_set
+from quorate.language.traverse import walk_parts
 from quorate.support.frozen import frozen
 
-KEYWORDS = words(
+KEYWORDS = word_set(
     "ACTION ASSUME ASSUMPTION AXIOM BOOLEAN BY CASE CHOOSE CONSTANT CONSTANTS COROLLARY DEF DEFINE DEFS DOMAIN ELSE "
     "ENABLED EXCEPT EXTENDS FALSE HAVE HIDE IF IN INSTANCE LAMBDA LEMMA LET LOCAL MODULE NEW OBVIOUS OMITTED ONLY "
     "OTHER PICK PROOF PROPOSITION PROVE QED RECURSIVE STATE STRING SUBSET SUFFICES TAKE TEMPORAL THEN THEOREM TRUE "
@@ -22,23 +22,23 @@ KEYWORDS = words(
 )
 """Not even a field has these names. The last three are keywords only for some parsers."""
 
-CONFIGURATION = words(
+CONFIGURATION = word_set(
     "ACTION_CONSTRAINT ACTION_CONSTRAINTS ALIAS CHECK_DEADLOCK CONSTRAINT CONSTRAINTS INIT INVARIANT INVARIANTS NEXT "
     "POSTCONDITION POSTCONDITIONS PROPERTIES PROPERTY SPECIFICATION SYMMETRY TYPE TYPE_CONSTRAINT VIEW"
 )
 """The keywords of configurations, which list constants and properties by name."""
 
-MODULES = words("Bags FiniteSets Integers Naturals Sequences TLC TLCExt")
+MODULES = word_set("Bags FiniteSets Integers Naturals Sequences TLC TLCExt")
 """The standard modules that exported modules or TLC load. A file with such a name would replace one."""
 
-STANDARD = words(
+STANDARD = word_set(
     "Seq Len Append Head Tail SubSeq SelectSeq Cardinality IsFiniteSet IsABag BagToSet SetToBag BagIn "
     "EmptyBag BagUnion SqSubseteq SubBag BagOfAll BagCardinality CopiesIn Sum Any Assert JavaTime Permutations Print "
     "PrintT RandomElement SortSeq TLCEval TLCGet TLCSet ToString"
 )
 """The names in the standard modules that exported modules use."""
 
-OWN = words(
+OWN = word_set(
     "Init Next Spec Fairness TypeOK Terminated AtBound Unreached PastBound MessageCount vars fair_vars None Constraint "
     "StepConstraint "
     "NoDeadlock"
@@ -138,7 +138,7 @@ def assign_names(spec: ir.Spec, module: str) -> Names:
             *_name_candidates(action.label, action.qualified, [a.label for a in spec.actions]),
         )
         add("bound", action.qualified, f"{given['action', action.qualified]}_at_bound")
-    chosen = (part.type for part in everything(spec) if isinstance(part, ir.First))
+    chosen = (part.type for part in walk_parts(spec) if isinstance(part, ir.First))
     for type_ in dict.fromkeys(part for each in chosen for part in ty.types_in(each, spec)):
         if isinstance(type_, ty.Sort | ty.Quorum):
             add("listing", type_.name, f"{type_.name}InOrder")

@@ -10,10 +10,10 @@ from quorate.export.expressions import TlaExpressions
 from quorate.export.unsupported import export_error
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.failures import Ranges
+from quorate.language.analyses.failures import RangeAnalysis
 from quorate.language.analyses.order_bounds import Last
 from quorate.language.ir import build
-from quorate.language.traverse import free
+from quorate.language.traverse import free_uids
 
 
 def make_domains_constant(
@@ -24,7 +24,7 @@ def make_domains_constant(
     conditions: list[ir.Expr] = []
     widened: set[int] = set()
     for binder in binders:
-        if expressions.domain_reads(binder) or (binder.domain is not None and free(binder.domain) & widened):
+        if expressions.domain_reads(binder) or (binder.domain is not None and free_uids(binder.domain) & widened):
             conditions.append(membership(binder))
             widened.add(binder.uid)
             binder = widen_domain(binder, expressions)
@@ -61,8 +61,8 @@ class _ConstantBounds:
         self.expressions, self.binder = expressions, binder
 
     @cached_property
-    def _ranges(self) -> Ranges:
-        return Ranges(self.expressions.spec)
+    def _ranges(self) -> RangeAnalysis:
+        return RangeAnalysis(self.expressions.spec)
 
     def fits_binder_type(self, domain: ir.Expr) -> bool:
         """Whether the type of the binder has all elements of a domain. A computed set can exceed its ranges."""
@@ -70,7 +70,7 @@ class _ConstantBounds:
         if any(isinstance(part, ty.Int) for part in ty.types_in(type_)):
             return False
         is_stored = isinstance(type_, ty.Message) and isinstance(domain, ir.Read | ir.BagItems | ir.Heads)
-        return is_stored or self._ranges.fits(domain, ty.Set(type_))
+        return is_stored or self._ranges.is_in_range(domain, ty.Set(type_))
 
     def constant_superset(self, numbers: ir.Expr) -> ir.Expr:
         match numbers:
@@ -106,10 +106,14 @@ class _ConstantBounds:
                 return Last(name, type=ty.Int(), span=number.span)
             case ir.Length(operand=ir.Node(type=ty.Seq(ty.Range(_, high), _))):
                 whole = number.operand
-                if ty.is_unbounded_sequence(whole.type) and not self._ranges.fits(whole, self._declared_type(whole)):
+                if ty.is_unbounded_sequence(whole.type) and not self._ranges.is_in_range(
+                    whole, self._declared_type(whole)
+                ):
                     raise _varying_domain_error(self.binder)
                 return self.extreme_value(high, upper=True)
-        if not isinstance(declared := self._declared_type(number), ty.Range) or not self._ranges.fits(number, declared):
+        if not isinstance(declared := self._declared_type(number), ty.Range) or not self._ranges.is_in_range(
+            number, declared
+        ):
             raise _varying_domain_error(self.binder)
         return self.extreme_value(declared.high if upper else declared.low, upper=upper)
 
@@ -124,7 +128,7 @@ class _ConstantBounds:
                 return place.type
 
     def _is_constant(self, expr: ir.Expr) -> bool:
-        return not free(expr) and not self.expressions.analysis.reads(expr)
+        return not free_uids(expr) and not self.expressions.analysis.variables_read(expr)
 
 
 def _interval(low: ir.Expr, high: ir.Expr) -> ir.Expr:

@@ -35,7 +35,7 @@ from quorate.export.terms import (
 )
 from quorate.export.unsupported import export_error
 from quorate.language import ir
-from quorate.language.analyses.liveness import fair_leaders, is_about_steps
+from quorate.language.analyses.liveness import fairness_representatives, is_about_steps
 from quorate.language.ir import build
 from quorate.language.passes.fair_copies import with_fair_copies
 
@@ -57,7 +57,7 @@ class TemporalTranslator:
     @property
     def _step_subscript(self) -> str:
         """The subscript for formulas about steps, without the flags that only the fair runs have."""
-        counted = [v for v in self.spec.variables if v.is_of_system]
+        counted = [v for v in self.spec.variables if v.is_system_state]
         if len(counted) == len(self.spec.variables):
             return "vars"
         return f"<<{', '.join(self.expressions.names['value', v.name] for v in counted)}>>"
@@ -81,7 +81,7 @@ class TemporalTranslator:
         """Each fair action, and each fair choice between actions."""
         groups: dict[int, list[ir.ActionDecl]] = {}
         spec = with_fair_copies(self.spec)
-        for action, leader in zip(spec.actions, fair_leaders(spec), strict=True):
+        for action, leader in zip(spec.actions, fairness_representatives(spec), strict=True):
             groups.setdefault(leader, []).append(action)
         return [(first.fairness, [first, *rest]) for first, *rest in groups.values() if first.fairness]
 
@@ -125,7 +125,7 @@ class TemporalTranslator:
     def _change_formula(self, formula: ir.Expr, scope: TlaScope) -> Tla:
         """A formula with `old`. It may be undefined for a step that changes nothing."""
         term = self.actions.guard(formula, replace(scope, primed=True))
-        if self.expressions.analysis.total(formula):
+        if self.expressions.analysis.is_total(formula):
             return term
         return junction(AND, [negation(Tla(f"(UNCHANGED {self._step_subscript})")), term])
 
@@ -233,8 +233,8 @@ class TemporalTranslator:
         if step.action is None:
             return self._change_formula(build.all_of(tests), scope)
         if step.action in avoided:
-            tests.append(build.not_(avoided[step.action] or build.truth(True, step.where.span)))
-        return self._step(next(filter(step.is_of, self.spec.actions)), build.all_of(tests), scope)
+            tests.append(build.not_(avoided[step.action] or build.boolean(True, step.where.span)))
+        return self._step(next(filter(step.applies_to, self.spec.actions)), build.all_of(tests), scope)
 
     def _leads_to(self, clause: ir.LeadsTo, property_: ir.Liveness) -> Formula:
         if clause.trigger:
@@ -255,7 +255,7 @@ class TemporalTranslator:
         """A clause about states. TLC evaluates it for all values, so a partial formula needs the conditions."""
 
         def term(formula: ir.Expr) -> Tla:
-            parts = [formula] if self.expressions.analysis.total(formula) else [*conditions, formula]
+            parts = [formula] if self.expressions.analysis.is_total(formula) else [*conditions, formula]
             return self.expressions.term(build.all_of(parts), scope)
 
         goal = term(clause.goal)
@@ -270,16 +270,16 @@ class TemporalTranslator:
                 return infix(term(premise), "~>", goal)
 
     def _change_clause(self, clause: ir.LeadsTo, scope: TlaScope, conditions: list[ir.Expr]) -> Tla:
-        if clause.premise is None or self.expressions.analysis.reads(clause.premise):
+        if clause.premise is None or self.expressions.analysis.variables_read(clause.premise):
             what = "`old` without `always eventually` or `eventually always`, which TLC cannot check,"
             raise export_error(what, clause.span)
         step = build.all_of([*conditions, *map(_match_condition, clause.taken)])
         if clause.form == "eventually always":
-            return self._under_premise(clause, self._eventually_always(build.negated(step), scope), scope)
+            return self._under_premise(clause, self._eventually_always(build.negate(step), scope), scope)
         return self._under_premise(clause, self._infinitely_often(self._change_formula(step, scope)), scope)
 
     def _taken_clause(self, clause: ir.LeadsTo, scope: TlaScope, property_: ir.Liveness) -> Tla:
-        if clause.premise is None or self.expressions.analysis.reads(clause.premise):
+        if clause.premise is None or self.expressions.analysis.variables_read(clause.premise):
             raise export_error("`taken` without `always eventually`, which TLC cannot check,", clause.span)
         wanted: dict[str, ir.Expr | None] = {}
         for name in dict.fromkeys(step.action for step in clause.taken if step.action):

@@ -13,16 +13,16 @@ from quorate.export.names import assign_names, identifier, module_name
 from quorate.export.unsupported import export_error
 from quorate.interpret.instance import Instance, instantiate
 from quorate.language import ir
-from quorate.language.analyses.endless import endless_orders
+from quorate.language.analyses.endless import unbounded_orders
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.analyses.order_bounds import OrderBounds
 from quorate.language.passes import slow_steps
-from quorate.language.passes.constraints import on_states, on_steps
-from quorate.language.passes.fair_loss import has_more_steps, needs_losses
-from quorate.language.passes.lies import waiting_guard
+from quorate.language.passes.constraints import state_constraints, step_constraints
+from quorate.language.passes.fair_loss import fair_runs_have_extra_steps, needs_losses
+from quorate.language.passes.lies import new_lie_guard
 from quorate.language.passes.limits import with_limits
-from quorate.language.passes.pipelines import for_fair_runs, for_instance, for_safety
-from quorate.language.passes.unbounded import cut_by_ghosts
+from quorate.language.passes.pipelines import prepare_for_fair_runs, prepare_for_instance, prepare_for_safety
+from quorate.language.passes.unbounded import actions_cut_by_ghost_updates
 from quorate.source import Diagnostic, Severity, SpecError
 from quorate.support.frozen import frozen
 
@@ -72,20 +72,26 @@ def tlc_instances(spec: ir.Spec, decl: ir.InstanceDecl) -> tuple[Instance, ...]:
     for name, value in decl.constants:
         if isinstance(value, ir.OfSize):
             raise export_error(f"`{name}`, which takes each set of a size in turn,", value.size.span)
-    small = for_instance(spec, decl)
-    if small.liveness and (cut := cut_by_ghosts(small)):  # TLC would not see the loops of these actions
+    small = prepare_for_instance(spec, decl)
+    if small.liveness and (cut := actions_cut_by_ghost_updates(small)):  # TLC would not see the loops of these actions
         raise export_error("liveness with an `after` block that can exceed a bound", cut[0].ghost_updates[0].span)
     if slow := [each for each in small.liveness if each.slow]:
         rest = replace(spec, liveness=tuple(each for each in spec.liveness if not each.slow))
         return *tlc_instances(rest, decl), *(_with_slow_steps(replace(spec, liveness=(each,)), decl) for each in slow)
-    if not has_more_steps(small) and not (small.liveness and decl.view):
+    if not fair_runs_have_extra_steps(small) and not (small.liveness and decl.view):
         return (instantiate(small, decl),)
-    if has_more_steps(small) and (constraints := on_steps(decl.constraints)):  # TLC would also cut the added steps
+    if fair_runs_have_extra_steps(small) and (
+        constraints := step_constraints(decl.constraints)
+    ):  # TLC would also cut the added steps
         raise export_error("liveness with `fair lossy` or rounds under a constraint on steps", constraints[0].span)
     live = tuple(p.name for p in small.liveness)
     fair = _liveness_decl(decl, decl.name, live)
-    losing = with_limits(for_fair_runs(spec, decl), decl) if has_more_steps(small) else for_instance(spec, fair)
-    return instantiate(for_safety(spec, decl), decl), instantiate(losing, fair)
+    losing = (
+        with_limits(prepare_for_fair_runs(spec, decl), decl)
+        if fair_runs_have_extra_steps(small)
+        else prepare_for_instance(spec, fair)
+    )
+    return instantiate(prepare_for_safety(spec, decl), decl), instantiate(losing, fair)
 
 
 def _liveness_decl(decl: ir.InstanceDecl, name: str, only: tuple[str, ...]) -> ir.InstanceDecl:
@@ -94,13 +100,13 @@ def _liveness_decl(decl: ir.InstanceDecl, name: str, only: tuple[str, ...]) -> i
 
 def _with_slow_steps(spec: ir.Spec, decl: ir.InstanceDecl) -> Instance:
     """The instance for the only liveness property of a spec, whose `assuming slow` changes the steps."""
-    runs = for_fair_runs(spec, decl)
+    runs = prepare_for_fair_runs(spec, decl)
     (property_,) = runs.liveness
-    if constraints := on_steps(decl.constraints):  # TLC would also cut the added step
+    if constraints := step_constraints(decl.constraints):  # TLC would also cut the added step
         raise export_error("`assuming slow` under a constraint on steps", constraints[0].span)
     if needs_losses(runs):
         raise export_error("`assuming slow` on `fair lossy` links with `duplicating`", property_.slow[0].span)
-    if reason := slow_steps.obstacle(runs):
+    if reason := slow_steps.slow_steps_obstacle(runs):
         raise export_error("`assuming slow`", property_.slow[0].span, reason)
     fair = _liveness_decl(decl, f"{decl.name}_{property_.name}", (property_.name,))
     return instantiate(with_limits(slow_steps.with_slow_steps(runs, property_), decl), fair)
@@ -113,7 +119,7 @@ def _module_key(instance: Instance) -> object:
         frozenset(v.name for v in instance.spec.variables),
         limits,
         tuple(action.span for action in instance.spec.actions if action.origin is ir.Origin.SLOWING),
-        tuple(type(waiting_guard(action)) for action in instance.spec.actions),
+        tuple(type(new_lie_guard(action)) for action in instance.spec.actions),
         instance.open,
         instance.decl.constraints,
         instance.decl.view,
@@ -138,7 +144,7 @@ def _export_group(spec: ir.Spec, group: Sequence[Instance], suffix: str) -> Expo
 def _bounded_liveness_warnings(module: Module) -> Iterator[Diagnostic]:
     """A warning if TLC does not see all runs that can violate a liveness property."""
     live = [each for each in module.spec.liveness if any(clause.form != "always" for clause in each.clauses)]
-    if live and (module.bounded or module.constraints or module.step_constraints or endless_orders(module.spec)):
+    if live and (module.bounded or module.constraints or module.step_constraints or unbounded_orders(module.spec)):
         message = (
             f"TLC checks {', '.join(f'`{each.name}`' for each in live)} only on the runs that stay within the bounds "
             "of the instance, so it can miss a livelock"
@@ -166,7 +172,9 @@ def _without_constraints(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:
 
     actions = tuple(replace(a, body=tuple(new for old in a.body for new in without(old))) for a in spec.actions)
     return replace(
-        spec, actions=actions, initially=spec.initially[: len(spec.initially) - len(on_states(decl.constraints))]
+        spec,
+        actions=actions,
+        initially=spec.initially[: len(spec.initially) - len(state_constraints(decl.constraints))],
     )
 
 

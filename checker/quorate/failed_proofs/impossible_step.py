@@ -9,8 +9,8 @@ from quorate.interpret.interpreter import EnabledStep, Interpreter, State
 from quorate.interpret.replay import TraceWriter
 from quorate.interpret.restored_runs import first_states, instance_from_origin, trace_columns
 from quorate.language import ir
-from quorate.language.load import as_written
-from quorate.language.passes.unbounded import with_any_bounds
+from quorate.language.load import with_total_maps
+from quorate.language.passes.unbounded import with_symbolic_bounds
 from quorate.source import SpecError
 from quorate.verdict import RecordValue, Step, Trace
 from quorate.verdict.proof import ImpossibleStep
@@ -23,7 +23,7 @@ def impossible_step(spec: ir.Spec, trace: Trace, *, fails: bool = False) -> Impo
     """
     assert trace.origin is not None
     with suppress(SpecError):
-        interpreter = Interpreter(instance_from_origin(with_any_bounds(as_written(spec)), trace.origin))
+        interpreter = Interpreter(instance_from_origin(with_symbolic_bounds(with_total_maps(spec)), trace.origin))
         runs: dict[State, tuple[Step, ...]]
         runs = dict.fromkeys(first_states(interpreter, trace_columns(interpreter.instance, trace)), ())
         for number, step in enumerate(trace.steps if runs else (), start=1):
@@ -64,7 +64,7 @@ def _matching_steps(step: Step, interpreter: Interpreter, state: State) -> Itera
 def _share_queue(spec: ir.Spec, one: RecordValue, other: RecordValue) -> bool:
     """Return whether two messages use the same queue. Their last two fields are the sender and the receiver."""
     network = spec.network_of(one.name)
-    is_queued = network.kind == "fifo" and any(a.handles and a.message == one.name for a in spec.actions)
+    is_queued = network.kind == "fifo" and any(a.is_handler and a.message == one.name for a in spec.actions)
     return is_queued and network is spec.network_of(other.name) and one.fields[-2:] == other.fields[-2:]
 
 

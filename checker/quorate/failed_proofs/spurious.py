@@ -50,7 +50,7 @@ class SpuriousSearch:
         broken = [o for o in among if o.failure is not None and o.property not in liveness]
         if not broken or (searches := self._abstract_searches) is None:
             return None
-        names = [p.name for p in searches.spec.provable if any(o.property == p.name for o in broken)]
+        names = [p.name for p in searches.spec.provable_claims if any(o.property == p.name for o in broken)]
         if not (usable := searches.usable_instances(names)):
             return None
         verdict = searches.find_violation(decl := usable[0], budget, 0)

@@ -12,7 +12,7 @@ from quorate.hunt.growing import second_element_advice
 from quorate.interpret.replay import span_place, span_text
 from quorate.language import ir
 from quorate.language.analyses.sizes import all_sizes
-from quorate.language.analyses.unbounded import given_bounds
+from quorate.language.analyses.unbounded import instance_type_bounds
 from quorate.search.engine import Engine
 from quorate.search.interpreted.reference import INTERPRETER
 from quorate.search.progress import OnProgress
@@ -154,7 +154,7 @@ def _as_prover_verdict(
         return None
     properties = tuple(
         violated.get(p.name) or PropertyResult(p.name, p.kind, Status.UNKNOWN, span_place(p.span))
-        for p in searches.spec.provable
+        for p in searches.spec.provable_claims
     )
     return Verdict(
         verdict.spec,
@@ -175,7 +175,7 @@ def _refutation_notes(spec: ir.Spec, declared: ir.InstanceDecl, decl: ir.Instanc
     old, new = ((*all_sizes(spec, instance).items(), *instance.limits) for instance in (declared, decl))
     grown = [size for size in new if size not in old]
     settings = [f"--set={name}={size}" for name, size in (grown if spec.instances else decl.sizes)]
-    settings += [f"--set={bound.name}={bound.most}" for bound in given_bounds(spec, decl)]
+    settings += [f"--set={bound.name}={bound.most}" for bound in instance_type_bounds(spec, decl)]
     command = command_line("hunt", spec, decl.name, settings)
     fact = "a proof failed, and a short hunt found this run"
     yield note_text(Note(NoteKind.OTHER, fact, f"to hunt in the same instance: {command}"))

@@ -6,7 +6,7 @@ from collections.abc import Iterable
 
 from quorate.formatting.columns import Piece, assign_columns
 from quorate.language.syntax.logical_lines import read_lines
-from quorate.language.syntax.look_alikes import plain_spaces
+from quorate.language.syntax.look_alikes import normalize_spaces
 from quorate.language.syntax.parser import parse
 from quorate.source import Source, SpecError
 
@@ -27,7 +27,7 @@ def format_source(source: Source) -> str:
 
 def _with_plain_spaces(source: Source) -> Source:
     """The source with spaces for tabs and no-break spaces, unless its blocks depend on the width of a tab."""
-    variants = [Source(source.name, text) for text in dict.fromkeys(plain_spaces(source, tab) for tab in (4, 2, 8))]
+    variants = [Source(source.name, text) for text in dict.fromkeys(normalize_spaces(source, tab) for tab in (4, 2, 8))]
     if len(variants) == 1:
         return variants[0]
     valid = [(each, file.items) for each in variants for file, problems in [parse(each)] if not problems]

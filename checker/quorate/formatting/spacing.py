@@ -5,20 +5,20 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 
-from quorate.language.syntax.keywords import BINARY, CONDITIONAL, PREFIX, words
+from quorate.language.syntax.keywords import BINARY, CONDITIONAL, PREFIX, word_set
 from quorate.language.syntax.logical_lines import Lexeme
 
-_OPENING, _CLOSING = words("( [ {"), words(") ] }")
-_ARITHMETIC = words("+ - * / %")
+_OPENING, _CLOSING = word_set("( [ {"), word_set(") ] }")
+_ARITHMETIC = word_set("+ - * / %")
 _BEFORE_OPERANDS = (
     BINARY
     | PREFIX
     | CONDITIONAL
-    | words("elif where for by from to of require assume assuming eventually while decreases")
+    | word_set("elif where for by from to of require assume assuming eventually while decreases")
 )
 """Words after which an expression can begin. After any other word, a bracket contains arguments or an index."""
 
-_BEFORE_FORMULAS = words("any taken always initially constraint requiring")
+_BEFORE_FORMULAS = word_set("any taken always initially constraint requiring")
 """Words that are the name of a function if a parenthesis follows at once, and keywords otherwise."""
 
 
@@ -35,7 +35,7 @@ def _blanks_before(line: Sequence[Lexeme], i: int) -> int:
         return 1
     if line[i - 1].kind == "directory":
         return 0
-    if before in _OPENING or here in _CLOSING or before in (".", "..", "../") or here in words(", : ? . .."):
+    if before in _OPENING or here in _CLOSING or before in (".", "..", "../") or here in word_set(", : ? . .."):
         return 0
     if (here == "(" and before in _BEFORE_FORMULAS) or (here in ("(", "[") and (i, before) == (1, "view")):
         return int(line[i].span.column != line[i - 1].span.end_column)

@@ -11,8 +11,8 @@ from collections.abc import Iterable, Iterator
 from functools import cache
 from typing import Literal
 
-from quorate.language.syntax.keywords import BINARY, CONDITIONAL, PREFIX, TYPES, VALUES, words
-from quorate.language.syntax.parser import all_keywords, keywords
+from quorate.language.syntax.keywords import BINARY, CONDITIONAL, PREFIX, TYPES, VALUES, word_set
+from quorate.language.syntax.parser import all_keywords, allowed_keywords
 from quorate.support.frozen import frozen
 
 Kind = Literal[
@@ -32,18 +32,20 @@ class TokenRule:
 @cache
 def rules() -> tuple[TokenRule, ...]:
     """The rules in order. At each place of the text, the first rule that matches applies."""
-    starts = {start: keywords(start) for start in ("item", "member", "statement", "premise_line", "instance_line")}
-    operators = BINARY | PREFIX | CONDITIONAL | words("elif where")
-    after_operands = BINARY | words("then else where")
-    unnamed = words(
+    starts = {
+        start: allowed_keywords(start) for start in ("item", "member", "statement", "premise_line", "instance_line")
+    }
+    operators = BINARY | PREFIX | CONDITIONAL | word_set("elif where")
+    after_operands = BINARY | word_set("then else where")
+    unnamed = word_set(
         """assume initially forall fair strongly replace extend require buffered send explicit folded private single
         deprecated"""
     )
     modifiers = "(?:deprecated +)?(?:(?:replace|extend) +)?(?:(?:explicit|single) +)?"
     declarations = (starts["item"] | starts["member"]) - unnamed
-    lines = frozenset().union(*starts.values(), words("assuming always eventually")) - operators
-    inside = all_keywords() - operators - VALUES - TYPES - words("extend sum fold reach choose")
-    last = words("any deadlock errors fair hunt lemmas proof step steps symmetry sync")
+    lines = frozenset().union(*starts.values(), word_set("assuming always eventually")) - operators
+    inside = all_keywords() - operators - VALUES - TYPES - word_set("extend sum fold reach choose")
+    last = word_set("any deadlock errors fair hunt lemmas proof step steps symmetry sync")
     return (
         TokenRule(r"(#.*)", ("comment",)),
         TokenRule(r"^( +)(proof)( +)(of)(?= +\w)", ("blank", "keyword", "blank", "keyword")),

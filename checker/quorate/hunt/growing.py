@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 from quorate.interpret.instance import instantiate
 from quorate.interpret.metered import instantiate_metered
 from quorate.language import ir
-from quorate.language.analyses.sizes import all_sizes, resized
+from quorate.language.analyses.sizes import all_sizes, with_sizes
 from quorate.source import SpecError
 from quorate.support.work import PER_SECOND, Meter, TooCostly
 from quorate.verdict.notes import Note, NoteKind, note_text
@@ -33,7 +33,7 @@ class AllowedSizes:
         """
         for name, size in sorted(all_sizes(self.spec, decl).items(), key=lambda name_and_size: name_and_size[1]):
             added = 1 if more is None else more.get(name, 0)
-            larger = resized(decl, {name: size + added})
+            larger = with_sizes(decl, {name: size + added})
             decl = larger if added and self.is_allowed(larger) else decl
         return decl
 

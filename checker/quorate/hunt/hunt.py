@@ -15,7 +15,7 @@ from quorate.interpret.interpreter import Interpreter
 from quorate.language import ir
 from quorate.language.analyses.liveness import checked_liveness
 from quorate.language.load import requested_invariants
-from quorate.language.passes.pipelines import for_instance, for_safety
+from quorate.language.passes.pipelines import prepare_for_instance, prepare_for_safety
 from quorate.search.answer import DEADLOCK, Answer, End
 from quorate.search.check import Extent, extent, to_verdict
 from quorate.search.engine import Unavailable
@@ -99,7 +99,7 @@ def run_hunt(
         verdict = replace(verdict, reason=doubt_reason([p.name for p in verdict.doubts]))
     if liveness:
         return verdict, results
-    checked = for_instance(spec, decl)
+    checked = prepare_for_instance(spec, decl)
     if checked.liveness and verdict.assurance is Assurance.SAMPLED and not verdict.violations:
         verdict = replace(verdict, assurance=Assurance.INCONCLUSIVE, reason="this hunt does not check liveness")
     return with_unchecked_liveness(verdict, checked), results
@@ -119,7 +119,7 @@ def instance_problem(
     liveness: Collection[str] = (),
 ) -> Problem:
     """The problem for a hunt in an instance, without its liveness properties."""
-    interpreter = Interpreter(instantiate(for_safety(spec, decl), decl))
+    interpreter = Interpreter(instantiate(prepare_for_safety(spec, decl), decl))
     return hunt_problem(interpreter, options, witnesses, liveness)
 
 

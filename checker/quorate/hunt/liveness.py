@@ -420,7 +420,7 @@ def _violable_start_test(interpreter: Interpreter, clause: ir.LeadsTo) -> Callab
     else:
         variables, analysis = {variable.name for variable in interpreter.spec.variables}, Analysis(interpreter.spec)
         parts = clause.premise.items if isinstance(clause.premise, ir.And) else (clause.premise,)
-        needed = [part for part in parts if variables.isdisjoint(analysis.reads(part))]
+        needed = [part for part in parts if variables.isdisjoint(analysis.variables_read(part))]
     return lambda state: any(
         all(interpreter.evaluate(each, state, names) for each in needed)
         for names in bindings(interpreter, clause.binders, state, {})

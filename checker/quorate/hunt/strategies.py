@@ -109,7 +109,7 @@ def facts_of(problem: Problem, layout: Layout, leaves: Iterable[StateLeaf]) -> M
     """The facts about a problem, whose states have these leaves."""
     spec = problem.interpreter.spec
     analysis, aspects = Analysis(spec), {leaf.field: leaf.aspect for leaf in leaves}
-    read = {name for goal in problem.goals for clause in goal.clauses for name in analysis.reads(clause)}
+    read = {name for goal in problem.goals for clause in goal.clauses for name in analysis.variables_read(clause)}
     goal_fields = {number for number, field in enumerate(layout.fields) if field.name in read}
     are_rare = [is_disruptive(action) or action.kind == "lose" for action in spec.actions]
     return ModelFacts(aspects, frozenset(goal_fields & aspects.keys()), are_rare)

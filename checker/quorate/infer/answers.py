@@ -15,8 +15,8 @@ from quorate.interpret.replay import span_place
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis
-from quorate.language.analyses.transit import stores
-from quorate.language.load import expressions_about, reload
+from quorate.language.analyses.transit import transit_variables
+from quorate.language.load import make_expression_reader, reload
 from quorate.prove.missing_intersections import with_intersections
 from quorate.prove.prove import for_every_size
 from quorate.prove.solver.discharge import ProofOptions
@@ -49,7 +49,7 @@ def find_lemmas(
         file, tick = GuessFile(spec, guesses), partial(progress, RepairProgress("guessing"))
         whole, clauses = file.clauses(file.screen_guesses(options.seed, budget.turn(_SCREENING_SECONDS), tick))
         known, left_out = (*known, *_clauses_without_new_state(spec, whole, clauses)), file.found
-        in_transit |= bool(stores(whole))
+        in_transit |= bool(transit_variables(whole))
     search = RepairOptions(replace(options, in_transit=in_transit), budget.seconds_left, known, hunt)
     found = repair(spec, search, progress)
     verdict = _with_false_lemmas(_verdict_without_patch(spec, found), found.false)
@@ -85,7 +85,7 @@ def _parse_candidates(spec: ir.Spec, texts: Sequence[str]) -> tuple[tuple[ir.Exp
     """The formulas as a proof sees them, and whether it has messages in transit. Unfit texts are left out."""
     if not texts:
         return (), False
-    read, lines = expressions_about(spec, {}), list[str]()
+    read, lines = make_expression_reader(spec, {}), list[str]()
     for text in texts:
         with suppress(SpecError):
             read(line := " ".join(text.split()), ty.Bool())
@@ -95,14 +95,14 @@ def _parse_candidates(spec: ir.Spec, texts: Sequence[str]) -> tuple[tuple[ir.Exp
         whole = for_every_size(reload(spec, "declared", f"{spec.source.text}\nlemma {name}\n{''.join(lines)}"))[0]
         return _clauses_without_new_state(
             spec, whole, next(p.clauses for p in whole.properties if p.name == name)
-        ), bool(stores(whole))
+        ), bool(transit_variables(whole))
     return (), False
 
 
 def _clauses_without_new_state(spec: ir.Spec, whole: ir.Spec, clauses: Sequence[ir.Expr]) -> tuple[ir.Expr, ...]:
     """The clauses that read only what a proof of the spec has. The `whole` one may also record sent messages."""
-    missing = {v.name for v in whole.variables if stores(whole)} - {v.name for v in spec.variables}
-    return tuple(c for c in clauses if missing.isdisjoint(Analysis(whole).reads(c)))
+    missing = {v.name for v in whole.variables if transit_variables(whole)} - {v.name for v in spec.variables}
+    return tuple(c for c in clauses if missing.isdisjoint(Analysis(whole).variables_read(c)))
 
 
 def _verdict_without_patch(spec: ir.Spec, found: Repair) -> Verdict:
@@ -114,7 +114,7 @@ def _verdict_without_patch(spec: ir.Spec, found: Repair) -> Verdict:
     messages = {p.name: "proved with the repair" for p in verdict.properties if p.status is Status.HOLDS}
     rows = (
         PropertyResult(p.name, p.kind, Status.UNKNOWN, span_place(p.span), message=messages.get(p.name, ""))
-        for p in spec.provable
+        for p in spec.provable_claims
     )
     proved = {p.name: p for p in found.proved_as_it_is}
     return replace(

@@ -16,7 +16,7 @@ from quorate.infer.text.formulas import INDENT
 from quorate.language import ir
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.load import reload
-from quorate.language.traverse import bottom_up
+from quorate.language.traverse import rewrite_bottom_up
 from quorate.prove.prove import for_every_size, planned
 from quorate.source import Source, SpecError
 from quorate.support.budget import Budget
@@ -91,10 +91,14 @@ class GuessFile:
         analysis, known = Analysis(whole), {each.name for each in self.spec.definitions}
 
         def unfolded(x: ir.Expr) -> ir.Expr:
-            return bottom_up(analysis.unfolded(x), unfolded) if isinstance(x, ir.Call) and x.name not in known else x
+            return (
+                rewrite_bottom_up(analysis.unfold_call(x), unfolded)
+                if isinstance(x, ir.Call) and x.name not in known
+                else x
+            )
 
         own = (clause for p in whole.properties if p.name in self.names for clause in p.clauses)
-        return whole, tuple(bottom_up(clause, unfolded) for clause in own)
+        return whole, tuple(rewrite_bottom_up(clause, unfolded) for clause in own)
 
     def _load_with_entries(self, entries: Sequence[_Entry]) -> ir.Spec:
         return reload(self.spec, "declared", "\n".join([self.spec.source.text, *(each.text for each in entries), ""]))

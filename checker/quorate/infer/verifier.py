@@ -205,7 +205,9 @@ class Verifier:
         if self.may_hunt and (names := {p.name for p in self.spec.liveness} - holding - self.hunted):
             self.hunted.update(names)
             # A quick proof is not validated, so its results are not reported.
-            rows = tuple(PropertyResult(p.name, p.kind, Status.UNKNOWN, span_place(p.span)) for p in self.spec.provable)
+            rows = tuple(
+                PropertyResult(p.name, p.kind, Status.UNKNOWN, span_place(p.span)) for p in self.spec.provable_claims
+            )
             blank, options = replace(self.verdict, properties=rows, notes=()), self.options
             if found := find_liveness_refutation(
                 self.spec, blank, options.engine, options.total, lambda _: self.tick()

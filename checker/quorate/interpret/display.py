@@ -9,7 +9,7 @@ from typing import assert_never
 from quorate.interpret.domains import Domains, Value
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.language import types as ty
-from quorate.language.element_names import prefixes
+from quorate.language.element_names import element_prefixes
 from quorate.language.ir import Spec, UnionDecl
 from quorate.verdict import BagValue, MapValue, RecordValue, SeqValue, SetValue, ShownValue, show
 
@@ -22,7 +22,11 @@ def element_name(spec: Spec, of: ty.Type, position: int) -> str:
     """The name of an element of a sort or order."""
     if isinstance(of, ty.Sort) and position == 0 and of.name in spec.fixed_sizes:
         return of.name
-    return f"{prefixes(s.name for s in spec.sorts)[of.name]}{position}" if isinstance(of, ty.Sort) else str(position)
+    return (
+        f"{element_prefixes(s.name for s in spec.sorts)[of.name]}{position}"
+        if isinstance(of, ty.Sort)
+        else str(position)
+    )
 
 
 def to_value(domains: Domains, type_: ty.Type, value: Value) -> ShownValue:
@@ -43,7 +47,7 @@ def to_value(domains: Domains, type_: ty.Type, value: Value) -> ShownValue:
         case ty.Quorum(name):
             of = next(q.of for q in domains.spec.quorums if q.name == name)
             return SetValue(tuple(to_value(domains, of, x) for x in domains.members(name)[value]))
-        case ty.Record() if union := ty.union(domains.spec, type_):
+        case ty.Record() if union := ty.union_decl(domains.spec, type_):
             name, own = domains.union_case(union, value)
             if union.untagged:
                 return to_value(domains, *own[0][1:])
@@ -99,9 +103,9 @@ def from_value(domains: Domains, type_: ty.Type, shown: ShownValue) -> Value:
         case ty.Quorum(name), SetValue(items):
             of = next(q.of for q in domains.spec.quorums if q.name == name)
             return _require_position(tuple(from_value(domains, of, x) for x in items), domains.members(name), type_)
-        case ty.Record(), _ if (union := ty.union(domains.spec, type_)) and union.untagged:
+        case ty.Record(), _ if (union := ty.union_decl(domains.spec, type_)) and union.untagged:
             return _from_member(domains, union, shown)
-        case ty.Record(), str() | RecordValue() if union := ty.union(domains.spec, type_):
+        case ty.Record(), str() | RecordValue() if union := ty.union_decl(domains.spec, type_):
             return _from_case(domains, union, RecordValue(shown, ()) if isinstance(shown, str) else shown)
         case ((ty.Record(name) | ty.Message(name)), RecordValue(given, fields)) if given == name:
             layout = domains.fields(type_)

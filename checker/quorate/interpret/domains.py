@@ -12,8 +12,8 @@ from dataclasses import field, replace
 from typing import Any, TypeAlias, assert_never
 
 from quorate.language import types as ty
-from quorate.language.analyses.type_sizes import HUGE
-from quorate.language.analyses.unbounded import bound_offsets, bounds_in, unbounded_in
+from quorate.language.analyses.type_sizes import MAX_TYPE_SIZE
+from quorate.language.analyses.unbounded import bound_offsets, type_bounds_read, unbounded_types_in
 from quorate.language.ir import Spec, UnionDecl
 from quorate.language.passes.sparse_maps.selection import why_not_sparse
 from quorate.source import Diagnostic, Span, SpecError
@@ -72,32 +72,34 @@ class Domains:
 
         def bounds(type_: ty.Range) -> tuple[int, int]:
             low, high = self.bounds(type_)
-            return -HUGE if bounds_in(type_.low) else low, HUGE if bounds_in(type_.high) else high
+            return -MAX_TYPE_SIZE if type_bounds_read(type_.low) else low, MAX_TYPE_SIZE if type_bounds_read(
+                type_.high
+            ) else high
 
         return Domains(self.spec, self.sizes, self.families, bounds, self.names)
 
     # --- sizes --------------------------------------------------------------------------------------
 
     def size(self, type_: ty.Type) -> int:
-        """The number of values of the type, computed without listing them; at most `HUGE`."""
+        """The number of values of the type, computed without listing them; at most `MAX_TYPE_SIZE`."""
         match type_:
             case ty.Bool():
                 return 2
             case ty.Range():
                 low, high = self.bounds(type_)
-                return min(HUGE, max(0, high - low + 1))
+                return min(MAX_TYPE_SIZE, max(0, high - low + 1))
             case ty.Sort(name) | ty.Order(name):
                 return self.sizes[name]
             case ty.Quorum(name):
                 return len(self.families[name])
             case ty.Enum(name):
                 return len(self.enumerators(name))
-            case ty.Record() if union := ty.union(self.spec, type_):
-                return min(HUGE, sum(math.prod(self.size(item) for _, item in case) for case in union.cases))
+            case ty.Record() if union := ty.union_decl(self.spec, type_):
+                return min(MAX_TYPE_SIZE, sum(math.prod(self.size(item) for _, item in case) for case in union.cases))
             case ty.Record() | ty.Message():
-                return min(HUGE, math.prod(self.size(item) for _, item in self.fields(type_)))
+                return min(MAX_TYPE_SIZE, math.prod(self.size(item) for _, item in self.fields(type_)))
             case ty.Option(item):
-                return min(HUGE, 1 + self.size(item))
+                return min(MAX_TYPE_SIZE, 1 + self.size(item))
             case ty.Map(key, value):
                 return _capped_power(self.size(value), self.size(key))
             case ty.Set(item):
@@ -105,7 +107,7 @@ class Domains:
             case ty.Seq(_, item):
                 return _count_sequences(self.size(item), self.max_length(type_))
             case ty.Int() | ty.Bag() | ty.Queue():
-                return HUGE
+                return MAX_TYPE_SIZE
             case _:
                 assert_never(type_)
 
@@ -120,7 +122,7 @@ class Domains:
                 error = too_many_diagnostic(f"`{ty.show(type_)}` has {shown_size(size)} values", span)
                 subsets = "to choose from the subsets of one set, write `in subsets(…)`; or choose smaller sizes"
                 error = replace(error, hint=subsets) if isinstance(type_, ty.Set) else error
-                for name in unbounded_in(type_, self.spec)[:1]:
+                for name in unbounded_types_in(type_, self.spec)[:1]:
                     small = f"--set {name}={bound_offsets(self.spec)[name] + 100}"
                     hint = f"give a small bound, as in `{small}`; in a trace, log the value in `args` instead"
                     error = replace(error, hint=hint)
@@ -143,7 +145,7 @@ class Domains:
                 return range(low, high + 1)
             case ty.Sort() | ty.Order() | ty.Quorum() | ty.Enum():
                 return range(self.size(type_))
-            case ty.Record() if union := ty.union(self.spec, type_):
+            case ty.Record() if union := ty.union_decl(self.spec, type_):
                 return itertools.chain.from_iterable(
                     itertools.product([case], *([None] if item is None else self.values(item, span) for item in layout))
                     for case, layout in enumerate(ty.case_layouts(union))
@@ -174,7 +176,7 @@ class Domains:
                 return value in range(low, high + 1)
             case ty.Bool() | ty.Sort() | ty.Order() | ty.Quorum() | ty.Enum():
                 return value in range(self.size(type_))
-            case ty.Record() if union := ty.union(self.spec, type_):
+            case ty.Record() if union := ty.union_decl(self.spec, type_):
                 layouts = dict(enumerate(ty.case_layouts(union)))
                 return value[0] in layouts and all(
                     part is None if item is None else self.contains_value(item, part)
@@ -323,7 +325,7 @@ def too_many_diagnostic(what: str, span: Span | None, limit: int = MAX_VALUES) -
 
 
 def shown_size(size: int) -> str:
-    return f"{size:,}" if size < HUGE else "more than a million million million"
+    return f"{size:,}" if size < MAX_TYPE_SIZE else "more than a million million million"
 
 
 def _identity(value: Value) -> Any:
@@ -333,14 +335,14 @@ def _identity(value: Value) -> Any:
 def _capped_power(base: int, exponent: int) -> int:
     if base <= 1:
         return 1 if exponent == 0 else base
-    return min(HUGE, base**exponent) if exponent < 64 else HUGE
+    return min(MAX_TYPE_SIZE, base**exponent) if exponent < 64 else MAX_TYPE_SIZE
 
 
 def _count_sequences(items: int, longest: int) -> int:
     """The number of sequences of at most this length."""
     if items <= 1:
         return 1 + items * longest
-    return min(HUGE, sum(items**n for n in range(longest + 1))) if longest < 64 else HUGE
+    return min(MAX_TYPE_SIZE, sum(items**n for n in range(longest + 1))) if longest < 64 else MAX_TYPE_SIZE
 
 
 def all_subsets(items: Sequence[Value]) -> Iterator[frozenset[Value]]:

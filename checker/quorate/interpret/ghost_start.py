@@ -9,7 +9,7 @@ from quorate.interpret.interpreter import Interpreter
 from quorate.language import ir
 from quorate.language.analyses.ghost_start import ghost_start
 from quorate.language.ir import build
-from quorate.language.passes.constraints import on_states
+from quorate.language.passes.constraints import state_constraints
 from quorate.source import Diagnostic, SpecError
 
 
@@ -19,7 +19,7 @@ def check_ghost_start(spec: ir.Spec, decl: ir.InstanceDecl) -> None:
     for ghost, condition in start.conditions:
         without = replace(
             start.protocol,
-            initially=(*start.protocol.initially, *on_states(decl.constraints), build.not_(condition)),
+            initially=(*start.protocol.initially, *state_constraints(decl.constraints), build.not_(condition)),
             properties=tuple(p for p in spec.properties if p.kind == "assume"),
             actions=(),
             procedures=(),

@@ -18,8 +18,8 @@ from quorate.interpret.evaluation_errors import CutOff, EvaluationError
 from quorate.interpret.overrides import with_overrides
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.unbounded import bound_offsets, bounds_in
-from quorate.language.traverse import everything, reached
+from quorate.language.analyses.unbounded import bound_offsets, type_bounds_read
+from quorate.language.traverse import walk_parts, walk_with_callees
 from quorate.source import Diagnostic, Span, SpecError, did_you_mean
 from quorate.support.frozen import frozen_by_identity
 from quorate.verdict import SetValue, show
@@ -296,7 +296,7 @@ class _ValuationSearch:
         self.fixed = frozenset(self.values)
         if self.fixed < self.names:
             self.deciding = sorted(
-                self._mentioned_constants(p for p in everything(self.spec) if isinstance(p, ty.Range)) - self.fixed
+                self._mentioned_constants(p for p in walk_parts(self.spec) if isinstance(p, ty.Range)) - self.fixed
             )
         self.families = self._families()
         self.shared = None if self.deciding else self._make_evaluator(self.values)
@@ -315,7 +315,7 @@ class _ValuationSearch:
     def _is_known(self, roots: Iterable[object]) -> bool:
         """Whether parts of the spec depend only on sizes and on constants that already have a value."""
         roots = list(roots)
-        quorums = any(isinstance(part, ty.Quorum) for root in roots for part in everything(root))
+        quorums = any(isinstance(part, ty.Quorum) for root in roots for part in walk_parts(root))
         return not quorums and self._mentioned_constants(roots) <= self.values.keys()
 
     def _sort_constants(self) -> list[ir.ConstantDecl]:
@@ -335,7 +335,7 @@ class _ValuationSearch:
         records: set[str] = set()
         todo: list[object] = [tuple(roots)]
         while todo:
-            for part in reached(self.spec, todo.pop()):
+            for part in walk_with_callees(self.spec, todo.pop()):
                 if isinstance(part, ir.Read) and part.name in self.names:
                     found.add(part.name)
                 elif isinstance(part, ty.Record | ty.Message) and part.name not in records:
@@ -436,11 +436,11 @@ class _ValuationSearch:
 
     def _no_valuation_error(self, false: ir.Expr | None = None) -> Diagnostic:
         """The error if there is no valuation. The `false` assumption can be about the bound of an unbounded type."""
-        if false is None or not bounds_in(false):
+        if false is None or not type_bounds_read(false):
             span = self.assumptions[0].span if self.assumptions else self.decl.span
             message = f"no interpretation of the constants in `{self.decl.name}` satisfies the assumptions"
             return Diagnostic("Q0509", message, span, "change the sizes or values of the instance")
-        name, hint = bounds_in(false)[0], "give a greater bound"
+        name, hint = type_bounds_read(false)[0], "give a greater bound"
         if isinstance(false, ir.Binary) and isinstance(false.right, ir.Read):
             hint += f", such as `{name} <= {_evaluate_constant(self._evaluator().compile(false.left)) + 3}`"
         message = f"the bound `{name} <= {self.values[name]}` of `{self.decl.name}` is too small for this value"

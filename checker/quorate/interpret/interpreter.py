@@ -26,7 +26,7 @@ from quorate.interpret.instance import Instance
 from quorate.language import ir
 from quorate.language.analyses.endless import node_orders
 from quorate.language.analyses.expressions import Analysis
-from quorate.language.passes.constraints import on_states, on_steps, with_only_cut_steps
+from quorate.language.passes.constraints import state_constraints, step_constraints, with_only_cut_steps
 from quorate.source import SpecError
 from quorate.support.frozen import frozen
 
@@ -76,7 +76,7 @@ _ActionRunner: TypeAlias = Callable[[State, Env, _Emit], None]
 
 
 class Interpreter:
-    """An instance as a model for `search`. `spec` is the result of `pipelines.for_instance`."""
+    """An instance as a model for `search`. `spec` is the result of `pipelines.prepare_for_instance`."""
 
     def __init__(self, instance: Instance) -> None:
         self.instance = instance
@@ -212,7 +212,7 @@ class Interpreter:
 
     def _state_projection(self, clause: ir.Expr) -> Callable[[State], Any]:
         """A function that extracts the part of a state that the clause depends on."""
-        names = self._analysis.reads(clause)
+        names = self._analysis.variables_read(clause)
         places = [i for i, variable in enumerate(self.spec.variables) if variable.name in names]
         return operator.itemgetter(*places, self._valuation_slot)
 
@@ -223,13 +223,13 @@ class Interpreter:
     def is_within_constraints(self, state: State) -> bool:
         """Whether all constraints on states are defined and true in the state."""
         try:
-            return self.holds(on_states(self.instance.decl.constraints), state)
+            return self.holds(state_constraints(self.instance.decl.constraints), state)
         except EvaluationError:
             return False
 
     def is_cut_off(self, run: Sequence[State]) -> bool:
         """Whether a constraint cuts off the end of a run. Another run can still reach the same state."""
-        if len(run) > 1 and on_steps(self.instance.decl.constraints):
+        if len(run) > 1 and step_constraints(self.instance.decl.constraints):
             return run[-1] in self.expand(run[-2]).beyond
         return not self.is_within_constraints(run[-1])
 
@@ -381,7 +381,7 @@ class CompiledSpec:
 
 def free_variables(spec: ir.Spec) -> frozenset[str]:
     """The variables that start with any value of their type, whatever the values of the others are."""
-    read = frozenset[str]().union(*map(Analysis(spec).reads, spec.initially))
+    read = frozenset[str]().union(*map(Analysis(spec).variables_read, spec.initially))
     return frozenset(v.name for v in spec.variables if v.initial is None) - read
 
 

@@ -11,7 +11,7 @@ from typing import TypeVar
 
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.element_names import position, prefixes
+from quorate.language.element_names import element_position, element_prefixes
 from quorate.source import Diagnostic, SpecError, did_you_mean
 
 _T = TypeVar("_T")
@@ -111,10 +111,10 @@ class _OverrideParser:
             self.constants[constant.name] = value
 
     def _read_compound(self, name: str, text: str) -> None:
-        from quorate.language.load import setting
+        from quorate.language.load import parse_constant_value
 
         try:
-            self.constants[name] = setting(self.spec, name, text)
+            self.constants[name] = parse_constant_value(self.spec, name, text)
         except SpecError as error:
             first = error.diagnostics[0]
             hint = first.hint or "write it as in an instance, such as `{a0, a1}` or `[a0 -> 1, a1 -> 2]`"
@@ -131,7 +131,7 @@ class _OverrideParser:
             case ty.Sort(name) if text == name and name in self.spec.fixed_sizes:
                 found = 0
             case ty.Sort(name):
-                found = position(text, prefixes(s.name for s in self.spec.sorts)[name])
+                found = element_position(text, element_prefixes(s.name for s in self.spec.sorts)[name])
             case ty.Enum(name):
                 values = next(e.values for e in self.spec.enums if e.name == name)
                 found = values.index(text) if text in values else None
@@ -142,7 +142,7 @@ class _OverrideParser:
                 return inner and ir.Lift(type=type_, span=constant.span, operand=inner)
             case _:
                 return None
-        erased = ty.erased(type_)
+        erased = ty.erase_ranges(type_)
         return None if found is None else ir.Const(type=erased, span=constant.span, value=found)
 
     def _describe_expected(self, type_: ty.Type) -> str:
@@ -154,7 +154,7 @@ class _OverrideParser:
             case ty.Order(name):
                 return f"an element of `{name}` as a number, 0 or more"
             case ty.Sort(name):
-                return f"an element, such as `{prefixes(s.name for s in self.spec.sorts)[name]}0`"
+                return f"an element, such as `{element_prefixes(s.name for s in self.spec.sorts)[name]}0`"
             case ty.Enum(name):
                 values = next(e.values for e in self.spec.enums if e.name == name)
                 return "one of " + ", ".join(f"`{value}`" for value in values)

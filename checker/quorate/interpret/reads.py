@@ -71,7 +71,9 @@ class PartReader:
 
     def _max_parts(self, part: ReadPart) -> int:
         variable = self._variables[part.variable]
-        return _MAX_NODES_OR_MESSAGES if not part.keys and (variable.role or variable.of_network) else _MAX_ENTRIES
+        return (
+            _MAX_NODES_OR_MESSAGES if not part.keys and (variable.role or variable.is_network_state) else _MAX_ENTRIES
+        )
 
     def visit(self, expr: ir.Expr, env: Env, keys: tuple[ShownValue, ...] = ()) -> None:
         """Record what decides the value of the expression, or its entry at these keys."""
@@ -123,7 +125,7 @@ class PartReader:
             self.parts[ReadPart(name, keys)] = None
 
     def _record_all_reads(self, expr: ir.Expr) -> None:
-        for name in sorted(self._analysis.reads(expr)):
+        for name in sorted(self._analysis.variables_read(expr)):
             self._record_read(name)
 
     def _visit_and_bind(self, names: Sequence[ir.Binder], values: Sequence[ir.Expr], env: Env) -> Env:
@@ -183,7 +185,9 @@ class PartReader:
 
     def _record_member(self, collection: ir.Expr, item: Value, env: Env) -> None:
         match collection:
-            case ir.Read(name=name, type=ty.Set(of)) if name in self._variables and self._variables[name].of_network:
+            case ir.Read(name=name, type=ty.Set(of)) if (
+                name in self._variables and self._variables[name].is_network_state
+            ):
                 self._record_read(name, (to_value(self._domains, of, item),))
             case _:
                 self.visit(collection, env)

@@ -17,7 +17,7 @@ from quorate.interpret.interpreter import EnabledStep, Interpreter, State
 from quorate.interpret.operations.bags_and_queues import remove_one_copy
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.traverse import reached
+from quorate.language.traverse import walk_with_callees
 from quorate.source import Span
 from quorate.verdict import Place, RecordValue, SetValue, ShownValue, Step, Trace, Variable, show
 from quorate.verdict.trace import Origin
@@ -121,7 +121,7 @@ def span_place(span: Span) -> Place:
 
 def consumed_message(action: ir.ActionDecl, taken: EnabledStep) -> tuple[str, Value] | None:
     """The message that a step received or lost, with its kind."""
-    if not action.receives or action.message is None:
+    if not action.takes_message or action.message is None:
         return None
     return action.message, taken.choices[len(action.parameters) - 1][1]
 
@@ -134,7 +134,7 @@ class TraceWriter:
         self.domains: Domains = interpreter.domains(state)
         self.shown = [(i, v) for i, v in enumerate(self.spec.variables) if v.kind not in ("limit", "observer")]
         self.variables = tuple(
-            Variable(v.name, v.role, v.of_network, v.kind == "ghost", v.initial is None) for _, v in self.shown
+            Variable(v.name, v.role, v.is_network_state, v.kind == "ghost", v.initial is None) for _, v in self.shown
         )
 
     def show_state(self, state: State) -> tuple[ShownValue, ...]:
@@ -155,7 +155,7 @@ class TraceWriter:
 
     def show_quorums(self, used: Sequence[object]) -> Iterator[tuple[str, ShownValue]]:
         """The quorum families that these parts of the spec use, except those that consist of all minimal majorities."""
-        names = {part.name for part in reached(self.spec, tuple(used)) if isinstance(part, ty.Quorum)}
+        names = {part.name for part in walk_with_callees(self.spec, tuple(used)) if isinstance(part, ty.Quorum)}
         for quorum in self.spec.quorums:
             size = self.domains.size(quorum.of)
             majority, members = size // 2 + 1, self.domains.families[quorum.name]
@@ -171,7 +171,7 @@ class TraceWriter:
         if action.role is not None:
             binder, value = rest.pop(0)
             node = show(to_value(self.domains, binder.type, value))
-        if action.receives:
+        if action.takes_message:
             at = len(action.parameters) - 1 - (action.role is not None)
             binder, value = rest.pop(at)
             assert isinstance(binder.type, ty.Message)
@@ -212,7 +212,7 @@ class TraceWriter:
         in_transit = {variable.message for variable in self.spec.variables if variable.kind == "flying"}
         to_any: set[tuple[str, Value]] = set()
         for i, variable in enumerate(self.spec.variables):
-            match variable.type if variable.of_network else None:
+            match variable.type if variable.is_network_state else None:
                 case ty.Map(_, ty.Set(ty.Message() as item)):  # fair-lossy links, with a copy for each node
                     copies = {m for old, now in zip(before[i], after[i], strict=True) for m in now - old}
                     first = [(item.name, m) for m in sorted(copies, key=self.domains.optional_sort_key(item))]

@@ -65,7 +65,7 @@ def trace_columns(instance: Instance, trace: Trace) -> Columns:
     for variable, shown in zip(trace.variables, zip(*trace.states, strict=True), strict=True):
         if (type_ := types.get(variable.name)) is not None:
             with suppress(ValueError, SpecError):
-                values = {each: from_value(domains, ty.erased(type_), each) for each in set(shown)}
+                values = {each: from_value(domains, ty.erase_ranges(type_), each) for each in set(shown)}
                 if all(to_value(domains, type_, value) == each for each, value in values.items()):
                     found[variable.name] = [values[each] for each in shown]
     return found

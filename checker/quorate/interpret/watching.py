@@ -18,8 +18,8 @@ from quorate.interpret.restored_runs import Columns, instance_from_origin, parti
 from quorate.language import ir
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.ir import build
-from quorate.language.load import as_written, expressions_about, extended
-from quorate.language.passes.pipelines import for_watching
+from quorate.language.load import make_expression_reader, reload_with_invariants, with_total_maps
+from quorate.language.passes.pipelines import prepare_for_watch_expression
 from quorate.language.traverse import subterms
 from quorate.source import Diagnostic, Source, SpecError
 from quorate.support.frozen import frozen
@@ -38,7 +38,7 @@ class Watcher:
     def __init__(self, spec: ir.Spec, texts: Sequence[str]) -> None:
         self._sources = [Source("--watch", text.strip()) for text in texts]
         self.spec = _add_sent_records(spec, self._sources) if texts else spec
-        self._forms = (self.spec, as_written(self.spec)) if texts else ()  # the runs of proofs have total maps
+        self._forms = (self.spec, with_total_maps(self.spec)) if texts else ()  # the runs of proofs have total maps
         self._readers: dict[object, Callable[[Source], ir.Expr]] = {}
 
     def annotate_verdict(self, verdict: Verdict) -> Verdict:
@@ -104,7 +104,7 @@ def property_named(spec: ir.Spec, text: str) -> ir.Expr | None:
 
 
 def _expression_parser(spec: ir.Spec, sizes: Mapping[str, int]) -> Callable[[Source], ir.Expr]:
-    read = expressions_about(spec, sizes)
+    read = make_expression_reader(spec, sizes)
     return cache(lambda source: property_named(spec, source.text) or read(source, None))
 
 
@@ -119,7 +119,10 @@ def _add_sent_records(spec: ir.Spec, sources: Sequence[Source]) -> ir.Spec:
         raise SpecError([Diagnostic("Q0744", message, unknown[name], "use it in a property of the spec")])
     if not unknown:
         return spec
-    more, names = extended(spec, [f"({name}) == ({name})" for name in unknown]).spec, {p.name for p in spec.properties}
+    more, names = (
+        reload_with_invariants(spec, [f"({name}) == ({name})" for name in unknown]).spec,
+        {p.name for p in spec.properties},
+    )
     return replace(more, properties=tuple(p for p in more.properties if p.name in names))
 
 
@@ -127,10 +130,10 @@ def _evaluate_in_states(
     instance: Instance, known: Columns, trace: Trace, origin: Origin, expr: ir.Expr
 ) -> Iterator[ShownValue | _MissingValue]:
     spec = instance.spec
-    missing = Analysis(spec).reads(expr) & {v.name for v in spec.variables if v.name not in known}
+    missing = Analysis(spec).variables_read(expr) & {v.name for v in spec.variables if v.name not in known}
     states: Iterator[State]
     if missing and origin.from_start:
-        interpreter = Interpreter(replace(instance, spec=for_watching(spec, expr)))
+        interpreter = Interpreter(replace(instance, spec=prepare_for_watch_expression(spec, expr)))
         states = restore_states(interpreter, known, trace.steps)
     else:
         interpreter = Interpreter(replace(instance, spec=replace(spec, actions=())))

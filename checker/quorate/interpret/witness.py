@@ -19,7 +19,7 @@ from quorate.interpret.reads import deciding_parts
 from quorate.interpret.replay import span_place, span_text
 from quorate.language import ir, types
 from quorate.language.ir import build
-from quorate.language.traverse import free, subterms
+from quorate.language.traverse import free_uids, subterms
 from quorate.support.frozen import frozen
 from quorate.verdict import Clause, MapValue, ShownValue, show
 
@@ -96,7 +96,7 @@ def explain_blocked(interpreter: Interpreter, condition: ir.Expr, state: State, 
     is_flag = isinstance(condition.operand if isinstance(condition, ir.Not) else condition, _FLAGS)
     clause = _explain_clause(interpreter, condition, state, None, False, names, flags=not is_flag)
     domains = interpreter.domains(state)
-    outer = free(condition)  # `names` also has the last values of names that the condition itself binds
+    outer = free_uids(condition)  # `names` also has the last values of names that the condition itself binds
     bound = {
         part.name: to_value(domains, part.type, names[part.uid])
         for part in subterms(condition)
@@ -113,7 +113,7 @@ def explain_true(interpreter: Interpreter, clauses: Sequence[ir.Expr], state: St
 def deadlock_note(interpreter: Interpreter, state: State) -> str:
     """The faults that are possible in a deadlock, as a note. Empty if there are none."""
     actions = interpreter.spec.actions
-    faults = dict.fromkeys(f"`{actions[number].family}`" for number, _ in interpreter.expand(state).steps)
+    faults = dict.fromkeys(f"`{actions[number].family_name}`" for number, _ in interpreter.expand(state).steps)
     return f"a fault may never happen, so {' or '.join(faults)} is no way out" if faults else ""
 
 
@@ -322,7 +322,7 @@ class _Explainer:
         """The source text with values in place of bound names, and with `not` before it if `verdict` is false."""
         domains = self.interpreter.domains(self.state)
         names: dict[str, str] = {}
-        outer = free(expr) & env.keys()  # `env` also has the last values of names that the expression itself binds
+        outer = free_uids(expr) & env.keys()  # `env` also has the last values of names that the expression itself binds
         for part in subterms(expr):
             if isinstance(part, ir.Local) and part.uid in outer:
                 names[part.name] = show(to_value(domains, part.type, env[part.uid]))

@@ -13,7 +13,7 @@
   definition, so definitions have no cycles. A fold needs an ordered domain unless the order cannot matter, which keeps
   symmetry reduction sound.
 * A sparse map is a set of entries. `load` rewrites the maps with large key types (`passes/sparse_maps/`), so searches
-  need no new operation. Proofs, refinements and editors start from `Loaded.written`, in which every map is total.
+  need no new operation. Proofs, refinements and editors start from `LoadedSpec.written`, in which every map is total.
 * Sorts have no literals, except for the only node of a single role. So states that differ only in the names of elements
   behave alike, unless the constants or quorums of an instance distinguish them, or a `choose` does
   (`analyses/first_elements.py`). Quorate finds the sorts for which symmetry reduction is correct.

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import fields, is_dataclass
 
 from quorate.language import ir
-from quorate.language.traverse import everything, is_position
+from quorate.language.traverse import is_position_field, walk_parts
 from quorate.source import Source, Span
 
 VERSION = 1
@@ -18,7 +18,7 @@ def canonical_form(root: object) -> tuple[object, ...]:
 
     The names that the part binds are numbered in order.
     """
-    bound = dict.fromkeys(part.uid for part in everything(root) if isinstance(part, ir.Binder))
+    bound = dict.fromkeys(part.uid for part in walk_parts(root) if isinstance(part, ir.Binder))
     numbers = {uid: number for number, uid in enumerate(bound)}
     found: list[object] = []
     todo = [root]
@@ -33,7 +33,7 @@ def canonical_form(root: object) -> tuple[object, ...]:
         elif not is_dataclass(part):
             found.append(part)
         elif not isinstance(part, Span | Source):
-            used = [f.name for f in fields(part) if not is_position(f) and getattr(part, f.name) != f.default]
+            used = [f.name for f in fields(part) if not is_position_field(f) and getattr(part, f.name) != f.default]
             found.append((type(part).__name__, *used))
             todo += [getattr(part, name) for name in used]
     return tuple(found)

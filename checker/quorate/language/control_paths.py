@@ -40,7 +40,7 @@ from quorate.language.ir import (
     build,
     new_uid,
 )
-from quorate.language.traverse import bottom_up, children, expressions, free, rebuild, statements, subterms
+from quorate.language.traverse import children, expressions, free_uids, rebuild, rewrite_bottom_up, statements, subterms
 from quorate.source import Span
 from quorate.support.frozen import frozen
 
@@ -142,15 +142,15 @@ class Path:
         return frozenset(update.variable for update in self.updates)
 
 
-def paths(spec: Spec, action: ActionDecl) -> tuple[Path, ...]:
+def control_paths_of(spec: Spec, action: ActionDecl) -> tuple[Path, ...]:
     """All paths of an action, in order of its branches, without those that have a constant false condition.
 
     Raises SpecError if the action is too large to expand.
     """
-    lowering = _Lowering(spec, action)
-    lowering.analysis.expansion.require(action)
-    body = lowering.run(action.body, _Progress({}, {}, (), (), ()))
-    done = [end for at in body for end in lowering.run(action.ghost_updates, replace(at, is_ghost=True))]
+    lowering = _SymbolicExecutor(spec, action)
+    lowering.analysis.expansion.check_expandable(action)
+    body = lowering.execute_body(action.body, _PathState({}, {}, (), (), ()))
+    done = [end for at in body for end in lowering.execute_body(action.ghost_updates, replace(at, is_ghost=True))]
     return tuple(
         Path(
             action.qualified,
@@ -170,7 +170,7 @@ def paths(spec: Spec, action: ActionDecl) -> tuple[Path, ...]:
 
 
 @frozen
-class _Progress:
+class _PathState:
     """The symbolic state at one point of a path: values of names and written variables, and the items so far.
 
     `pending` has the written variables whose values must be checked before an item that may disable the step.
@@ -186,136 +186,139 @@ class _Progress:
     is_ghost: bool = False
 
 
-_Unfinished: TypeAlias = tuple[tuple[Statement, ...], _Progress]
+_Unfinished: TypeAlias = tuple[tuple[Statement, ...], _PathState]
 """Statements that are left to execute, and the progress before them."""
 
 
-class _Lowering:
-    """Executes statements symbolically. Each method takes the progress before a statement and returns that after it."""
+class _SymbolicExecutor:
+    """Executes statements symbolically.
+
+    Each method takes the path's state before a statement and returns that after it.
+    """
 
     def __init__(self, spec: Spec, action: ActionDecl) -> None:
         self.analysis = Analysis(spec)
         self.procedures = {procedure.name: procedure for procedure in spec.procedures}
-        self.fallible_types = {v.name: has_range(v.type, spec) for v in spec.variables}
+        self.has_range_by_variable = {v.name: has_range(v.type, spec) for v in spec.variables}
         self.ghosts = frozenset(v.name for v in spec.variables if v.kind == "ghost")
         # A bound can be evaluated after the step only if nothing that follows it can fail.
         self.bounds_come_last = not any(map(self.may_fail, statements(action.ghost_updates)))
         self.has_parameter_domains = any(binder.domain is not None for binder in action.parameters)
 
-    def run(self, body: tuple[Statement, ...], start: _Progress) -> tuple[_Progress, ...]:
+    def execute_body(self, body: tuple[Statement, ...], start: _PathState) -> tuple[_PathState, ...]:
         """All paths through the statements."""
-        done: list[_Progress] = []
+        done: list[_PathState] = []
         unfinished = [(body, start)]
         while unfinished:
             left, at = unfinished.pop()
             if left:
-                unfinished += reversed(self.execute(left[0], left[1:], at))
+                unfinished += reversed(self.execute_statement(left[0], left[1:], at))
             else:
                 done.append(at)
         return tuple(done)
 
-    def execute(self, statement: Statement, rest: tuple[Statement, ...], at: _Progress) -> list[_Unfinished]:
+    def execute_statement(self, statement: Statement, rest: tuple[Statement, ...], at: _PathState) -> list[_Unfinished]:
         """Executes one statement. Returns for each path through it the statements that are left, and the progress."""
         match statement:
             case Require(condition, span):
-                passed = self.guard(condition, span, at)
-                return self.disabled(at, span) if passed is None else [(rest, passed)]
-            case Within(condition, bound, span) if not rest and self.can_wait(condition):
+                passed = self.add_guard(condition, span, at)
+                return self.end_at_false_guard(at, span) if passed is None else [(rest, passed)]
+            case Within(condition, bound, span) if not rest and self.can_check_after_step(condition):
                 return [(rest, replace(at, limits=(*at.limits, Bound(condition, bound, span))))]
             case Within(condition, bound, span):
-                at, value = self.value(condition, at)
-                return [(rest, _with_item(self.settle(at), Bound(value, bound, span)))]
+                at, value = self.lower_expression(condition, at)
+                return [(rest, _with_item(self.add_pending_checks(at), Bound(value, bound, span)))]
             case Let(binder, value, span):
-                return [(rest, self.define(binder, value, span, at))]
+                return [(rest, self.bind_name(binder, value, span, at))]
             case Pick(binder, where, span):
-                return [(rest, self.choose(binder, where, span, at))]
+                return [(rest, self.execute_pick(binder, where, span, at))]
             case Assign(variable, value, span):
-                return [(rest, self.assign(variable, value, span, at))]
+                return [(rest, self.execute_assignment(variable, value, span, at))]
             case Choice():
-                return self.choice(statement, rest, at)
+                return self.execute_choice(statement, rest, at)
             case Invoke(procedure, arguments, span):
                 declared = self.procedures[procedure]
                 for parameter, argument in zip(declared.parameters, arguments, strict=True):
-                    at = self.define(parameter, argument, span, at)
+                    at = self.bind_name(parameter, argument, span, at)
                 return [(declared.body + rest, at)]
             case _:
                 assert_never(statement)
 
-    def can_wait(self, bound: Expr) -> bool:
+    def can_check_after_step(self, bound: Expr) -> bool:
         """Whether a bound at the end of the body cannot fail, and has the same value after the step."""
         if any(isinstance(part, Old) for part in subterms(bound)):
             return False
-        is_same = not free(bound) and self.ghosts.isdisjoint(self.analysis.reads(bound))
-        return self.bounds_come_last and is_same and self.analysis.total(bound)
+        is_same = not free_uids(bound) and self.ghosts.isdisjoint(self.analysis.variables_read(bound))
+        return self.bounds_come_last and is_same and self.analysis.is_total(bound)
 
     def may_fail(self, update: Statement) -> bool:
         """Whether a ghost update may have an undefined operation or a value out of range, outside of its branches."""
         assert isinstance(update, Assign | Choice | Let), "ghost updates neither choose nor guard"
-        has_limits = isinstance(update, Assign) and self.fallible_types[update.variable]
-        return has_limits or not self.analysis.total(*expressions(update))
+        has_limits = isinstance(update, Assign) and self.has_range_by_variable[update.variable]
+        return has_limits or not self.analysis.is_total(*expressions(update))
 
-    def guard(self, condition: Expr, span: Span, at: _Progress) -> _Progress | None:
+    def add_guard(self, condition: Expr, span: Span, at: _PathState) -> _PathState | None:
         """Adds a guard. Returns None if it is the constant false."""
-        at, value = self.value(condition, at)
+        at, value = self.lower_expression(condition, at)
         if isinstance(value, Const):
             return at if value.value else None
-        return _with_item(self.settle(at), Guard(value, span, at.is_ghost))
+        return _with_item(self.add_pending_checks(at), Guard(value, span, at.is_ghost))
 
-    def disabled(self, at: _Progress, span: Span) -> list[_Unfinished]:
+    def end_at_false_guard(self, at: _PathState, span: Span) -> list[_Unfinished]:
         """A path that ends at a guard which is false by form, if something comes before that may be undefined."""
         if not at.items and not at.pending and not self.has_parameter_domains:
             return []
-        false = build.truth(False, span)
-        return [((), replace(_with_item(self.settle(at), Guard(false, span, at.is_ghost)), written={}))]
+        false = build.boolean(False, span)
+        return [((), replace(_with_item(self.add_pending_checks(at), Guard(false, span, at.is_ghost)), written={}))]
 
-    def choice(self, choice: Choice, rest: tuple[Statement, ...], at: _Progress) -> list[_Unfinished]:
+    def execute_choice(self, choice: Choice, rest: tuple[Statement, ...], at: _PathState) -> list[_Unfinished]:
         ways: list[_Unfinished] = []
         for condition, body in choice.branches:
             text = condition.span.text
-            taken = self.guard(condition, condition.span, _with_branch(at, text, condition.span))
+            taken = self.add_guard(condition, condition.span, _with_branch(at, text, condition.span))
             if taken is not None:
                 ways.append((body + rest, taken))
             negated = build.not_(condition)
-            skipped = self.guard(negated, condition.span, _with_branch(at, f"not ({text})", condition.span))
+            skipped = self.add_guard(negated, condition.span, _with_branch(at, f"not ({text})", condition.span))
             if skipped is None:
                 return ways
             at = skipped
         return [*ways, (choice.otherwise + rest, at)]
 
-    def define(self, binder: Binder, value: Expr, span: Span, at: _Progress) -> _Progress:
+    def bind_name(self, binder: Binder, value: Expr, span: Span, at: _PathState) -> _PathState:
         """Binds a name. Small total values are substituted; others become a `Define` with a fresh uid."""
-        at, lowered = self.value(value, at)
+        at, lowered = self.lower_expression(value, at)
         if self.is_atom(lowered):
             return replace(at, names={**at.names, binder.uid: lowered})
         fresh = replace(binder, uid=new_uid(), domain=None)
-        if not self.analysis.total(lowered):
-            at = self.settle(at)
+        if not self.analysis.is_total(lowered):
+            at = self.add_pending_checks(at)
         local = Local(binder.name, fresh.uid, type=binder.type, span=lowered.span)
         named = replace(at, names={**at.names, binder.uid: local})
         return _with_item(named, Define(fresh, lowered, span, at.is_ghost))
 
-    def choose(self, binder: Binder, where: Expr | None, span: Span, at: _Progress) -> _Progress:
+    def execute_pick(self, binder: Binder, where: Expr | None, span: Span, at: _PathState) -> _PathState:
         domain = None
-        binder = self.analysis.narrowed(binder, where)
+        binder = self.analysis.narrow_subset_binder(binder, where)
         if binder.domain is not None:
-            at, domain = self.value(binder.domain, at)
+            at, domain = self.lower_expression(binder.domain, at)
         fresh = replace(binder, uid=new_uid(), domain=domain)
-        at = replace(self.settle(at), names={**at.names, binder.uid: build.use(fresh)})
+        at = replace(self.add_pending_checks(at), names={**at.names, binder.uid: build.use(fresh)})
         condition = None
         if where is not None:
-            at, condition = self.value(where, at)
+            at, condition = self.lower_expression(where, at)
         return _with_item(at, Choose(fresh, condition, span))
 
-    def assign(self, variable: str, value: Expr, span: Span, at: _Progress) -> _Progress:
-        at, lowered = self.value(value, at)
+    def execute_assignment(self, variable: str, value: Expr, span: Span, at: _PathState) -> _PathState:
+        at, lowered = self.lower_expression(value, at)
         if variable in at.pending:
-            at = self.settle(at)
-        fallible = self.fallible_types[variable] or not self.analysis.total(lowered)
+            at = self.add_pending_checks(at)
+        fallible = self.has_range_by_variable[variable] or not self.analysis.is_total(lowered)
         written = {name: w for name, w in at.written.items() if name != variable}
         pending = (*at.pending, variable) if fallible else at.pending
         return replace(at, written={**written, variable: (lowered, span)}, pending=pending)
 
-    def settle(self, at: _Progress, count: int | None = None) -> _Progress:
+    def add_pending_checks(self, at: _PathState, count: int | None = None) -> _PathState:
         """Adds checks of the first `count` pending values, or of all, before an item that may disable the step."""
         due = at.pending[:count]
         checks = tuple(Check(name, *at.written[name], name in self.ghosts) for name in due)
@@ -323,52 +326,54 @@ class _Lowering:
 
     # --- expressions
 
-    def value(self, expr: Expr, at: _Progress) -> tuple[_Progress, Expr]:
+    def lower_expression(self, expr: Expr, at: _PathState) -> tuple[_PathState, Expr]:
         """The expression in terms of the state before the step, and the progress with the names that it uses."""
-        opened = self._opened(expr, frozenset(at.written))
+        opened = self._inline_calls_reading(expr, frozenset(at.written))
         for variable in sorted({e.name for e in subterms(opened) if isinstance(e, Read) and e.name in at.written}):
-            at = self._shared(variable, at)
-        return at, self._lowered(opened, at)
+            at = self._name_parts_of_update(variable, at)
+        return at, self._substitute_state(opened, at)
 
-    def _opened(self, expr: Expr, written: frozenset[str]) -> Expr:
+    def _inline_calls_reading(self, expr: Expr, written: frozenset[str]) -> Expr:
         """Replaces calls of definitions that read written variables by their bodies."""
 
         def unfold(e: Expr) -> Expr:
             if isinstance(e, Call) and self.analysis.definition_reads(e.name) & written:
-                partial = [argument for argument in e.arguments if not self.analysis.total(argument)]
-                return build.after(partial, self._opened(self.analysis.unfolded(e), written))
+                partial = [argument for argument in e.arguments if not self.analysis.is_total(argument)]
+                return build.evaluate_after(partial, self._inline_calls_reading(self.analysis.unfold_call(e), written))
             return e
 
-        return bottom_up(expr, unfold) if written else expr
+        return rewrite_bottom_up(expr, unfold) if written else expr
 
-    def _lowered(self, expr: Expr, at: _Progress) -> Expr:
+    def _substitute_state(self, expr: Expr, at: _PathState) -> Expr:
         match expr:
             case Old():
-                return self._lowered(expr.operand, replace(at, written={}))
+                return self._substitute_state(expr.operand, replace(at, written={}))
             case Local():
                 return at.names.get(expr.uid, expr)
             case Read() if expr.name in at.written:
                 return at.written[expr.name][0]
             case _:
-                return self.analysis.simplified(rebuild(expr, [self._lowered(c, at) for c in children(expr)]))
+                return self.analysis.simplify_root(
+                    rebuild(expr, [self._substitute_state(c, at) for c in children(expr)])
+                )
 
-    def _shared(self, variable: str, at: _Progress) -> _Progress:
+    def _name_parts_of_update(self, variable: str, at: _PathState) -> _PathState:
         """Adds names for the large parts of a written value that will be read.
 
         A part that may fail must not be evaluated before the earlier assignments, nor before the key that it is for.
         """
         value, span = at.written[variable]
         names: list[Define] = []
-        small = self._atomized(value, variable, names)
-        if variable in at.pending and not all(self.analysis.total(name.value) for name in names):
-            at = self.settle(at, at.pending.index(variable) + (not self.analysis.total(small)))
+        small = self._replace_large_parts(value, variable, names)
+        if variable in at.pending and not all(self.analysis.is_total(name.value) for name in names):
+            at = self.add_pending_checks(at, at.pending.index(variable) + (not self.analysis.is_total(small)))
         return replace(at, items=(*at.items, *names), written={**at.written, variable: (small, span)})
 
-    def _atomized(self, value: Expr, name: str, names: list[Define]) -> Expr:
+    def _replace_large_parts(self, value: Expr, name: str, names: list[Define]) -> Expr:
         """The value with locals in place of its large parts, whose definitions are added to `names`."""
         match value:
             case WithAt() | WithField() | Construct() | Lift():
-                return rebuild(value, [self._atomized(child, name, names) for child in children(value)])
+                return rebuild(value, [self._replace_large_parts(child, name, names) for child in children(value)])
             case _ if self.is_atom(value):
                 return value
             case _:
@@ -384,14 +389,14 @@ class _Lowering:
             case Lift() | FieldOf():
                 return self.is_atom(value.operand)
             case At():
-                return self.analysis.total(value) and self.is_atom(value.operand) and self.is_atom(value.key)
+                return self.analysis.is_total(value) and self.is_atom(value.operand) and self.is_atom(value.key)
             case _:
                 return False
 
 
-def _with_item(at: _Progress, item: Item) -> _Progress:
+def _with_item(at: _PathState, item: Item) -> _PathState:
     return replace(at, items=(*at.items, item))
 
 
-def _with_branch(at: _Progress, text: str, span: Span) -> _Progress:
+def _with_branch(at: _PathState, text: str, span: Span) -> _PathState:
     return replace(at, branches=(*at.branches, (text, span)))

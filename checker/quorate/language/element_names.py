@@ -6,21 +6,21 @@ from collections.abc import Iterable, Mapping
 from functools import lru_cache
 
 
-def prefixes(sorts: Iterable[str]) -> Mapping[str, str]:
+def element_prefixes(sorts: Iterable[str]) -> Mapping[str, str]:
     """For each sort, the shortest lower-case prefix of its name that is not a prefix of another sort's name.
 
     Names that differ only in case are used unchanged. A prefix that ends in a digit or `_` is followed by `_`. So all
     elements of an instance have different names.
     """
-    return _prefixes(tuple(sorts))
+    return _cached_prefixes(tuple(sorts))
 
 
 @lru_cache(maxsize=64)
-def _prefixes(names: tuple[str, ...]) -> Mapping[str, str]:
-    return {name: _prefix(name, [other for other in names if other != name]) for name in names}
+def _cached_prefixes(names: tuple[str, ...]) -> Mapping[str, str]:
+    return {name: _shortest_unique_prefix(name, [other for other in names if other != name]) for name in names}
 
 
-def _prefix(name: str, others: list[str]) -> str:
+def _shortest_unique_prefix(name: str, others: list[str]) -> str:
     lower, lower_others = name.lower(), [other.lower() for other in others]
     if lower in lower_others:
         found = name
@@ -30,7 +30,7 @@ def _prefix(name: str, others: list[str]) -> str:
     return f"{found}_" if found[-1].isdigit() or found[-1] == "_" else found
 
 
-def position(element: str, prefix: str) -> int | None:
+def element_position(element: str, prefix: str) -> int | None:
     """The position of the element with this name, or None if it is not an element of the sort."""
     digits = element[len(prefix) :]
     if not element.startswith(prefix) or not digits.isdecimal() or len(digits) > 9:
@@ -38,6 +38,6 @@ def position(element: str, prefix: str) -> int | None:
     return int(digits) if digits == str(int(digits)) else None
 
 
-def is_element(name: str, sorts: Iterable[str]) -> bool:
+def is_element_name(name: str, sorts: Iterable[str]) -> bool:
     """Whether instances use the name for an element of one of the sorts."""
-    return any(position(name, prefix) is not None for prefix in prefixes(sorts).values())
+    return any(element_position(name, prefix) is not None for prefix in element_prefixes(sorts).values())

@@ -9,21 +9,34 @@ from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.analyses.clocks import stopped_clocks
 from quorate.language.analyses.expressions import Analysis, has_assertions
-from quorate.language.analyses.liveness import bound_names, formulas
-from quorate.language.analyses.type_sizes import HUGE, size_in
-from quorate.language.traverse import binders, everything, expressions, statements, subterms
+from quorate.language.analyses.liveness import liveness_binders, liveness_formulas
+from quorate.language.analyses.type_sizes import MAX_TYPE_SIZE, size_in_instance
+from quorate.language.traverse import binders, expressions, statements, subterms, walk_parts
 from quorate.source import Diagnostic, Severity, Span
 
 
-def warnings(spec: ir.Spec) -> tuple[Diagnostic, ...]:
+def lint_warnings(spec: ir.Spec) -> tuple[Diagnostic, ...]:
     """All warnings, in order of position."""
-    idle = (_nothing_to_check, _unused_state, _unused_names, _idle_messages, _idle_limits, _nothing_fair)
-    parts = (*idle, _idle_crashes, _hidden_members, _merged_messages, _many_lies)
+    idle = (
+        _warn_of_missing_parts,
+        _warn_of_unread_state,
+        _warn_of_unused_callables,
+        _warn_of_unused_messages,
+        _warn_of_limits_without_effect,
+        _warn_of_missing_fairness,
+    )
+    parts = (
+        *idle,
+        _warn_of_crashes_without_effect,
+        _warn_of_shadowed_members,
+        _warn_of_merged_messages,
+        _warn_of_many_byzantine_messages,
+    )
     found = [diagnostic for part in parts for diagnostic in part(spec)]
     return tuple(sorted(found, key=lambda diagnostic: diagnostic.order))
 
 
-def advice(spec: ir.Spec) -> Iterator[Diagnostic]:
+def heuristic_warnings(spec: ir.Spec) -> Iterator[Diagnostic]:
     """The warnings that only `quorate lint` gives. They rest on a guess, so they must not fail a build."""
     for span, name in {span: name for name, span in stopped_clocks(spec).items() if span.source is spec.source}.items():
         hint = "count timers down; or delete the guard, use `type Time = 0..`, and write `Time <= 9` in the instance"
@@ -34,20 +47,20 @@ def _warning(code: str, message: str, span: Span, hint: str) -> Diagnostic:
     return Diagnostic(code, message, span, hint, severity=Severity.WARNING)
 
 
-def _nothing_to_check(spec: ir.Spec) -> Iterator[Diagnostic]:
+def _warn_of_missing_parts(spec: ir.Spec) -> Iterator[Diagnostic]:
     kinds = {p.kind for p in spec.claims}
     if not spec.actions:
         yield _warning("Q0801", f"`{spec.name}` has no actions", spec.span, "add an `action`")
     if not kinds & {"invariant", "lemma", "step", "liveness"} and not has_assertions(spec):
         yield _warning("Q0802", f"`{spec.name}` has no properties to check", spec.span, "add an `invariant`")
-    elif "reachable" not in kinds and not _shows_a_violation(spec):
+    elif "reachable" not in kinds and not _expects_a_violation(spec):
         hint = "add a `reachable` property: a spec whose actions are never enabled violates no invariant"
         yield _warning("Q0803", f"`{spec.name}` has no `reachable` property", spec.span, hint)
     if not spec.instances:
         yield _warning("Q0804", f"`{spec.name}` has no instance to explore", spec.span, "add an `instance` block")
 
 
-def _hidden_members(spec: ir.Spec) -> Iterator[Diagnostic]:
+def _warn_of_shadowed_members(spec: ir.Spec) -> Iterator[Diagnostic]:
     orders = {order.name for order in spec.orders}
     for member in (*spec.variables, *spec.definitions):
         role, _, name = member.name.rpartition(".")
@@ -57,28 +70,28 @@ def _hidden_members(spec: ir.Spec) -> Iterator[Diagnostic]:
         if member.span.source is spec.source:
             yield _warning("Q0816", f"{message} this `{name}`", member.span, "rename it")
             continue
-        uses = (part for part in everything(spec) if isinstance(part, ir.Next if name == "next" else ir.Previous))
+        uses = (part for part in walk_parts(spec) if isinstance(part, ir.Next if name == "next" else ir.Previous))
         spans = (use.span for use in uses if use.type == t.Order(role))
         for place in dict.fromkeys(span if span.source is spec.source else spec.span for span in spans):
             yield _warning("Q0816", f"{message} the `{name}` that a base declares", place, "rename that declaration")
 
 
-def _merged_messages(spec: ir.Spec) -> Iterator[Diagnostic]:
+def _warn_of_merged_messages(spec: ir.Spec) -> Iterator[Diagnostic]:
     handled = {action.message for action in spec.actions if action.kind == "on"}
     for action in spec.actions:
-        counts_copies = action.releases and spec.network_of(action.message).kind != "set"
+        counts_copies = action.sends_queued_message and spec.network_of(action.message).kind != "set"
         if counts_copies and action.ghost_updates and action.message not in handled:
             message = f"no role handles `{action.message}`, so equal ones that wait for a sync leave in one step"
             hint = f"for a ghost update after each copy, give the receiver a handler `on {action.message}` with `skip`"
             yield _warning("Q0818", message, action.span, hint)
 
 
-def _many_lies(spec: ir.Spec) -> Iterator[Diagnostic]:
+def _warn_of_many_byzantine_messages(spec: ir.Spec) -> Iterator[Diagnostic]:
     forged = {action.message for action in spec.actions if action.kind == "lie"}
     for decl in (each for each in spec.messages if each.name in forged):
         for instance in spec.instances:
-            sizes = {name: size_in(type_, spec, instance) for name, type_ in decl.layout if name != "from"}
-            if (count := min(HUGE, prod(sizes.values()))) > _MOST_LIES:
+            sizes = {name: size_in_instance(type_, spec, instance) for name, type_ in decl.layout if name != "from"}
+            if (count := min(MAX_TYPE_SIZE, prod(sizes.values()))) > _MAX_BYZANTINE_MESSAGES:
                 message = (
                     f"a Byzantine node can send at least {count:,} different `{decl.name}` messages in "
                     f"`{instance.name}`, so a search will not get far"
@@ -91,15 +104,15 @@ def _many_lies(spec: ir.Spec) -> Iterator[Diagnostic]:
                 break
 
 
-_MOST_LIES = 10_000
+_MAX_BYZANTINE_MESSAGES = 10_000
 
 
-def _shows_a_violation(spec: ir.Spec) -> bool:
+def _expects_a_violation(spec: ir.Spec) -> bool:
     """Whether the spec demonstrates a violation, which then has the role of a `reachable` property."""
     return any(isinstance(e, ir.ExpectViolated) for i in spec.instances for e in i.expected)
 
 
-def _statements(spec: ir.Spec) -> Iterator[ir.Statement]:
+def _all_statements(spec: ir.Spec) -> Iterator[ir.Statement]:
     for action in spec.actions:
         yield from statements((*action.body, *action.ghost_updates))
     for procedure in spec.procedures:
@@ -109,17 +122,17 @@ def _statements(spec: ir.Spec) -> Iterator[ir.Statement]:
 # --- unused declarations --------------------------------------------------------------------------------
 
 
-def _unused_state(spec: ir.Spec) -> Iterator[Diagnostic]:
+def _warn_of_unread_state(spec: ir.Spec) -> Iterator[Diagnostic]:
     read = _read_variables(spec)
     for variable in spec.variables:
-        if variable.kind not in ("limit", "queued") and not variable.of_network and variable.name not in read:
+        if variable.kind not in ("limit", "queued") and not variable.is_network_state and variable.name not in read:
             yield _warning(
                 "Q0805",
                 f"`{variable.short_name}` is never read",
                 variable.span,
                 "remove it, or use it in a property",
             )
-    constants = _constants(spec)
+    constants = _all_read_names(spec)
     for constant in spec.constants:
         if constant.name not in constants and constant.origin is not ir.Origin.BOUND:
             hint = "remove it: unless an instance sets it, all its values are explored"
@@ -130,16 +143,16 @@ def _read_variables(spec: ir.Spec) -> set[str]:
     """All variables that are read, except those read only in assignments to themselves."""
     analysis = Analysis(spec)
     found: set[str] = set()
-    for statement in _statements(spec):
+    for statement in _all_statements(spec):
         own = {statement.variable} if isinstance(statement, ir.Assign) else set()
         for expr in expressions(statement):
-            found |= analysis.reads(expr) - own
-    for expr in (*_domains(spec), *_clauses(spec)):
-        found |= analysis.reads(expr)
+            found |= analysis.variables_read(expr) - own
+    for expr in (*_parameter_domains(spec), *_formulas_outside_steps(spec)):
+        found |= analysis.variables_read(expr)
     return found
 
 
-def _constants(spec: ir.Spec) -> set[str]:
+def _all_read_names(spec: ir.Spec) -> set[str]:
     """The names of all constants and variables that are read, including those in bounds of ranges."""
     found: set[str] = set()
     types = [type_ for record in spec.records for _, type_ in record.fields]
@@ -147,7 +160,7 @@ def _constants(spec: ir.Spec) -> set[str]:
     types += [*(constant.type for constant in spec.constants), *(variable.type for variable in spec.variables)]
     parameters = [part.parameters for part in spec.actions] + [part.parameters for part in spec.procedures]
     parameters += [part.parameters for part in spec.definitions]
-    types += [binder.type for group in (*parameters, bound_names(spec)) for binder in group]
+    types += [binder.type for group in (*parameters, liveness_binders(spec)) for binder in group]
     todo = [*_all_expressions(spec)]
     while todo:
         for part in subterms(todo.pop()):
@@ -155,19 +168,19 @@ def _constants(spec: ir.Spec) -> set[str]:
             if isinstance(part, ir.Read):
                 found.add(part.name)
         while types:
-            todo += _bounds(types.pop())
+            todo += _range_ends(types.pop())
     return found
 
 
-def _bounds(type_: t.Type) -> tuple[ir.Expr, ...]:
+def _range_ends(type_: t.Type) -> tuple[ir.Expr, ...]:
     return tuple(end for part in t.types_in(type_) if isinstance(part, t.Range) for end in (part.low, part.high))
 
 
-def _unused_names(spec: ir.Spec) -> Iterator[Diagnostic]:
+def _warn_of_unused_callables(spec: ir.Spec) -> Iterator[Diagnostic]:
     used = {part.name for expr in _all_expressions(spec) for part in subterms(expr) if isinstance(part, ir.Call)}
-    ranges = (part for part in everything(spec) if isinstance(part, t.Range))  # they have the body, under its name
-    used |= {part.span.text for each in ranges for end in _bounds(each) for part in subterms(end)}
-    invoked = {s.procedure for s in _statements(spec) if isinstance(s, ir.Invoke)}
+    ranges = (part for part in walk_parts(spec) if isinstance(part, t.Range))  # they have the body, under its name
+    used |= {part.span.text for each in ranges for end in _range_ends(each) for part in subterms(end)}
+    invoked = {s.procedure for s in _all_statements(spec) if isinstance(s, ir.Invoke)}
     places = {definition.span for definition in spec.definitions if definition.name in used}  # `synced` uses copies
     for definition in spec.definitions:
         if definition.span not in places:
@@ -183,7 +196,7 @@ def _unused_names(spec: ir.Spec) -> Iterator[Diagnostic]:
 # --- declarations without effect -------------------------------------------------------------------------------
 
 
-def _idle_messages(spec: ir.Spec) -> Iterator[Diagnostic]:
+def _warn_of_unused_messages(spec: ir.Spec) -> Iterator[Diagnostic]:
     parts = (part for expr in _all_expressions(spec) for part in subterms(expr))
     sent = {part.type for part in parts if isinstance(part, ir.Construct)}
     read = _read_variables(spec)
@@ -197,7 +210,7 @@ def _idle_messages(spec: ir.Spec) -> Iterator[Diagnostic]:
             yield _warning("Q0808", f"`{message.name}` is never sent", message.span, "send it, or remove it")
 
 
-def _idle_crashes(spec: ir.Spec) -> Iterator[Diagnostic]:
+def _warn_of_crashes_without_effect(spec: ir.Spec) -> Iterator[Diagnostic]:
     if any(network.breaking for network in spec.networks):
         return  # the spec of a proof lacks the queues that a crash empties
     crashes = [action for action in spec.actions if action.kind == "crash"]
@@ -215,7 +228,7 @@ def _idle_crashes(spec: ir.Spec) -> Iterator[Diagnostic]:
         yield _warning("Q0819", message, span, hint)
 
 
-def _idle_limits(spec: ir.Spec) -> Iterator[Diagnostic]:
+def _warn_of_limits_without_effect(spec: ir.Spec) -> Iterator[Diagnostic]:
     kinds = {action.kind for action in spec.actions}
     lacking = {
         "crashes": (
@@ -234,44 +247,44 @@ def _idle_limits(spec: ir.Spec) -> Iterator[Diagnostic]:
                 yield _warning("Q0807", message, instance.span, hint)
 
 
-def _nothing_fair(spec: ir.Spec) -> Iterator[Diagnostic]:
+def _warn_of_missing_fairness(spec: ir.Spec) -> Iterator[Diagnostic]:
     property_ = next((each for each in spec.liveness if not each.recurring), None)
     if property_ and spec.actions and not any(action.fairness for action in spec.actions):
         steps = [action.qualified for action in spec.actions if action.kind in ("action", "timeout", "on")]
-        examples = " or ".join(f"`fair {name}`" for name in steps[:_MOST_EXAMPLES])
+        examples = " or ".join(f"`fair {name}`" for name in steps[:_MAX_EXAMPLES])
         hint = f"for each step that must be taken if it stays enabled, add a line such as {examples}"
         message = f"no step is fair, so every step may fail to happen, and `{property_.name}` is probably violated"
         yield _warning("Q0810", message, property_.span, hint)
 
 
-_MOST_EXAMPLES = 3
+_MAX_EXAMPLES = 3
 
 
 # --- walking ----------------------------------------------------------------------------------------
 
 
-def _domains(spec: ir.Spec) -> Iterator[ir.Expr]:
+def _parameter_domains(spec: ir.Spec) -> Iterator[ir.Expr]:
     """The domains of the parameters of actions, except those of handlers, which are generated."""
     for action in spec.actions:
-        if not action.receives:
+        if not action.takes_message:
             yield from (b.domain for b in action.parameters if b.domain is not None)
 
 
-def _clauses(spec: ir.Spec) -> Iterator[ir.Expr]:
+def _formulas_outside_steps(spec: ir.Spec) -> Iterator[ir.Expr]:
     for property_ in spec.properties:
         yield from property_.clauses
-    yield from formulas(spec)
+    yield from liveness_formulas(spec)
     yield from spec.initially
     yield from (formula for instance in spec.instances for formula in instance.formulas)
 
 
 def _all_expressions(spec: ir.Spec) -> Iterator[ir.Expr]:
-    for statement in _statements(spec):
+    for statement in _all_statements(spec):
         yield from expressions(statement)
-    yield from _domains(spec)
-    yield from _clauses(spec)
+    yield from _parameter_domains(spec)
+    yield from _formulas_outside_steps(spec)
     hints = tuple(proof.hints.clauses for proof in (*spec.proofs, *spec.step_proofs))
-    instances = (part for part in everything(hints) if isinstance(part, ir.Instantiation))
+    instances = (part for part in walk_parts(hints) if isinstance(part, ir.Instantiation))
     yield from (argument for each in instances for argument in each.arguments if argument is not None)
     yield from (definition.body for definition in spec.definitions)
     yield from (variable.initial for variable in spec.variables if variable.initial is not None)

@@ -51,11 +51,11 @@ class NameUses:
         """Record a use of a name that is not local."""
         self._add(word, Entity(namespace, word.text, owner), type_)
 
-    def local(self, word: s.Word | s.Name, binder: Span, type_: Type | None) -> None:
+    def record_local(self, word: s.Word | s.Name, binder: Span, type_: Type | None) -> None:
         """Record a use of a local name, or the position where it is bound."""
         self._add(word, Entity("local", word.text, binder=binder), type_)
 
-    def step(self, target: tuple[s.Word, ...]) -> None:
+    def record_step_name(self, target: tuple[s.Word, ...]) -> None:
         """Record the words in the name of a step: `prepare`, `lose Vote`, `Server.start` or `Server.on Vote`."""
         role = target[0].text if len(target) > 1 else ""
         if role:

@@ -35,8 +35,8 @@ from quorate.language.ir import (
 
 __all__ = [
     "CASE", "Bag", "Bool", "Entry", "Enum", "Int", "Map", "Message", "Option", "Order", "Queue", "Quorum", "Range",
-    "Record", "Seq", "Set", "Sort", "Type", "case_layouts", "component_types", "erased", "fields", "is_flat",
-    "is_ordered", "is_unbounded_sequence", "show", "types_in", "union",
+    "Record", "Seq", "Set", "Sort", "Type", "case_layouts", "component_types", "erase_ranges", "fields", "is_flat",
+    "is_ordered", "is_unbounded_sequence", "show", "types_in", "union_decl",
 ]  # fmt: skip
 
 CASE = "case"
@@ -52,7 +52,7 @@ def fields(spec: Spec, type_: Record | Message) -> tuple[tuple[str, Type], ...]:
     return next(m.layout for m in spec.messages if m.name == type_.name)
 
 
-def union(spec: Spec, type_: Type) -> UnionDecl | None:
+def union_decl(spec: Spec, type_: Type) -> UnionDecl | None:
     """The declaration of the type, if it is an enum with fields."""
     found = next(r for r in spec.records if r.name == type_.name) if type(type_) is Record else None
     return found if isinstance(found, UnionDecl) else None
@@ -92,7 +92,7 @@ def types_in(type_: Type, spec: Spec | None = None) -> Iterator[Type]:
 
 def is_flat(type_: Type, spec: Spec) -> bool:
     """Whether the type contains no collection and no enum with fields."""
-    return not any(isinstance(part, Set | Seq | Map) or union(spec, part) for part in types_in(type_, spec))
+    return not any(isinstance(part, Set | Seq | Map) or union_decl(spec, part) for part in types_in(type_, spec))
 
 
 def is_ordered(type_: Type) -> bool:
@@ -117,7 +117,7 @@ def is_unbounded_sequence(type_: Type | None) -> bool:
             return False
 
 
-def erased(type_: Type) -> Type:
+def erase_ranges(type_: Type) -> Type:
     """The type with integer ranges replaced by Int. Two types are compatible if they are equal after this.
 
     Key types of maps and index types of sequences keep their ranges, which determine the keys and positions.
@@ -126,17 +126,17 @@ def erased(type_: Type) -> Type:
         case Range():
             return Int()
         case Option(item):
-            return Option(erased(item))
+            return Option(erase_ranges(item))
         case Map(key, value):
-            return Map(key, erased(value))
+            return Map(key, erase_ranges(value))
         case Entry():
-            return replace(type_, value=erased(type_.value))
+            return replace(type_, value=erase_ranges(type_.value))
         case Set(item):
-            return Set(erased(item))
+            return Set(erase_ranges(item))
         case Seq(index, item):
-            return Seq(index, erased(item))
+            return Seq(index, erase_ranges(item))
         case Bag(item):
-            return Bag(erased(item))
+            return Bag(erase_ranges(item))
         case Bool() | Int() | Sort() | Order() | Quorum() | Enum() | Record() | Message() | Queue():
             return type_
         case _:

@@ -6,10 +6,10 @@ import re
 import string
 from collections.abc import Iterable, Iterator
 
-from quorate.language.elaborate.formulas.collections import BUILTIN_FUNCTIONS, DEFAULT_FUNCTIONS
+from quorate.language.elaborate.formulas.collections import BUILTIN_FUNCTIONS, OVERRIDABLE_FUNCTIONS
 from quorate.language.name_uses import Alternatives, Entity
-from quorate.language.syntax.keywords import BINARY, CONDITIONAL, PREFIX, VALUES, words
-from quorate.language.syntax.parser import block_part, keywords
+from quorate.language.syntax.keywords import BINARY, CONDITIONAL, PREFIX, VALUES, word_set
+from quorate.language.syntax.parser import allowed_keywords, block_start_rule
 from quorate.lsp.edited_syntax import errors_near_edit
 from quorate.lsp.index import Index
 from quorate.lsp.workspace import Workspace
@@ -20,10 +20,12 @@ _UNKNOWN = "name_at_the_cursor"
 _LETTERS = string.ascii_letters + string.digits + "_"
 _MODIFIERS = re.compile(r"^(replace +)?(single +(?=role)|explicit +(?=lemma))?")
 _CLOSING = {"(": ")", "[": "]", "{": "}"}
-_FUNCTIONS = (*BUILTIN_FUNCTIONS, *DEFAULT_FUNCTIONS, "synced", "copies", "ahead", "positions")
-_OPERANDS = PREFIX | VALUES - {"self"} | words("if sent flying sum fold reach choose taken")
-_OPERATORS = BINARY | CONDITIONAL - {"if"} | words("not is where by for from to of each leads extends meets any except")
-_OPERATORS |= words("requiring")
+_FUNCTIONS = (*BUILTIN_FUNCTIONS, *OVERRIDABLE_FUNCTIONS, "synced", "copies", "ahead", "positions")
+_OPERANDS = PREFIX | VALUES - {"self"} | word_set("if sent flying sum fold reach choose taken")
+_OPERATORS = (
+    BINARY | CONDITIONAL - {"if"} | word_set("not is where by for from to of each leads extends meets any except")
+)
+_OPERATORS |= word_set("requiring")
 _AFTER = {"assuming slow": ("timeouts",)}
 
 # Texts that can complete an unfinished line. A line break starts a block.
@@ -60,7 +62,7 @@ def completions(workspace: Workspace, source: Source, line: int, column: int) ->
 
 
 def _starters(part: str, typed: list[str]) -> frozenset[str]:
-    return keywords(part, typed) | (words("elif else") if part == "statement" and not typed else frozenset())
+    return allowed_keywords(part, typed) | (word_set("elif else") if part == "statement" and not typed else frozenset())
 
 
 def _context(source: Source, line: int, before: str) -> tuple[str | None, str]:
@@ -73,7 +75,7 @@ def _context(source: Source, line: int, before: str) -> tuple[str | None, str]:
             heads.insert(0, found)
     part: str | None = "item"
     for head in heads:
-        part = block_part(part, head[0]) if part is not None else None
+        part = block_start_rule(part, head[0]) if part is not None else None
     return part, heads[0][-1] if heads and heads[0][0] == "role" else ""
 
 

@@ -7,12 +7,12 @@ from bisect import bisect_left, bisect_right
 from collections.abc import Iterable, Sequence
 from functools import cache
 
-from quorate.language.syntax.parser import keywords, parse
+from quorate.language.syntax.parser import allowed_keywords, parse
 from quorate.source import Diagnostic, Source
 
 _START = re.compile(r"( *)(?:replace +)?([a-z]+)(?: +[A-Za-z_]| *$)")
 _ABOUT_THE_FILE = "Q0107"
-_keywords = cache(keywords)
+_keywords = cache(allowed_keywords)
 
 
 def errors_near_edit(before: Source, after: Source) -> tuple[Diagnostic, ...]:

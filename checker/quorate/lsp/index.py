@@ -14,7 +14,7 @@ from quorate.language.ir import Spec
 from quorate.language.load import load_composed
 from quorate.language.name_uses import Entity, NameUses
 from quorate.language.syntax import tree as s
-from quorate.language.syntax.compose import base_file, chain, combine
+from quorate.language.syntax.compose import base_file, combine_parsed_files, source_with_bases
 from quorate.language.syntax.parser import parse
 from quorate.lsp.outline import OutlineEntry, outline
 from quorate.source import Diagnostic, Source, Span, SpecError
@@ -94,7 +94,7 @@ class Index:
         read, found = partial(_among, self.needed), {}
         for item in self._refinements:
             with suppress(SpecError):
-                sources = chain(read(base_file(item.abstract, item.span.source)), read)
+                sources = source_with_bases(read(base_file(item.abstract, item.span.source)), read)
                 found[item.name.text] = Index(tuple(parsed(each)[0] for each in sources), (), needed=self.needed)
         return found
 
@@ -190,7 +190,7 @@ def index_of(sources: tuple[Source, ...], needed: tuple[Source, ...]) -> Index:
     files = tuple(file for file, _ in results)
     uses = _deprecated_uses(files, needed)
     try:
-        loaded = load_composed(*combine(results[::-1]), "declared", uses, partial(_among, needed))
+        loaded = load_composed(*combine_parsed_files(results[::-1]), "declared", uses, partial(_among, needed))
     except SpecError as error:
         return Index(files, error.diagnostics, None, uses, needed)
     return Index(files, loaded.warnings, loaded.written, uses, needed)
@@ -202,7 +202,7 @@ def _deprecated_uses(files: tuple[s.File, ...], needed: tuple[Source, ...]) -> N
     if any(isinstance(item, s.DeprecatedItem) for item in own.items):
         items = tuple(item.item if isinstance(item, s.DeprecatedItem) else item for item in own.items)
         with suppress(SpecError):
-            whole = combine([(file, ()) for file in (*files[:0:-1], replace(own, items=items))])
+            whole = combine_parsed_files([(file, ()) for file in (*files[:0:-1], replace(own, items=items))])
             load_composed(*whole, "declared", uses, partial(_among, needed))
     for item in own.items:
         if isinstance(item, s.FormerNameItem):

@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterable, Iterator
 from pathlib import Path
 
-from quorate.language.element_names import prefixes
+from quorate.language.element_names import element_prefixes
 from quorate.language.name_uses import Entity
 from quorate.lsp.index import Index
 from quorate.lsp.references import references, start
@@ -71,7 +71,7 @@ def _elements(index: Index, renamed: Iterable[Span], new: str) -> Iterator[Edit]
     assert index.spec is not None
     starts = set(map(start, renamed))
     sorts = {sort.name: new if start(sort.span) in starts else sort.name for sort in index.spec.sorts}
-    before, after = prefixes(sorts), prefixes(sorts.values())
+    before, after = element_prefixes(sorts), element_prefixes(sorts.values())
     for span, entity in index.occurrences.items():
         if entity.namespace == "element" and before[entity.owner] != after[sorts[entity.owner]]:
             yield Edit(span, after[sorts[entity.owner]] + entity.name.removeprefix(before[entity.owner]))

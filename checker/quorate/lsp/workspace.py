@@ -10,7 +10,7 @@ from functools import lru_cache
 from pathlib import Path
 
 from quorate.language.syntax import tree as s
-from quorate.language.syntax.compose import base_file, chain, with_abstract_specs
+from quorate.language.syntax.compose import base_file, source_with_bases, with_abstract_specs
 from quorate.language.syntax.parser import parse_head, parse_refinements, read_source, source_of
 from quorate.lsp.index import Index, index_of, parsed
 from quorate.lsp.modules import ModuleIndex, index_module, is_of_tla
@@ -55,7 +55,7 @@ class Workspace:
         except SpecError as error:
             return Index((s.File(Source(name, ""), ()),), error.diagnostics)
         try:
-            sources = chain(source, self.read)
+            sources = source_with_bases(source, self.read)
             return index_of(sources, with_abstract_specs(sources, self.read))
         except SpecError as error:
             file, problems = parsed(source)

@@ -72,7 +72,7 @@ class _Comparison:
         """Compare the states of a random run from a stored or an initial state. Pauses after each."""
         sample = self._sample
         state, depth = (sample.initial(), 0) if start is None else (self._packing.unpacked(start.packed), start.depth)
-        may_hide = sample.problem.view is not None and sample.problem.view.doubt is not None
+        may_hide = sample.problem.view is not None and sample.problem.view.unsoundness_reason is not None
         while True:
             if may_hide and (start is None or depth > start.depth):
                 self._look_up(state, depth)

@@ -6,9 +6,9 @@ from collections.abc import Callable, Mapping
 from dataclasses import replace
 
 from quorate.language import ir
-from quorate.language.load import abstract_of
+from quorate.language.load import load_abstract_spec
 from quorate.language.passes.claims import without_liveness
-from quorate.language.refinement.names import within_refinement
+from quorate.language.refinement.names import name_in_refinement
 from quorate.prove.kernel import Accepted
 from quorate.prove.planning.transitions import Untranslatable
 from quorate.support.frozen import frozen
@@ -32,17 +32,17 @@ def inherited(spec: ir.Spec, prove: Callable[[ir.Spec], tuple[Verdict, Accepted]
     notes: list[str] = []
     invariants = {p.name for p in spec.properties}
     for refinement in spec.refinements:
-        wanted = [name for name in refinement.inherited if within_refinement(refinement.name, name) in invariants]
+        wanted = [name for name in refinement.inherited if name_in_refinement(refinement.name, name) in invariants]
         if not wanted:
             continue
-        abstract = abstract_of(spec, refinement)
+        abstract = load_abstract_spec(spec, refinement)
         try:
             verdict, accepted = prove(replace(without_liveness(abstract), instances=()))
             refuted = {o.kind for o in verdict.obligations if o.status is Status.VIOLATED}
         except Untranslatable:
             accepted, refuted = Accepted(), set()
         proofs[refinement.name], holding = accepted, accepted.inheritable
-        proved |= {within_refinement(refinement.name, name) for name in wanted if name in holding}
+        proved |= {name_in_refinement(refinement.name, name) for name in wanted if name in holding}
         if lacking := [name for name in wanted if name not in holding]:
             file, what = refinement.abstract.name, ", ".join(lacking)
             if accepted.proved.intersection(lacking) or (not accepted.safe and refuted & {"range", "defined"}):

@@ -26,8 +26,8 @@ from typing import Protocol, TypeAlias, assert_never
 from quorate.language import ir
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.canonical import canonical_form
-from quorate.language.control_paths import Path, paths
-from quorate.language.refinement.names import start_of, within_refinement
+from quorate.language.control_paths import Path, control_paths_of
+from quorate.language.refinement.names import initial_property_name, name_in_refinement
 from quorate.prove.instance.queries import RunQuery, Says, Statement
 from quorate.prove.liveness.claim import claims
 from quorate.prove.liveness.orders import needing_an_end
@@ -93,7 +93,7 @@ def accept(
     `abstract` has the proof of the abstract spec for each refinement.
     """
     _PlanCheck(plan, abstract).run()
-    properties = {p.name for p in plan.spec.provable}
+    properties = {p.name for p in plan.spec.provable_claims}
     conditions = {DEFINEDNESS} | ({o.about for o in plan.obligations} - properties)
     unattempted = {p.name for p in plan.spec.liveness} - {o.about for o in plan.obligations}
     answered = {r.obligation: r for r in results if r.status == "proved"}
@@ -183,13 +183,17 @@ class _PlanCheck:
         self.plan, self.spec, self.abstract, self.analysis = plan, plan.spec, abstract, Analysis(plan.spec)
         self.paths = (*(step.path for step in plan.transitions), *plan.left_out)
         self.checks = {id(step.path): {id(c.formula) for c in step.checks} for step in plan.transitions}
-        self.starts = {start_of(r.name) for r in self.spec.refinements}  # they are only about the initial states
-        self.claims = {p.name for p in self.spec.provable}
+        self.starts = {
+            initial_property_name(r.name) for r in self.spec.refinements
+        }  # they are only about the initial states
+        self.claims = {p.name for p in self.spec.provable_claims}
         self.assumed = {p.name for p in self.spec.properties if p.kind == "assume"}  # counting rests on these
         refused = {o.about for o in plan.obligations if o.kind == "refused"}
-        self.safety = {p.name: p for p in self.spec.provable if isinstance(p, ir.Property) and p.name not in refused}
+        self.safety = {
+            p.name: p for p in self.spec.provable_claims if isinstance(p, ir.Property) and p.name not in refused
+        }
         self.clauses = {(p.name, i): c for p in self.safety.values() for i, c in enumerate(p.clauses)}
-        self.reads = {key: self.analysis.reads(clause) for key, clause in self.clauses.items()}
+        self.reads = {key: self.analysis.variables_read(clause) for key, clause in self.clauses.items()}
         self.citable = {c for c in self.clauses if self.safety[c[0]].kind != "step" and c[0] not in self.starts}
         self.about: dict[_Clause, list[Obligation]] = defaultdict(list)
         for o in plan.obligations:
@@ -197,7 +201,7 @@ class _PlanCheck:
 
     def run(self) -> None:
         names = Counter(p.name for p in (*self.spec.properties, *self.spec.liveness))
-        for p in self.spec.provable:
+        for p in self.spec.provable_claims:
             _require(names[p.name] == 1, "two properties have this name", p.name)
         self.check_steps()
         for (name, i), clause in self.clauses.items():
@@ -235,7 +239,7 @@ class _PlanCheck:
 
         is_inherited = any(o.kind == "inherited" for o in self.about[p.name, 0])
         _require(is_inherited or covers("initially", "kept", "step", "derived"), "a goal is missing", p.name)
-        _require(self.analysis.total(clause) or covers("defined"), "nothing shows that it is defined", p.name)
+        _require(self.analysis.is_total(clause) or covers("defined"), "nothing shows that it is defined", p.name)
         for path in self.plan.left_out:
             _require(self.is_frame(path, (p.name, i)), f"{path.action} is left out, but can change it", p.name)
 
@@ -272,7 +276,10 @@ class _PlanCheck:
         """Whether the abstract spec proves the invariant, and the obligation rests on the whole refinement."""
         name = refinement.name
         proved = self.abstract.get(name, Accepted()).inheritable.intersection(refinement.inherited)
-        return o.about in {within_refinement(name, each) for each in proved} and {name, start_of(name)} <= {*o.rests_on}
+        return o.about in {name_in_refinement(name, each) for each in proved} and {
+            name,
+            initial_property_name(name),
+        } <= {*o.rests_on}
 
     def may_assume(self, o: Obligation, fact: Assumption) -> bool:
         """Whether other obligations establish the fact at the moment at which this one assumes it."""
@@ -361,7 +368,9 @@ def accept_instance(spec: ir.Spec, worlds: int, k: int, taken: Sequence[Path], p
 def _require_all_paths(spec: ir.Spec, taken: Sequence[Path]) -> None:
     planned = Counter(path.action for path in {id(path): path for path in taken}.values())
     for action in spec.actions:
-        _require(planned[action.qualified] == len(paths(spec, action)), "a path is missing", action.qualified)
+        _require(
+            planned[action.qualified] == len(control_paths_of(spec, action)), "a path is missing", action.qualified
+        )
 
 
 def _require_acyclic(graph: Mapping[_Clause, set[_Clause]]) -> None:

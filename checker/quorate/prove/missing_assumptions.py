@@ -9,7 +9,7 @@ from typing import TypeGuard
 from quorate.interpret.replay import span_text
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.unbounded import bounds_in
+from quorate.language.analyses.unbounded import type_bounds_read
 from quorate.prove.logic import terms as t
 from quorate.prove.planning.assumptions import Assumption
 from quorate.prove.planning.obligations import Obligation, ProofPlan
@@ -98,7 +98,7 @@ def _candidates(plan: ProofPlan, o: Obligation) -> Iterator[Inequality]:
     bound = plan.evaluator.signature.bound
 
     def at_least(high: ir.Expr, low: ir.Expr, risk: str) -> Iterator[Inequality]:
-        if not bounds_in(high) and not bounds_in(low):
+        if not type_bounds_read(high) and not type_bounds_read(low):
             large, small = span_text(high.span), span_text(low.span)
             line = f"{small} <= {large}" if isinstance(high, ir.Const) else f"{large} >= {small}"
             yield Inequality(t.le(bound(low), bound(high)), line, risk)

@@ -9,7 +9,7 @@ from itertools import combinations_with_replacement, count, product
 
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.load import expressions_about
+from quorate.language.load import make_expression_reader
 from quorate.prove.logic.environment import Environment
 from quorate.prove.missing_assumptions import advice_to_assume
 from quorate.prove.prove import planned
@@ -44,7 +44,7 @@ def _not_assumed(spec: ir.Spec, pairs: Sequence[tuple[str, str]]) -> list[str]:
         plan = planned(spec, wanted=lambda _: False) if pairs else None
         for formula in (_formula(spec, *pair) for pair in pairs):
             assert plan is not None
-            claim = expressions_about(spec, {})(formula, ty.Bool())
+            claim = make_expression_reader(spec, {})(formula, ty.Bool())
             if not follows(plan, plan.axioms, plan.evaluator.truth(claim, Environment({}, plan.state.__getitem__))):
                 formulas.append(formula)
     return formulas

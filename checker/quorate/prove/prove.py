@@ -15,9 +15,9 @@ from typing import cast
 
 from quorate.interpret.replay import span_place
 from quorate.language import ir
-from quorate.language.analyses.endless import endless_orders
+from quorate.language.analyses.endless import unbounded_orders
 from quorate.language.analyses.senders import delivery_notes
-from quorate.language.load import as_written, reloaded
+from quorate.language.load import reload_with_warnings, with_total_maps
 from quorate.language.private_proofs import check_private_proofs
 from quorate.prove.counting.finite_sets import with_finite_sets
 from quorate.prove.counting.plan import counting_notes, with_counting
@@ -98,9 +98,9 @@ def prove(
     `hints` replaces the cache of proofs on disk.
     """
     left_out = items_of(p for p in spec.liveness if p.name in options.left_out)
-    spec = spec.leaving_out(options.left_out)
+    spec = spec.without_liveness_properties(options.left_out)
     found = replace(_proof(spec, options, progress, hints)[0], left_out=tuple(left_out))
-    return found if options.only else replace(found, agenda=proof_agenda(spec), scope=scope_of(as_written(spec)))
+    return found if options.only else replace(found, agenda=proof_agenda(spec), scope=scope_of(with_total_maps(spec)))
 
 
 def _proof(
@@ -124,7 +124,7 @@ def _proof(
     if options.only:
         return _part(obligations, options, cache, progress, clock), Accepted()
     discharger = Discharger(obligations, options, cache)
-    starts = Starts(as_written(spec), obligations, cache)
+    starts = Starts(with_total_maps(spec), obligations, cache)
     try:
         with options.profile.phase("witness"):
             has_start = starts.exist({})
@@ -269,7 +269,7 @@ def _for_other_solvers(
 
 def inheritance(spec: ir.Spec, options: ProofOptions, progress: Callable[[ProofProgress], None]) -> Inherited:
     """The properties that a spec inherits from the proofs of its abstract specs."""
-    endless = options.endless or bool(spec.rankings and endless_orders(spec))
+    endless = options.endless or bool(spec.rankings and unbounded_orders(spec))
     return inherited(spec, partial(_abstract_proof, replace(options, endless=endless), progress))
 
 
@@ -303,7 +303,7 @@ def planned(
     left to prove. `endless`: no order is known to have a last element.
     """
     spec, constraints = for_every_size(spec, in_transit=in_transit)
-    spec = spec.leaving_out(left_out)  # it may have been loaded again
+    spec = spec.without_liveness_properties(left_out)  # it may have been loaded again
     refusals: list[Refusal] = []
     while True:
         try:
@@ -315,7 +315,7 @@ def planned(
             if any(new.form == each.form for new in error.refusals for each in refusals):
                 raise
             refusals += error.refusals
-    if refusals and all(p.name in found.refused for p in spec.provable):
+    if refusals and all(p.name in found.refused for p in spec.provable_claims):
         raise Untranslatable(dict.fromkeys(refusal.why for refusal in refusals))
     found = numbered(replace(found, constraints=constraints))
     return selected(found, only) if only else found
@@ -335,7 +335,7 @@ def _validated(plan: ProofPlan, found: Verdict, declared: ir.Spec, seed: int) ->
     if found.assurance is not Assurance.PROVED and all(p.status is not Status.HOLDS for p in found.properties):
         return found
     if plan.spec.has_abstract_network:
-        validate_network(plan.constraints.applied(as_written(declared)), plan.spec, seed)
+        validate_network(plan.constraints.applied(with_total_maps(declared)), plan.spec, seed)
     return with_validation(found, validate(plan, seed))
 
 
@@ -443,7 +443,7 @@ def for_proof(spec: ir.Spec) -> ir.Spec:
     Each kind of proof starts from it. Raises SpecError (Q0221) if a private proof changes what is to be proved.
     """
     check_private_proofs(spec)
-    return reloaded(spec, "set").written if spec.has_transit else as_written(spec)
+    return reload_with_warnings(spec, "set").written if spec.has_transit else with_total_maps(spec)
 
 
 def for_every_size(spec: ir.Spec, *, in_transit: bool = False) -> tuple[ir.Spec, Constraints]:
@@ -454,7 +454,7 @@ def for_every_size(spec: ir.Spec, *, in_transit: bool = False) -> tuple[ir.Spec,
     """
     written = for_proof(spec)
     if in_transit or needs_transit(written):
-        written = as_written(spec)
+        written = with_total_maps(spec)
     constraints = constraints_of(written) if spec.instances else Constraints()  # an abstract spec has lost them
     return constraints.applied(written), constraints
 
@@ -468,7 +468,10 @@ def violated(spec: ir.Spec, seconds: float, engine: Engine) -> tuple[tuple[str, 
     from quorate.search.check import check  # most proofs do not need it
     from quorate.search.problem import Options
 
-    options, provable = Options(budget=Budget(seconds), deadlock=False, threads=1), {p.name for p in spec.provable}
+    options, provable = (
+        Options(budget=Budget(seconds), deadlock=False, threads=1),
+        {p.name for p in spec.provable_claims},
+    )
     for decl in spec.instances:
         if options.budget.is_late:
             break
@@ -492,7 +495,7 @@ def _violated(
     properties = tuple(
         results.get(p.name)
         or PropertyResult(p.name, p.kind, Status.UNKNOWN, span_place(p.span), message="no proof was attempted")
-        for p in spec.provable
+        for p in spec.provable_claims
     )
     properties += tuple(p for p in results.values() if p not in properties)  # a failed assertion
     return Verdict(

@@ -11,7 +11,7 @@ from dataclasses import replace
 from quorate.bounds import Limit
 from quorate.language import ir
 from quorate.language.ir import build
-from quorate.language.passes.limits import LIMITED
+from quorate.language.passes.limits import ACTION_KINDS_BY_LIMIT
 from quorate.reduction.widening import with_actions
 from quorate.search.problem import Problem
 
@@ -24,7 +24,7 @@ def without_idle_counters(problem: Problem) -> Problem:
 def _uncounted(action: ir.ActionDecl) -> ir.ActionDecl:
     for i, statement in enumerate(action.body):
         match statement:
-            case ir.Within(bound=Limit(name, 0)) if name in LIMITED:
-                never = replace(statement, condition=build.truth(False, statement.span))
+            case ir.Within(bound=Limit(name, 0)) if name in ACTION_KINDS_BY_LIMIT:
+                never = replace(statement, condition=build.boolean(False, statement.span))
                 return replace(action, body=(*action.body[:i], never), ghost_updates=())
     return action

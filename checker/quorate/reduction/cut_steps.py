@@ -12,7 +12,7 @@ from quorate.bounds import Constraint
 from quorate.interpret.interpreter import Interpreter
 from quorate.language import ir
 from quorate.language.ir import build
-from quorate.language.passes.constraints import constraints_of
+from quorate.language.passes.constraints import constraint_statements
 from quorate.search.answer import ERROR, Answer, Found
 from quorate.search.problem import Problem
 
@@ -26,7 +26,7 @@ def with_cut_steps(problem: Problem) -> Problem:
     """The second problem. It looks for no witnesses, since a state outside of a constraint is none."""
     instance = problem.interpreter.instance
     spec = replace(instance.spec, actions=tuple(map(_guarded, instance.spec.actions)))
-    false = (build.truth(False, spec.span),)
+    false = (build.boolean(False, spec.span),)
     return replace(
         problem,
         interpreter=Interpreter(replace(instance, spec=spec, decl=replace(instance.decl, constraints=()))),
@@ -36,7 +36,7 @@ def with_cut_steps(problem: Problem) -> Problem:
 
 
 def _guarded(action: ir.ActionDecl) -> ir.ActionDecl:
-    tests = constraints_of(action)
+    tests = constraint_statements(action)
     guards = (ir.Require(test.condition, test.span) for test in tests)
     return replace(action, body=(*guards, *(statement for statement in action.body if statement not in tests)))
 

@@ -28,7 +28,14 @@ from quorate.language.analyses.expressions import Analysis, conjuncts
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
 from quorate.language.ir import build
-from quorate.language.traverse import bottom_up, expressions, free, freshened, reached, substitute
+from quorate.language.traverse import (
+    expressions,
+    free_uids,
+    rewrite_bottom_up,
+    substitute,
+    walk_with_callees,
+    with_fresh_uids,
+)
 from quorate.reduction.locality import locality
 from quorate.reduction.native.actions import acting
 from quorate.reduction.widening import with_actions
@@ -48,14 +55,18 @@ def with_dead_fields_reset(problem: Problem) -> Problem:
     owned = ((i, spec.actions[i], owner) for i, owner in enumerate(places.owners) if owner is not None)
     steps = {i: _step(analysis, places.local, action, action.parameters[owner]) for i, action, owner in owned}
     formulas = (*decl.constraints, *(clause for goal in problem.goals for clause in goal.clauses))
-    unseen, actions = places.local.difference(*map(analysis.reads, formulas)), [*spec.actions]
+    unseen, actions = places.local.difference(*map(analysis.variables_read, formulas)), [*spec.actions]
     for field in spec.variables:
-        if field.name not in unseen or not isinstance(field.initial, ir.MapOf) or analysis.reads(field.initial):
+        if (
+            field.name not in unseen
+            or not isinstance(field.initial, ir.MapOf)
+            or analysis.variables_read(field.initial)
+        ):
             continue
         if (is_live := _is_live(analysis, [*steps.values()], field)) is None:
             continue
         for i, step in steps.items():
-            if step.assignments_to(analysis.reads(is_live) | {field.name}):
+            if step.assignments_to(analysis.variables_read(is_live) | {field.name}):
                 actions[i] = _ending_with(actions[i], _reset(field, step.node, is_live))
     return with_actions(problem, tuple(actions))
 
@@ -80,18 +91,18 @@ class _Step:
         return [each for each in self.assignments if each.variable in variables]
 
     def keeps_false(self, analysis: Analysis, gate: ir.Expr) -> bool:
-        changes = self.assignments_to(analysis.reads(gate))
+        changes = self.assignments_to(analysis.variables_read(gate))
         return gate in self.guards or all(_makes_false(analysis, each, gate) for each in changes)
 
 
 def _step(analysis: Analysis, local: frozenset[str], action: ir.ActionDecl, node: ir.Binder) -> _Step:
-    parts = [*reached(analysis.spec, action)]
+    parts = [*walk_with_callees(analysis.spec, action)]
     assignments = [part for part in parts if isinstance(part, ir.Assign) and part.variable in local]
     reads = [part.name for part in parts if isinstance(part, ir.Read)]
     for each in assignments:
         reads.remove(each.variable)  # it copies the values of the other nodes
     guards = (substitute(each, {node.uid: acting(node.type, node.span)}) for each in _first_guards(analysis, action))
-    own = (each for each in guards if not free(each) and frozenset() < analysis.reads(each) <= local)
+    own = (each for each in guards if not free_uids(each) and frozenset() < analysis.variables_read(each) <= local)
     overwrites = frozenset(each.variable for each in action.body if isinstance(each, ir.Assign))
     return _Step(node, tuple(own), frozenset(reads), tuple(assignments), overwrites)
 
@@ -101,11 +112,13 @@ def _first_guards(analysis: Analysis, action: ir.ActionDecl) -> Iterator[ir.Expr
 
     def parts(condition: ir.Expr) -> Iterator[ir.Expr]:
         for each in conjuncts(condition):
-            yield from parts(analysis.unfolded(each)) if isinstance(each, ir.Call) and analysis.total(each) else (each,)
+            yield from (
+                parts(analysis.unfold_call(each)) if isinstance(each, ir.Call) and analysis.is_total(each) else (each,)
+            )
 
-    if analysis.total(*(parameter.domain for parameter in action.parameters)):
+    if analysis.is_total(*(parameter.domain for parameter in action.parameters)):
         guards = takewhile(lambda statement: isinstance(statement, ir.Require), action.body)
-        yield from takewhile(analysis.total, (part for each in guards for part in parts(*expressions(each))))
+        yield from takewhile(analysis.is_total, (part for each in guards for part in parts(*expressions(each))))
 
 
 def _is_live(analysis: Analysis, steps: Sequence[_Step], field: ir.VariableDecl) -> ir.Expr | None:
@@ -113,10 +126,12 @@ def _is_live(analysis: Analysis, steps: Sequence[_Step], field: ir.VariableDecl)
     keeping = [step for step in steps if field.name not in step.overwrites]
 
     def is_gate(guard: ir.Expr) -> bool:
-        return field.name not in analysis.reads(guard) and all(step.keeps_false(analysis, guard) for step in keeping)
+        return field.name not in analysis.variables_read(guard) and all(
+            step.keeps_false(analysis, guard) for step in keeping
+        )
 
     gates = dict.fromkeys(tuple(filter(is_gate, step.guards)) for step in steps if field.name in step.reads)
-    return build.any_of([build.truth(False, field.span), *map(build.all_of, gates)]) if all(gates) else None
+    return build.any_of([build.boolean(False, field.span), *map(build.all_of, gates)]) if all(gates) else None
 
 
 def _makes_false(analysis: Analysis, assignment: ir.Assign, gate: ir.Expr) -> bool:
@@ -135,15 +150,15 @@ def _makes_false(analysis: Analysis, assignment: ir.Assign, gate: ir.Expr) -> bo
             case ir.At(ir.Read(assignment.variable)):
                 return value
             case _:
-                return analysis.simplified(part)
+                return analysis.simplify_root(part)
 
-    return bottom_up(gate, after) == build.truth(False, gate.span)
+    return rewrite_bottom_up(gate, after) == build.boolean(False, gate.span)
 
 
 def _reset(field: ir.VariableDecl, owner: ir.Binder, is_live: ir.Expr) -> ir.Statement:
     assert isinstance(field.initial, ir.MapOf)
     span, node = field.span, build.use(owner)
     variable = ir.Read(field.name, type=field.type, span=span)
-    is_live = bottom_up(is_live, lambda part: node if part == acting(owner.type, span) else part)
+    is_live = rewrite_bottom_up(is_live, lambda part: node if part == acting(owner.type, span) else part)
     kept, initial = build.at(variable, node), substitute(field.initial.body, {field.initial.binder.uid: node})
-    return build.assign_at(variable, node, freshened(ir.If(is_live, kept, initial, type=kept.type, span=span)))
+    return build.assign_at(variable, node, with_fresh_uids(ir.If(is_live, kept, initial, type=kept.type, span=span)))

@@ -62,7 +62,7 @@ def guesses(problem: Problem, wider: Problem, *, with_messages: bool) -> Iterato
     fields = [v.name for v in usable if v.kind != "sent"]
     messages = [v.name for v in usable if v.kind == "sent" and with_messages]
     analysis, everything = Analysis(spec), frozenset((*fields, *messages))
-    found = (_Condition(name, formula, analysis.reads(formula)) for name, formula in enabling_conditions(spec))
+    found = (_Condition(name, formula, analysis.variables_read(formula)) for name, formula in enabling_conditions(spec))
     if not (conditions := [each for each in found if each.reads <= everything]):
         return
     sample = _sample(problem, conditions)

@@ -15,7 +15,7 @@ from quorate.language import types as ty
 from quorate.language.analyses.endless import node_orders
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.ir import build
-from quorate.language.traverse import free, freshened, reached, substitute
+from quorate.language.traverse import free_uids, substitute, walk_with_callees, with_fresh_uids
 from quorate.source import Span
 from quorate.support.frozen import frozen
 
@@ -36,7 +36,7 @@ def enabling_conditions(spec: ir.Spec) -> Iterator[tuple[str, ir.Expr]]:
         found += [("terminal", each) for each in terminal]
     for name, condition in found:
         if condition is not None:
-            yield name, freshened(start.analysis.inlined(condition))
+            yield name, with_fresh_uids(start.analysis.inline_calls(condition))
 
 
 def _may_pass_the_last_node(spec: ir.Spec, action: ir.ActionDecl) -> bool:
@@ -44,7 +44,7 @@ def _may_pass_the_last_node(spec: ir.Spec, action: ir.ActionDecl) -> bool:
     nodes = {ty.Order(name) for name in node_orders(spec)}
     return any(
         (isinstance(part, ir.Next) and part.type in nodes) or (isinstance(part, ty.Seq) and part.index in nodes)
-        for part in reached(spec, (action, spec.records, spec.messages))
+        for part in walk_with_callees(spec, (action, spec.records, spec.messages))
     )
 
 
@@ -60,7 +60,11 @@ class _Point:
     def value(self, expr: ir.Expr) -> ir.Expr | None:
         """The value of an expression here, in terms of the state before the step."""
         known = {uid: value for uid, value in self.names.items() if value is not None}
-        if self.analysis.total(expr) and not self.analysis.reads(expr) & self.written and free(expr) <= known.keys():
+        if (
+            self.analysis.is_total(expr)
+            and not self.analysis.variables_read(expr) & self.written
+            and free_uids(expr) <= known.keys()
+        ):
             return substitute(expr, known)
         return None
 
@@ -89,13 +93,13 @@ class _Point:
                 case ir.Let(binder, value):
                     here = here._with({binder.uid: here.value(value)})
                 case _:
-                    parts = [*reached(self.analysis.spec, statement)]
+                    parts = [*walk_with_callees(self.analysis.spec, statement)]
                     if any(isinstance(part, ir.Require | ir.Pick) for part in parts):
                         conditions.append(here._invoked(statement) if isinstance(statement, ir.Invoke) else None)
                     written = {part.variable for part in parts if isinstance(part, ir.Assign)}
                     here = replace(here, written=here.written | written)
         known = [each for each in conditions if each is not None]
-        return build.all_of(known or [build.truth(True, span)]) if len(known) == len(conditions) else None
+        return build.all_of(known or [build.boolean(True, span)]) if len(known) == len(conditions) else None
 
     def _invoked(self, call: ir.Invoke) -> ir.Expr | None:
         procedure = next(p for p in self.analysis.spec.procedures if p.name == call.procedure)

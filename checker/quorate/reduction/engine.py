@@ -52,7 +52,7 @@ def explore(
         raise Unavailable("it does not know the depth of states, so `--depth` does not work")
     if problem.starts or problem.target is not None:
         raise Unavailable("it cannot be steered")
-    if obstacle := expanded_size.obstacle(problem.interpreter.spec):
+    if obstacle := expanded_size.expansion_obstacle(problem.interpreter.spec):
         raise Unavailable(obstacle)
     if options.symmetry is False:
         reductions &= ~Reductions.SYMMETRY

@@ -31,7 +31,15 @@ from quorate.language.analyses.expressions import Analysis, conjuncts
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
 from quorate.language.ir import build
-from quorate.language.traverse import children, expressions, free, freshened, substitute, subterms, written
+from quorate.language.traverse import (
+    assigned_variables,
+    children,
+    expressions,
+    free_uids,
+    substitute,
+    subterms,
+    with_fresh_uids,
+)
 from quorate.reduction.locality import Locality
 from quorate.reduction.native.actions import acting, equalities, handled
 from quorate.reduction.native.task import Lifetime
@@ -68,7 +76,9 @@ def lifetimes(spec: ir.Spec, goals: Sequence[Goal], places: Locality, uses: Sequ
         readings += _Walk(analysis).goal(goal)
     kinds = {v.name: v.message for v in spec.variables if v.kind == "sent"}
     found = [_lifetime([r for r in readings if r.kind == kind]) for kind in dict.fromkeys(r.kind for r in readings)]
-    closers = {kinds[name] for each in found if each.in_centre is not None for name in analysis.reads(each.in_centre)}
+    closers = {
+        kinds[name] for each in found if each.in_centre is not None for name in analysis.variables_read(each.in_centre)
+    }
     return tuple(each for each in found if each.message not in closers and (each.at_node or each.in_centre))
 
 
@@ -78,7 +88,7 @@ def _lifetime(readings: Sequence[_Reading]) -> Lifetime:
         if not any(map(guards, readings)) or not all(guards(r) or _selects(r) for r in readings):
             return None
         cases = dict.fromkeys(_exists(r.parameters, (*r.constant, *guards(r))) for r in readings)
-        return freshened(build.any_of([*cases]))
+        return with_fresh_uids(build.any_of([*cases]))
 
     role = next((r.role for r in readings if r.local), None)
     at_node = test(lambda r: r.local if r.role == role else ())
@@ -87,7 +97,7 @@ def _lifetime(readings: Sequence[_Reading]) -> Lifetime:
 
 def _selects(reading: _Reading) -> bool:
     """Whether a reading is only about some messages, whatever its parameters are."""
-    return any(not free(condition) and _is_about(reading.kind, condition) for condition in reading.constant)
+    return any(not free_uids(condition) and _is_about(reading.kind, condition) for condition in reading.constant)
 
 
 def _is_about(kind: str, condition: ir.Expr) -> bool:
@@ -96,7 +106,7 @@ def _is_about(kind: str, condition: ir.Expr) -> bool:
 
 def _exists(parameters: Sequence[ir.Binder], conditions: Sequence[ir.Expr]) -> ir.Expr:
     body = build.all_of(conditions)
-    used = [parameter for parameter in parameters if parameter.uid in free(body)]
+    used = [parameter for parameter in parameters if parameter.uid in free_uids(body)]
     return build.quantified("exists", used, body) if used else body
 
 
@@ -127,7 +137,7 @@ class _Walk:
 
     def action(self, action: ir.ActionDecl, owner: int | None, awaited: set[str]) -> list[_Reading]:
         """The readings of an action. The `awaited` kinds enable it and are worth dropping, so they close nothing."""
-        sends = written(self.analysis.spec, action)
+        sends = assigned_variables(self.analysis.spec, action)
         self.closers = {name for name, kind in self.kinds.items() if kind not in awaited or name in sends}
         self.node = None if owner is None else action.parameters[owner]
         self.parameters = tuple(
@@ -135,21 +145,21 @@ class _Walk:
         )
         guards = takewhile(lambda statement: isinstance(statement, ir.Require), action.body)
         first = self.leading(action.parameters, (e for guard in guards for e in expressions(guard)))
-        chosen = action.parameters[:-1] if action.handles else action.parameters
+        chosen = action.parameters[:-1] if action.is_handler else action.parameters
         self.domains(chosen, first, _Context())
         self.body((*action.body, *action.ghost_updates), self.knowing(_Context(), first))
         return self.readings
 
     def leading(self, binders: Sequence[ir.Binder], conditions: Iterable[ir.Expr | None]) -> list[ir.Expr]:
         """The first conjuncts. A false one rejects a choice of the binders before anything can be undefined."""
-        if not self.analysis.total(*(binder.domain for binder in binders)):
+        if not self.analysis.is_total(*(binder.domain for binder in binders)):
             return []
         parts = (part for condition in conditions if condition is not None for part in conjuncts(condition))
-        return [*takewhile(self.analysis.total, parts)]
+        return [*takewhile(self.analysis.is_total, parts)]
 
     def is_as_before(self, expr: ir.Expr) -> bool:
         """Whether the expression has the value here that it has in the state before the step."""
-        return self.assigned.isdisjoint(self.analysis.reads(expr)) and not any(
+        return self.assigned.isdisjoint(self.analysis.variables_read(expr)) and not any(
             isinstance(part, ir.Old | ir.Recur) for part in subterms(expr)
         )
 
@@ -195,7 +205,7 @@ class _Walk:
                 self.expr(expr, context)
 
     def expr(self, expr: ir.Expr, context: _Context) -> None:
-        if self.analysis.reads(expr).isdisjoint(self.kinds):
+        if self.analysis.variables_read(expr).isdisjoint(self.kinds):
             return
         match expr:
             case ir.Read(name):
@@ -218,7 +228,7 @@ class _Walk:
             case ir.Extreme(_, binder, where, key):
                 self.loop((binder,), (where,), (where, key), context)
             case ir.Call(arguments=arguments):
-                self.each((*arguments, self.analysis.unfolded(expr)), context)
+                self.each((*arguments, self.analysis.unfold_call(expr)), context)
             case _:
                 self.each(children(expr), context)
 
@@ -243,23 +253,23 @@ class _Walk:
 
     def add(self, name: str, context: _Context) -> None:
         known = {parameter.uid for parameter in self.parameters}
-        conditions = [*dict.fromkeys(condition for condition in context.given if free(condition) <= known)]
-        reads = self.analysis.reads
+        conditions = [*dict.fromkeys(condition for condition in context.given if free_uids(condition) <= known)]
+        reads = self.analysis.variables_read
         closing = filter(partial(self.is_closing, name), conditions)
         constant = [condition for condition in conditions if not reads(condition)]
         local: list[ir.Expr] = []
         if self.node is not None:
             node = {self.node.uid: acting(self.node.type, self.node.span)}
-            own = [c for c in conditions if reads(c) <= self.local and (reads(c) or self.node.uid in free(c))]
+            own = [c for c in conditions if reads(c) <= self.local and (reads(c) or self.node.uid in free_uids(c))]
             local = [substitute(condition, node) for condition in own]
         role = None if self.node is None else self.node.type
         self.readings.append(_Reading(self.kinds[name], role, self.parameters, (*constant,), (*local,), (*closing,)))
 
     def is_closing(self, name: str, condition: ir.Expr) -> bool:
-        reads = self.analysis.reads(condition)
+        reads = self.analysis.variables_read(condition)
         return (
             bool(reads)
             and reads <= self.closers - {name}
-            and self.analysis.total(condition)
+            and self.analysis.is_total(condition)
             and is_monotone(self.analysis, build.not_(condition))
         )

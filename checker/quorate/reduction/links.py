@@ -19,7 +19,7 @@ from quorate.language.analyses.expressions import Analysis, conjuncts
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
 from quorate.language.ir import build
-from quorate.language.traverse import reached
+from quorate.language.traverse import walk_with_callees
 from quorate.reduction.widening import with_actions
 from quorate.search.engine import GOALS
 from quorate.search.problem import Problem
@@ -64,7 +64,9 @@ class _Links:
     can_fail: bool
 
     def occur_in(self, root: object) -> bool:
-        return any(isinstance(part, ir.Read) and part.name in self.cut for part in reached(self.analysis.spec, root))
+        return any(
+            isinstance(part, ir.Read) and part.name in self.cut for part in walk_with_callees(self.analysis.spec, root)
+        )
 
     def changes_only_links(self, fault: ir.ActionDecl) -> bool:
         def is_allowed(statement: ir.Statement) -> bool:
@@ -74,7 +76,7 @@ class _Links:
                 case ir.Within(bound=Limit(name)):
                     return name == _LIMIT
                 case ir.Assign(name, value):
-                    return name in (*self.cut, _LIMIT) and self.analysis.total(value)
+                    return name in (*self.cut, _LIMIT) and self.analysis.is_total(value)
                 case _:
                     return False
 
@@ -91,7 +93,7 @@ class _Links:
         return replace(action, body=tuple(body))
 
     def _works(self, condition: ir.Expr) -> bool:
-        return isinstance(condition, ir.Not) and self._is_cut(condition.operand) and self.analysis.total(condition)
+        return isinstance(condition, ir.Not) and self._is_cut(condition.operand) and self.analysis.is_total(condition)
 
     def _is_cut(self, condition: ir.Expr) -> bool:
         match condition:
@@ -104,11 +106,11 @@ class _Links:
 
     def idle(self, fault: ir.ActionDecl) -> ir.ActionDecl:
         """A step that changes nothing in place of the failure or repair."""
-        false, guards = build.truth(False, fault.span), [s.condition for s in fault.body if isinstance(s, ir.Require)]
+        false, guards = build.boolean(False, fault.span), [s.condition for s in fault.body if isinstance(s, ir.Require)]
         if fault.kind == "heal":
             guards = [] if self.can_fail else [false]
-        elif all(map(self.analysis.total, guards)):  # else they stay, to find their undefined operations
-            guards = [guard for guard in guards if not self.analysis.reads(guard)]
+        elif all(map(self.analysis.is_total, guards)):  # else they stay, to find their undefined operations
+            guards = [guard for guard in guards if not self.analysis.variables_read(guard)]
             if fault.role is None and guards:  # one step for all sides
                 guards = [build.quantified("exists", fault.parameters, build.all_of(guards))]
                 fault = replace(fault, parameters=())
@@ -120,4 +122,6 @@ class _Links:
         return replace(fault, body=tuple(body), ghost_updates=())
 
     def _is_about_links_only(self, guard: ir.Expr) -> bool:
-        return bool(reads := self.analysis.reads(guard)) and reads <= self.cut and self.analysis.total(guard)
+        return (
+            bool(reads := self.analysis.variables_read(guard)) and reads <= self.cut and self.analysis.is_total(guard)
+        )

@@ -15,10 +15,10 @@ from dataclasses import replace
 
 from quorate.language import ir
 from quorate.language.analyses.expressions import Analysis
-from quorate.language.analyses.ranges import within
+from quorate.language.analyses.ranges import in_range_conditions
 from quorate.language.ir import build
-from quorate.language.passes.constraints import constraints_of
-from quorate.language.traverse import substitute, written
+from quorate.language.passes.constraints import constraint_statements
+from quorate.language.traverse import assigned_variables, substitute
 from quorate.native.compiler.local_properties import for_one
 from quorate.reduction import locality
 from quorate.reduction.widening import with_actions
@@ -32,7 +32,9 @@ def with_local_constraints(problem: Problem) -> Problem:
     if not decl.constraints or locality.ALLOWED.obstacle(spec, decl, *problem.goals):
         return problem
     analysis = Analysis(spec)
-    actions = tuple(_Step(analysis, action, frozenset(written(spec, action))).local() for action in spec.actions)
+    actions = tuple(
+        _Step(analysis, action, frozenset(assigned_variables(spec, action))).local() for action in spec.actions
+    )
     gains = locality.locality(replace(spec, actions=actions)).local > locality.locality(spec).local
     return with_actions(problem, actions) if gains else problem
 
@@ -46,21 +48,23 @@ class _Step:
     writes: frozenset[str]
 
     def local(self) -> ir.ActionDecl:
-        tests = {test: replace(test, condition=self._test(test.condition)) for test in constraints_of(self.action)}
+        tests = {
+            test: replace(test, condition=self._test(test.condition)) for test in constraint_statements(self.action)
+        }
         body = (tests.get(each, each) if isinstance(each, ir.Within) else each for each in self.action.body)
         return replace(self.action, body=tuple(body))
 
     def _test(self, formula: ir.Expr) -> ir.Expr:
         """A consequence of the formula. It has the same value after the step, if the formula was true before it."""
         if not self._changed(formula):
-            return build.truth(True, formula.span)
+            return build.boolean(True, formula.span)
         match formula:
             case ir.And(items):
                 return replace(formula, items=tuple(map(self._test, items)))
             case ir.Binary("=>", left, right) if not self._changed(left):
                 return replace(formula, right=self._test(right))
             case ir.Call(_, arguments) if all(isinstance(each, ir.Local | ir.Const) for each in arguments):
-                return self._test(self.analysis.unfolded(formula))
+                return self._test(self.analysis.unfold_call(formula))
             case ir.Quantified("forall", (first, *_)) if first.domain is None or not self._changed(first.domain):
                 inner = for_one(formula, first)
                 if (own := self._only_element(first, inner)) is None:
@@ -74,14 +78,14 @@ class _Step:
         """The conditions that the binder has this value. A parameter with a domain can be outside of its own type."""
         if binder.domain is not None:
             return (build.compare(value, "in", binder.domain),)
-        return within(value, binder.type, self.analysis.spec)
+        return in_range_conditions(value, binder.type, self.analysis.spec)
 
     def _changed(self, expr: ir.Expr) -> frozenset[str]:
-        return self.analysis.reads(expr) & self.writes
+        return self.analysis.variables_read(expr) & self.writes
 
     def _only_element(self, binder: ir.Binder, formula: ir.Expr) -> ir.Expr | None:
         """The parameter that is the only value of the binder for which the step can change the formula."""
-        changed, tests = self._changed(formula), constraints_of(self.action)
+        changed, tests = self._changed(formula), constraint_statements(self.action)
         step = replace(
             self.action, body=tuple(each for each in self.action.body if each not in tests), ghost_updates=()
         )

@@ -10,7 +10,7 @@ from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
-from quorate.language.traverse import children, reached
+from quorate.language.traverse import children, walk_with_callees
 from quorate.search.engine import GOALS
 from quorate.source import Span
 from quorate.support.frozen import frozen
@@ -129,7 +129,7 @@ class _Walk:
                     self.add_all(statement)
 
     def add_all(self, statement: ir.Statement) -> None:
-        for part in reached(self.analysis.spec, statement):
+        for part in walk_with_callees(self.analysis.spec, statement):
             if isinstance(part, ir.Read | ir.Assign):
                 self.add(part.name if isinstance(part, ir.Read) else part.variable, None, part.span)
 

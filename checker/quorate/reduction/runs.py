@@ -160,7 +160,7 @@ def as_declared(problem: Problem, subject: int, wider: Interpreter, guide: Run) 
         for step in interpreter.enabled_steps(end[-1]):
             label, action = _label(interpreter, step), interpreter.spec.actions[step.action]
             follows = label == wanted[done]
-            clears = action.kind == "lose" or (action.receives and label[1][:1] == wanted[done][1][:1])
+            clears = action.kind == "lose" or (action.takes_message and label[1][:1] == wanted[done][1][:1])
             same = follows and _values(step) == _values(guide.steps[done])
             step_cost = (
                 _SAME_COST if same else _FOLLOWING_COST if follows else _CLEARING_COST if clears else _OTHER_COST

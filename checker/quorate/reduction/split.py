@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 
 from quorate.interpret.replay import span_text
 from quorate.language import ir
-from quorate.language.traverse import reached
+from quorate.language.traverse import walk_with_callees
 from quorate.reduction import ghost_fields, locality, polarity
 from quorate.reduction.lifetimes import lifetimes
 from quorate.reduction.native.task import Observed, Split
@@ -35,7 +35,7 @@ def _delayable(spec: ir.Spec, places: locality.Locality, uses: Sequence[SentUse]
     def is_delayable(action: ir.ActionDecl) -> bool:
         if {use.cause for use in uses if use.owner is action} != {None}:
             return False
-        accesses = (part for part in reached(spec, action) if isinstance(part, ir.Read | ir.Assign))
+        accesses = (part for part in walk_with_callees(spec, action) if isinstance(part, ir.Read | ir.Assign))
         return shared.isdisjoint(part.name if isinstance(part, ir.Read) else part.variable for part in accesses)
 
     return frozenset(i for i, a in enumerate(spec.actions) if places.owners[i] is not None and is_delayable(a))

@@ -15,7 +15,7 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.ir import build
-from quorate.language.traverse import bottom_up, map_body
+from quorate.language.traverse import map_body, rewrite_bottom_up
 from quorate.search.problem import Problem
 
 
@@ -31,14 +31,18 @@ def without_switches(problem: Problem) -> Problem:
     def fold(part: ir.Expr) -> ir.Expr:
         match part:
             case ir.Read(name) if name in switches:
-                return build.truth(switches[name], part.span)
+                return build.boolean(switches[name], part.span)
             case ir.Not() | ir.And() | ir.Or() | ir.If() | ir.Binary("=>"):
-                return analysis.simplified(part)
+                return analysis.simplify_root(part)
             case _:
                 return part
 
     def folded(expr: ir.Expr) -> ir.Expr:
-        return new if analysis.reads(new := bottom_up(expr, fold)) < analysis.reads(expr) else expr
+        return (
+            new
+            if analysis.variables_read(new := rewrite_bottom_up(expr, fold)) < analysis.variables_read(expr)
+            else expr
+        )
 
     def guard(old: ir.Statement) -> Iterator[ir.Statement]:
         yield replace(old, condition=folded(old.condition)) if isinstance(old, ir.Require) else old

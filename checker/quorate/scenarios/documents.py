@@ -97,7 +97,7 @@ class _Writer:
         if message is not None and isinstance(message.type, ty.Message):
             binder, value = choices.pop(next(i for i, (binder, _) in enumerate(choices) if binder is message))
             step["received"] = self._message(domains, message.type.name, value)
-        if action.releases:
+        if action.sends_queued_message:
             del choices[-1]  # the message is in `sent`
         if choices:
             step["args"] = {binder.name: trace_value(domains, binder.type, value) for binder, value in choices}
@@ -166,7 +166,7 @@ def trace_value(domains: Domains, type_: ty.Type, value: Value) -> Json:
         case ty.Quorum(name):
             of = next(q.of for q in domains.spec.quorums if q.name == name)
             return [trace_value(domains, of, x) for x in domains.members(name)[value]]
-        case ty.Record() if union := ty.union(domains.spec, type_):
+        case ty.Record() if union := ty.union_decl(domains.spec, type_):
             name, own = domains.union_case(union, value)
             return {ty.CASE: name, **{field: trace_value(domains, t, x) for field, t, x in own}} if own else name
         case ty.Record() | ty.Message():

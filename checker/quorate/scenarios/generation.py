@@ -17,8 +17,8 @@ from quorate.interpret.evaluation_errors import CutOff
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import State
 from quorate.language import ir
-from quorate.language.control_paths import Branch, paths
-from quorate.language.passes.pipelines import for_instance, for_traces
+from quorate.language.control_paths import Branch, control_paths_of
+from quorate.language.passes.pipelines import prepare_for_instance, prepare_for_traces
 from quorate.scenarios.walks import Counting, random_runs
 from quorate.search.interpreted.simulate import MOST_STARTS, Walks
 from quorate.source import Span, SpecError
@@ -80,7 +80,7 @@ def generate(
 
     Raises SpecError if the instance cannot be explored.
     """
-    driver = Driver(instantiate(for_instance(spec, decl), decl))
+    driver = Driver(instantiate(prepare_for_instance(spec, decl), decl))
     search = _Search(driver, Labels(spec), most_states, budget, progress, covered)
     exhausted = False
     cut: Cut = ""
@@ -248,7 +248,7 @@ class Labels:
     """Names of control paths. They consist of the branches taken, without those that only update ghost variables."""
 
     def __init__(self, spec: ir.Spec) -> None:
-        self.spec = for_traces(spec)
+        self.spec = prepare_for_traces(spec)
         self.actions = {action.qualified: action for action in self.spec.actions}
         self._known = {name: frozenset(_conditions(self.spec, a)) for name, a in self.actions.items()}
 
@@ -262,7 +262,7 @@ class Labels:
 
     def all(self) -> Iterator[str]:
         for name, action in self.actions.items():
-            yield from (self.path(name, path.branches) for path in paths(self.spec, action))
+            yield from (self.path(name, path.branches) for path in control_paths_of(self.spec, action))
 
 
 def _conditions(spec: ir.Spec, action: ir.ActionDecl) -> Iterator[Span]:
@@ -342,7 +342,7 @@ def _ways(spec: ir.Spec) -> dict[CoverageGoal, set[tuple[str, str]]]:
     """The names that the prover uses for each path. It also distinguishes branches that only update ghost variables."""
     labels, found = Labels(spec), dict[CoverageGoal, set[tuple[str, str]]]()
     for action in spec.actions:
-        for path in paths(spec, action):
+        for path in control_paths_of(spec, action):
             goal = CoverageGoal("path", labels.path(action.qualified, path.branches))
             found.setdefault(goal, set()).add((action.qualified, path.label))
     return found

@@ -7,8 +7,8 @@ from collections.abc import Iterable, Iterator
 from quorate.interpret.replay import span_place
 from quorate.language import ir
 from quorate.language.passes.history import HistoryErrors
-from quorate.language.passes.lies import has_bound
-from quorate.language.passes.pipelines import for_instance, for_safety
+from quorate.language.passes.lies import has_equal_lies_bound
+from quorate.language.passes.pipelines import prepare_for_instance, prepare_for_safety
 from quorate.search.reporting.expectations import as_written
 from quorate.verdict import PropertyResult, Status
 from quorate.verdict.agenda import NO_DEADLOCK, NO_ERRORS, REPEATED_LIES, WHOLE_PROOF, Item, Topic, expect_line
@@ -44,11 +44,13 @@ def _bounds_lies(spec: ir.Spec, decl: ir.InstanceDecl) -> bool:
     """Whether a search for some item would have the bound `EQUAL_LIES`."""
     errors = HistoryErrors.UNSTORED if decl.allow_unchecked_errors else HistoryErrors.ALL
     has_lies = any(action.kind == "lie" for action in spec.actions)
-    return has_lies and any(has_bound(prepare(spec, decl, errors)) for prepare in (for_safety, for_instance))
+    return has_lies and any(
+        has_equal_lies_bound(prepare(spec, decl, errors)) for prepare in (prepare_for_safety, prepare_for_instance)
+    )
 
 
 def proof_agenda(spec: ir.Spec) -> tuple[Item, ...]:
-    return *items_of(spec.provable), WHOLE_PROOF
+    return *items_of(spec.provable_claims), WHOLE_PROOF
 
 
 def items_of(claims: Iterable[ir.Property | ir.Liveness]) -> Iterator[Item]:

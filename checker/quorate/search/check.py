@@ -18,11 +18,11 @@ from quorate.interpret.witness import deadlock_note, explain_false, explain_true
 from quorate.language import ir
 from quorate.language.analyses.clocks import clock_notes
 from quorate.language.analyses.expressions import Analysis, has_assertions
-from quorate.language.analyses.first_elements import ordered_sorts
+from quorate.language.analyses.first_elements import sorts_ordered_by_choose
 from quorate.language.analyses.liveness import checked_liveness
 from quorate.language.analyses.senders import delivery_notes
-from quorate.language.analyses.unbounded import given_bounds
-from quorate.language.passes.branches import marked
+from quorate.language.analyses.unbounded import instance_type_bounds
+from quorate.language.passes.branches import with_branch_flags
 from quorate.language.passes.claims import without_liveness
 from quorate.language.passes.links import is_fair_set
 from quorate.language.passes.views import applied_view, hidden_variables
@@ -112,7 +112,7 @@ def _prepared(spec: ir.Spec, decl: ir.InstanceDecl, options: Options, engine: En
         question = problem(interpreter, replace(options, deadlock=False), whole=whole)
         question = replace(question, deadlock=wanted.deadlock)
     question = replace(question, view=applied_view(interpreter.spec, decl))
-    question = replace(question, marked=marked(interpreter.spec) if options.coverage else None)
+    question = replace(question, marked=with_branch_flags(interpreter.spec) if options.coverage else None)
     return _Task(spec, decl, options, engine, agenda, question, wanted.deadlock, omissions)
 
 
@@ -165,13 +165,13 @@ def _with_notes(task: _Task, answer: Answer, verdict: Verdict, liveness: Livenes
 def _has_partial_terminal(spec: ir.Spec) -> bool:
     """Whether a `terminal` may be undefined. Only a search for deadlocks evaluates it."""
     analysis = Analysis(spec)
-    return not all(analysis.total(clause) for p in spec.properties if p.kind == "terminal" for clause in p.clauses)
+    return not all(analysis.is_total(clause) for p in spec.properties if p.kind == "terminal" for clause in p.clauses)
 
 
 def bound_notes(spec: ir.Spec, decl: ir.InstanceDecl, verdict: Verdict) -> Iterator[str]:
     """The bounds of unbounded types that the census does not name. They can also limit choices and initial states."""
     is_counted = verdict.assurance is Assurance.EXHAUSTIVE and not verdict.census.reduced
-    for limit in given_bounds(spec, decl) if verdict.assurance is not Assurance.VIOLATED else ():
+    for limit in instance_type_bounds(spec, decl) if verdict.assurance is not Assurance.VIOLATED else ():
         if not dict(verdict.census.bounds).get(str(limit)) and (not is_counted or limit.name in seen_whole(spec, decl)):
             yield f"only within the limit {limit}; runs with more are not covered"
 
@@ -179,8 +179,8 @@ def bound_notes(spec: ir.Spec, decl: ir.InstanceDecl, verdict: Verdict) -> Itera
 def _without_symmetry(spec: ir.Spec, question: Problem) -> Iterator[str]:
     """A note for each sort whose elements `choose` distinguishes."""
     instance = question.interpreter.instance
-    in_search = ordered_sorts(instance.spec, instance.decl)
-    in_liveness = ordered_sorts(spec) if checked_liveness(spec, instance.decl) else {}
+    in_search = sorts_ordered_by_choose(instance.spec, instance.decl)
+    in_liveness = sorts_ordered_by_choose(spec) if checked_liveness(spec, instance.decl) else {}
     for name, span in (in_liveness | in_search).items():
         if instance.valuations[0].domains.sizes[name] > 1:
             where = "" if name in in_search else " in the check of liveness"
@@ -206,7 +206,7 @@ def _liveness_results(
         why = f"the engine `{answer.engine}` does not check liveness"
     elif answer.end is not End.COMPLETE or any(found.subject == ERROR for found in answer.found):
         why = "the search did not cover all states"
-    elif answer.view is not None and answer.view.doubt is not None:
+    elif answer.view is not None and answer.view.unsoundness_reason is not None:
         why = note_text(Note(NoteKind.VIEW, "the view may hide runs", "check it in an instance without `view`"))
     else:
         from quorate.search.liveness.check import check_liveness  # fifty modules, which safety does not need
@@ -302,7 +302,7 @@ def to_verdict(
     preserves = answer.preserves
     if answer.view is None and hidden_variables(instance.spec, instance.decl.view):
         preserves &= ~Preserves.COUNTS
-    elif answer.view is not None and answer.view.doubt is not None:
+    elif answer.view is not None and answer.view.unsoundness_reason is not None:
         preserves &= ~Preserves.SHORTEST_RUNS
     is_covered = reach.assurance in (Assurance.EXHAUSTIVE, Assurance.BOUNDED)
     verdict = Verdict(

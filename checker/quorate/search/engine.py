@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import replace
 
-from quorate.language.constructs.allowlist import Allowlist, named
+from quorate.language.constructs.allowlist import Allowlist, constructs_of
 from quorate.search.answer import Answer, End
 from quorate.search.capabilities import Accepts, Preserves
 from quorate.search.liveness.fair_steps import FairSteps
@@ -19,7 +19,7 @@ class Unavailable(Exception):
     """An engine cannot solve a problem. The message gives the reason in one clause."""
 
 
-GOALS = named(Goal, "name clauses", kind="invariant lemma step reachable probe waypoint")
+GOALS = constructs_of(Goal, "name clauses", kind="invariant lemma step reachable probe waypoint")
 """The group of constructs for the goals of a problem."""
 
 

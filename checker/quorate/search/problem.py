@@ -13,7 +13,7 @@ from quorate.interpret.interpreter import Interpreter, State
 from quorate.interpret.witness import error_in_step
 from quorate.language import ir
 from quorate.language.analyses.expressions import Analysis
-from quorate.language.passes.branches import Marked
+from quorate.language.passes.branches import SpecWithBranchFlags
 from quorate.language.passes.views import AppliedView
 from quorate.search.agenda import checked_claims
 from quorate.search.answer import DEADLOCK, ERROR
@@ -47,7 +47,7 @@ class Goal:
 
     def is_partial(self, analysis: Analysis) -> bool:
         """Whether it is a property that may be undefined. Each search evaluates it also after it is found."""
-        return (self.is_violation or self.kind == "reachable") and not all(map(analysis.total, self.clauses))
+        return (self.is_violation or self.kind == "reachable") and not all(map(analysis.is_total, self.clauses))
 
 
 @frozen
@@ -74,7 +74,7 @@ class Problem:
     """Whether states must be counted with symmetry reduction."""
     view: AppliedView | None = None
     """Only the first state that is found with each view is counted, checked and expanded."""
-    marked: Marked | None = None
+    marked: SpecWithBranchFlags | None = None
     """With it, a plain search in memory also reports the branches that it takes, and the spread of its states."""
 
     @property

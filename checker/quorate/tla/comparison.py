@@ -16,7 +16,7 @@ from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import CutStep, FailedStep, Interpreter, State
 from quorate.interpret.metered import MeteredInterpreter
 from quorate.language import ir
-from quorate.language.passes.pipelines import for_fair_graphs, for_stepping
+from quorate.language.passes.pipelines import prepare_for_fair_graphs, prepare_for_stepping
 from quorate.search.liveness.fair_steps import FairSteps
 from quorate.source import Span, SpecError
 from quorate.support.waiting import on_wait
@@ -57,7 +57,7 @@ class Comparison:
         self._spec, self._written, self._translation, self._samples = spec, written, translation, samples
         self._config, self._reference = translation.model.config, samples.reference
         self._decl = replace(spec.instances[0], constraints=(), view=None)
-        self._interpreter = Interpreter(instantiate(for_stepping(spec, self._decl), self._decl))
+        self._interpreter = Interpreter(instantiate(prepare_for_stepping(spec, self._decl), self._decl))
         if meter is not None:
             self._interpreter = MeteredInterpreter(self._interpreter, meter)
         self._decoder = Decoder(written, translation)
@@ -228,4 +228,4 @@ class Comparison:
 
     @cached_property
     def _fair_steps(self) -> FairSteps:
-        return FairSteps(Interpreter(instantiate(for_fair_graphs(self._spec, self._decl), self._decl)))
+        return FairSteps(Interpreter(instantiate(prepare_for_fair_graphs(self._spec, self._decl), self._decl)))

@@ -10,7 +10,7 @@ from itertools import combinations
 
 from quorate.formatting.formatter import format_unchecked
 from quorate.language.ir import InstanceDecl, Spec
-from quorate.language.load import Loaded, load_source
+from quorate.language.load import LoadedSpec, load_source
 from quorate.language.syntax.added_invariants import with_invariants
 from quorate.search.engine import Unavailable
 from quorate.source import Diagnostic, Severity, Source, Span, SpecError, is_option
@@ -51,7 +51,7 @@ class Import:
     For a proof, a long comparison is postponed. Nothing may be called proved until the spec `is_compared`.
     """
 
-    loaded: Loaded
+    loaded: LoadedSpec
 
     def __init__(self, request: Request) -> None:
         self._request, self._slack, self._outliers = request, 0, list[Row]()

@@ -27,7 +27,7 @@ def resets_change_nothing(case: Case) -> Finding | None:
     if (after := with_dead_fields_reset(before)) is before:
         return case.skip("no field can be dead")
     spec = before.interpreter.spec
-    read = {name for goal in before.goals for clause in goal.clauses for name in Analysis(spec).reads(clause)}
+    read = {name for goal in before.goals for clause in goal.clauses for name in Analysis(spec).variables_read(clause)}
     shown = [i for i, variable in enumerate(spec.variables) if variable.name in read or variable.kind == "sent"]
 
     def look(problem: Problem, state: State) -> tuple[object, list[State]]:

@@ -11,7 +11,7 @@ from dataclasses import replace
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.language import ir
-from quorate.language.traverse import bottom_up
+from quorate.language.traverse import rewrite_bottom_up
 from quorate.reduction.native.actions import acting, handled
 from quorate.reduction.native.task import Lifetime
 from quorate.reduction.split import split
@@ -40,7 +40,9 @@ class _Tests:
         def bound(expr: ir.Expr) -> ir.Expr:
             return ir.Local("input", uids[expr], type=expr.type, span=expr.span) if expr in uids else expr
 
-        self.at_node, self.in_centre = (t and bottom_up(t, bound) for t in (lifetime.at_node, lifetime.in_centre))
+        self.at_node, self.in_centre = (
+            t and rewrite_bottom_up(t, bound) for t in (lifetime.at_node, lifetime.in_centre)
+        )
 
     def _passes(self, test: ir.Expr, state: State, message: object, node: object = None) -> bool:
         try:
@@ -64,7 +66,9 @@ def _changed(state: State, sets: dict[int, set[object]], change) -> State:
 
 def _differences(asked: Problem, all_tests: list[_Tests]) -> Iterator[str]:
     interpreter = asked.interpreter
-    actions = tuple(action for action in interpreter.spec.actions if not action.handles)  # inboxes keep their messages
+    actions = tuple(
+        action for action in interpreter.spec.actions if not action.is_handler
+    )  # inboxes keep their messages
     without_handlers = Interpreter(replace(interpreter.instance, spec=replace(interpreter.spec, actions=actions)))
     watches = [each.on_state for goal in asked.goals if (each := watch(interpreter, goal)).on_state]
 

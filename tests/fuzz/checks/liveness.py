@@ -10,7 +10,7 @@ from unittest.mock import patch
 
 from quorate.language import ir
 from quorate.language.analyses.endless import node_types
-from quorate.language.passes.pipelines import for_liveness
+from quorate.language.passes.pipelines import prepare_for_liveness
 from quorate.search.check import check
 from quorate.search.interpreted.reference import up_to
 from quorate.search.liveness.disproving.endless import find
@@ -50,7 +50,7 @@ def abstraction_loses_no_run(case: Case) -> Finding | None:
         return case.skip(INCOMPLETE)
     for name in (name for name in _liveness(case.whole) if _has(case.whole, name, Status.VIOLATED)):
         decl = replace(case.decl, only=(name,), limits=())
-        if not failure_of(for_liveness(case.spec, decl), decl, UNLIMITED, work=200_000):
+        if not failure_of(prepare_for_liveness(case.spec, decl), decl, UNLIMITED, work=200_000):
             return Finding("abstraction", "", f"`{name}` is violated, but holds in an abstraction")
     return None
 

@@ -17,8 +17,8 @@ from quorate.language import ir
 from quorate.language.analyses.endless import node_orders
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.passes.claims import without_liveness
-from quorate.language.passes.constraints import on_states, on_steps
-from quorate.language.passes.lies import repeatable
+from quorate.language.passes.constraints import state_constraints, step_constraints
+from quorate.language.passes.lies import without_new_lie_guard
 from quorate.language.passes.limits import with_limits
 from quorate.search.check import check
 from quorate.search.problem import Options
@@ -65,7 +65,7 @@ def taken_matches_steps(case: Case) -> Finding | None:
         return case.skip("the spec has no property `Never`")
     name = never.clauses[0].span.text.removeprefix("not taken ")
     model = Interpreter(instantiate(without_liveness(case.spec), replace(case.decl, constraints=(), limits=())))
-    named = {i for i, action in enumerate(model.spec.actions) if name in (action.qualified, action.family)}
+    named = {i for i, action in enumerate(model.spec.actions) if name in (action.qualified, action.family_name)}
     for state in islice(todo := list(model.initial()), STATES):
         steps = list(model.enabled_steps(state))
         changes = [step.state for step in steps if step.action in named and _differ(model, state, step.state)]
@@ -83,7 +83,9 @@ def _differ(model: Interpreter, one: State, other: State) -> bool:
 def _varied(spec: ir.Spec, decl: ir.InstanceDecl, random: Random) -> ir.InstanceDecl:
     analysis, ghosts = Analysis(spec), {v.name for v in spec.variables if v.kind == "ghost"}
     clauses = [clause for p in spec.properties if p.kind in ("invariant", "lemma") for clause in p.clauses]
-    fitting = [clause for clause in clauses if analysis.total(clause) and not analysis.reads(clause) & ghosts]
+    fitting = [
+        clause for clause in clauses if analysis.is_total(clause) and not analysis.variables_read(clause) & ghosts
+    ]
     only = [p.name for p in spec.properties if p.kind in CLAIMS and random.random() < 0.7]
     constraints = (*decl.constraints, *random.sample(fitting, min(2, len(fitting))))
     return replace(decl, only=(*only, "Deadlock"), allow_deadlock=False, expected=(), constraints=constraints)
@@ -104,20 +106,20 @@ def _shortest(spec: ir.Spec, decl: ir.InstanceDecl) -> dict[str, int] | None:
 
 def _with_free_lies(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:
     """The spec in which no lie waits for another one in transit, if a limit keeps their number finite."""
-    carried = {a.message for a in spec.actions if a.handles and spec.network_of(a.message).kind != "set"}
+    carried = {a.message for a in spec.actions if a.is_handler and spec.network_of(a.message).kind != "set"}
     free = carried if "messages" in dict(decl.limits) else ()
-    return replace(spec, actions=tuple(repeatable(a) if a.message in free else a for a in spec.actions))
+    return replace(spec, actions=tuple(without_new_lie_guard(a) if a.message in free else a for a in spec.actions))
 
 
 def _violations(model: Interpreter, decl: ir.InstanceDecl) -> Iterator[tuple[str, int]]:
     claims = [p for p in model.spec.properties if p.name in decl.only]
     depths = dict.fromkeys(model.initial_if_few(STATES) or (), 0)
-    if not any(model.holds(on_states(decl.constraints), state) for state in depths):
+    if not any(model.holds(state_constraints(decl.constraints), state) for state in depths):
         raise _Undecided
     for state in (todo := list(depths)):
         depth = depths[state]
         yield from ((p.name, depth) for p in claims if p.kind != "step" and not model.holds(p.clauses, state))
-        if not model.holds(on_states(decl.constraints), state):
+        if not model.holds(state_constraints(decl.constraints), state):
             continue
         steps = list(model.steps(state))
         real = (s for s in steps if not (isinstance(s, CutStep) and s.bound in map(EndOf, node_orders(model.spec))))
@@ -128,7 +130,7 @@ def _violations(model: Interpreter, decl: ir.InstanceDecl) -> Iterator[tuple[str
         for after in (step.state for step in steps if isinstance(step, EnabledStep)):
             broken = (p for p in claims if p.kind == "step" and not model.holds(p.clauses, after, state))
             yield from ((p.name, depth + 1) for p in broken)
-            if _differ(model, state, after) and not model.holds(on_steps(decl.constraints), after, state):
+            if _differ(model, state, after) and not model.holds(step_constraints(decl.constraints), after, state):
                 yield from ((p.name, depth + 1) for p in claims if not model.holds(p.clauses, after, state))
             elif after not in depths:
                 depths[after] = depth + 1

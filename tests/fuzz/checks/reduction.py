@@ -15,7 +15,7 @@ from quorate.interpret.interpreter import Interpreter, State
 from quorate.interpret.runs import Run
 from quorate.language import ir
 from quorate.language.passes.claims import without_liveness
-from quorate.language.passes.pipelines import for_safety
+from quorate.language.passes.pipelines import prepare_for_safety
 from quorate.reduction.native import description
 from quorate.reduction.native.engine import search
 from quorate.reduction.native.task import Reductions, Searched
@@ -60,7 +60,7 @@ class Seen:
 
 
 def question(spec: ir.Spec, decl: ir.InstanceDecl) -> Problem:
-    return problem(Interpreter(instantiate(for_safety(spec, decl), decl)), OPTIONS)
+    return problem(Interpreter(instantiate(prepare_for_safety(spec, decl), decl)), OPTIONS)
 
 
 def interpreted(asked: Problem, most: int) -> Seen:

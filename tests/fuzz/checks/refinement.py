@@ -17,7 +17,7 @@ from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import EnabledStep, FailedStep, Interpreter, State
 from quorate.interpret.witness import explain_false
 from quorate.language import ir
-from quorate.language.load import abstract_of
+from quorate.language.load import load_abstract_spec
 from quorate.source import SpecError
 
 from tests.fuzz.case import UNDEFINED, Case, Finding
@@ -79,7 +79,7 @@ def _variant(text: str, random: Random) -> str:
 def mappings_agree(case: Case) -> Finding | None:
     """A refinement with a mapping is violated by exactly those steps whose images the abstract spec does not have."""
     (refinement,) = case.spec.refinements
-    spec, name = abstract_of(case.spec, refinement), refinement.name
+    spec, name = load_abstract_spec(case.spec, refinement), refinement.name
     sizes = tuple(
         (each, size) for each, size in case.decl.sizes if each in {x.name for x in (*spec.sorts, *spec.orders)}
     )
@@ -96,7 +96,7 @@ def _by_definition(case: Case) -> Finding | None:
     """Both specs have the same variables, so the image of a state is the state without its ghost variables."""
     spec, decl = case.spec, replace(case.decl, limits=())
     concrete = Interpreter(instantiate(spec, decl))
-    abstract = Interpreter(instantiate(abstract_of(spec, spec.refinements[0]), decl))
+    abstract = Interpreter(instantiate(load_abstract_spec(spec, spec.refinements[0]), decl))
     return _compared(
         case, "Same", concrete, abstract, partial(_image, spec), partial(_image, spec), lambda state: state
     )

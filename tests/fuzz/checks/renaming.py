@@ -10,7 +10,7 @@ from importlib.resources import files
 from random import Random
 
 from quorate.export.tla import export
-from quorate.language.element_names import prefixes
+from quorate.language.element_names import element_prefixes
 from quorate.language.syntax import keywords
 from quorate.native.compiler.program import generate
 from quorate.source import SpecError
@@ -25,7 +25,7 @@ from tests.native.agreeing import question_of
 WORD = re.compile(r"\b[A-Za-z]\w*")
 
 _GRAMMAR = "".join(f.read_text() for f in files("quorate.language.syntax").iterdir() if f.name.endswith(".lark"))
-LANGUAGE = keywords.words(
+LANGUAGE = keywords.word_set(
     "append length old size next prev moved stopped reaches majority crashes timeouts partitions messages lossy "
     "duplicating reordering synchronous fifo breaking crash stop partition link byzantine synced queued restart"
 ).union(re.findall(r'"(\w+)"', _GRAMMAR), keywords.BINARY, keywords.VALUES, keywords.TYPES)
@@ -94,7 +94,7 @@ def hostile(case: Case, text: str, long: float) -> dict[str, str]:
     """
     random, spec = Random(case.text), case.spec
     sorts = [sort.name for sort in spec.sorts]
-    element = re.compile(rf"\b(?:{'|'.join(prefixes(sorts).values())})\d+\b")
+    element = re.compile(rf"\b(?:{'|'.join(element_prefixes(sorts).values())})\d+\b")
     elements = set(element.findall(case.text[case.text.rindex("\ninstance ") :])) if sorts else set()
     names = [word for word in dict.fromkeys(WORD.findall(case.text)) if word not in LANGUAGE | elements]
     first = {*(v.short_name for v in spec.variables), *(p.name for p in spec.claims)}
@@ -107,7 +107,7 @@ def hostile(case: Case, text: str, long: float) -> dict[str, str]:
         name: word + "_long" * random.randint(2, 8) * (random.random() < long)
         for name, word in zip(changed, [*words, *(f"{name}_" for name in changed)], strict=False)
     }
-    before, after = prefixes(sorts), prefixes(new.get(sort, sort) for sort in sorts)
+    before, after = element_prefixes(sorts), element_prefixes(new.get(sort, sort) for sort in sorts)
     moved = {before[sort]: after[new.get(sort, sort)] for sort in sorts}
     return new | {name: re.sub(r"\D+", lambda prefix: moved[prefix[0]], name) for name in sorted(elements)}
 

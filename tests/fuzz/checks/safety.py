@@ -18,9 +18,9 @@ from quorate.language import ir
 from quorate.language.canonical import canonical_form
 from quorate.language.load import load_source
 from quorate.language.passes.claims import without_liveness
-from quorate.language.passes.peeks import peeked
-from quorate.language.passes.pipelines import for_instance
-from quorate.language.traverse import everything
+from quorate.language.passes.peeks import transit_variables_read
+from quorate.language.passes.pipelines import prepare_for_instance
+from quorate.language.traverse import walk_parts
 from quorate.native.engine import explore as compiled
 from quorate.prove.instance.bounded_check import ENGINE as BOUNDED
 from quorate.prove.instance.induction import prove_instance
@@ -121,7 +121,7 @@ def compiled_code_agrees(case: Case) -> Finding | None:
     """Native code and the interpreter find the same states, steps and faults; with symmetry, the same verdicts."""
     decl = case.decl
     options = Options(depth=case.depth, stop_at_first=False, symmetry=False, threads=1)
-    question = problem(Interpreter(instantiate(for_instance(without_liveness(case.spec), decl), decl)), options)
+    question = problem(Interpreter(instantiate(prepare_for_instance(without_liveness(case.spec), decl), decl)), options)
     answer = interpreted(question, options)
     reference = summarise(question, answer)
     for threads in (1, 3):
@@ -175,10 +175,10 @@ def steps_agree(case: Case) -> Finding | None:
     """Every step of a random run of the interpreter satisfies the formulas of the prover."""
     if case.worlds > WORLDS:
         return case.skip(MANY_WORLDS)
-    if any(isinstance(part, ir.InTransit) for part in everything((case.spec.properties, case.decl.constraints))):
+    if any(isinstance(part, ir.InTransit) for part in walk_parts((case.spec.properties, case.decl.constraints))):
         return case.skip("a formula reads the messages in a bag or a queue, which proofs do not have")
-    spec = for_instance(for_proof(case.spec), case.decl)
-    if any(peeked(spec, action) for action in spec.actions):
+    spec = prepare_for_instance(for_proof(case.spec), case.decl)
+    if any(transit_variables_read(spec, action) for action in spec.actions):
         return case.skip("a step reads the messages in a bag or a queue, which proofs do not have")
     interpreter, random = Interpreter(instantiate(spec, case.decl)), Random(case.text)
     state = random.choice(list(interpreter.initial()))
@@ -309,7 +309,7 @@ def _false_anywhere(spec: ir.Spec, decl: ir.InstanceDecl, depth: int) -> set[str
     """
     assumed = [clause for p in spec.properties if p.kind == "assume" for clause in p.clauses]
     free = replace(spec, properties=tuple(p for p in spec.properties if p.kind != "assume"))
-    instance = instantiate(for_instance(free, decl), decl)
+    instance = instantiate(prepare_for_instance(free, decl), decl)
     interpreter = Interpreter(instance)
     kept = {state[-1]: _is_true(interpreter, assumed, state) for state in interpreter.initial()}
     worlds = tuple(world for i, world in enumerate(instance.valuations) if kept.get(i))

@@ -9,7 +9,7 @@ from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import EnabledStep, FailedStep, Interpreter
 from quorate.language import ir
-from quorate.language.passes.pipelines import for_fair_graphs
+from quorate.language.passes.pipelines import prepare_for_fair_graphs
 from quorate.language.passes.slow_steps import with_slow_steps
 from quorate.search.liveness.fair_steps import FairSteps
 
@@ -18,7 +18,7 @@ from tests.fuzz.case import STATES, UNDEFINED, Case, Finding
 
 def slow_steps_wait(case: Case) -> Finding | None:
     """An added slow step can be taken exactly in the states that enable no fair step."""
-    spec = for_fair_graphs(case.spec, case.decl)
+    spec = prepare_for_fair_graphs(case.spec, case.decl)
     if not spec.liveness or any(v.origin in (ir.Origin.ARRIVALS, ir.Origin.FAULTS_END) for v in spec.variables):
         return case.skip("no liveness property that can have slow steps")
     probe = ir.ActionDecl("slow probe", spec.span, "timeout", None, (), ())

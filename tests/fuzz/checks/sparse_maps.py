@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from quorate.language import ir
-from quorate.language.load import as_written
+from quorate.language.load import with_total_maps
 from quorate.search.check import check
 
 from tests.fuzz.case import ALL_FINDINGS, Case, Finding
@@ -19,5 +19,5 @@ def total_maps_agree(case: Case) -> Finding | None:
         results = [(p.name, p.status, p.trace and len(p.trace.steps)) for p in found.properties]
         return found.census.states, [action.taken for action in found.census.actions], results
 
-    sparse, total = summary(case.spec), summary(as_written(case.spec))
+    sparse, total = summary(case.spec), summary(with_total_maps(case.spec))
     return None if sparse == total else Finding("total_maps_agree", "results", f"sparse: {sparse}, total: {total}")

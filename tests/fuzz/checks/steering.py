@@ -15,7 +15,7 @@ from quorate.hunt.rounds import Hunt
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import EnabledStep, Interpreter
 from quorate.interpret.replay import trace_of_steps
-from quorate.language.passes.pipelines import for_instance
+from quorate.language.passes.pipelines import prepare_for_instance
 from quorate.search.answer import ERROR, MOST_WITNESSES
 from quorate.search.problem import Options
 from quorate.verdict import Assurance, MapValue, Status, Trace, Verdict, show
@@ -54,7 +54,10 @@ def steering_agrees(case: Case) -> Finding | None:
 
 
 def _walk(case: Case) -> Trace:
-    interpreter, random = Interpreter(instantiate(for_instance(case.spec, case.decl), case.decl)), Random(case.text)
+    interpreter, random = (
+        Interpreter(instantiate(prepare_for_instance(case.spec, case.decl), case.decl)),
+        Random(case.text),
+    )
     start = state = random.choice(list(interpreter.initial()))
     taken = []
     for _ in range(STEPS):

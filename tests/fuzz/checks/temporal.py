@@ -9,7 +9,7 @@ from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.interpret.witness import bindings
 from quorate.language import ir
-from quorate.language.passes.pipelines import for_instance
+from quorate.language.passes.pipelines import prepare_for_instance
 from quorate.support.graphs import components
 from quorate.verdict import Status
 
@@ -19,8 +19,8 @@ from tests.fuzz.case import INCOMPLETE, Case, Finding
 
 def initial_states_agree(case: Case) -> Finding | None:
     """The solutions of `initially` are the states that pass it as a filter, each of them once."""
-    spec = for_instance(case.spec, case.decl)
-    if any(v.initial is None and v.of_network for v in spec.variables):
+    spec = prepare_for_instance(case.spec, case.decl)
+    if any(v.initial is None and v.is_network_state for v in spec.variables):
         return case.skip("the initial messages depend on the state")
     solver = Interpreter(instantiate(spec, case.decl))
     candidates = Interpreter(instantiate(replace(spec, initially=()), case.decl)).initial()

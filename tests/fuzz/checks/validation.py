@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from quorate.language.analyses.transit import stores
-from quorate.language.load import as_written
+from quorate.language.analyses.transit import transit_variables
+from quorate.language.load import with_total_maps
 from quorate.prove.prove import planned
 from quorate.prove.validation.cross_check import FalseProof
 from quorate.prove.validation.simulation import validate_network
@@ -19,8 +19,8 @@ def formulas_agree(case: Case) -> Finding | None:
     try:
         plan = planned(case.spec)
         validate(plan, work=WORK, text=True)
-        if plan.spec is not case.spec and not stores(plan.spec):
-            validate_network(plan.constraints.applied(as_written(case.spec)), plan.spec)
+        if plan.spec is not case.spec and not transit_variables(plan.spec):
+            validate_network(plan.constraints.applied(with_total_maps(case.spec)), plan.spec)
         if plan.spec.has_abstract_network:
             validate(planned(case.spec, in_transit=True), work=WORK, text=True)
     except FalseProof as alarm:

@@ -8,7 +8,7 @@ from dataclasses import replace
 from random import Random
 
 from quorate.language import ir
-from quorate.language.traverse import everything
+from quorate.language.traverse import walk_parts
 from quorate.search.check import check
 from quorate.verdict import Status, Verdict
 
@@ -96,7 +96,7 @@ def hidden_noise_changes_nothing(case: Case) -> Finding | None:
     variant = case.variant(_with_view(noisy, "without noise"))
     for by in (Engine.INTERPRETER, Engine.NATIVE, Engine.EVALUATOR):
         viewed = _checked(variant, by, symmetry=by is not Engine.INTERPRETER)
-        has_taken = any(isinstance(part, ir.Or) and part.origin is ir.Origin.TAKEN for part in everything(case.spec))
+        has_taken = any(isinstance(part, ir.Or) and part.origin is ir.Origin.TAKEN for part in walk_parts(case.spec))
         if (is_doubted := viewed.assumes_view) and has_taken:
             case.excuse("`taken` compares all variables, so the view is an assumption")
             is_doubted = False

@@ -13,7 +13,7 @@ from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import CutStep, EnabledStep, Interpreter
 from quorate.interpret.replay import trace_from_states
 from quorate.language.load import load_source
-from quorate.language.passes.pipelines import for_instance
+from quorate.language.passes.pipelines import prepare_for_instance
 from quorate.native import build
 from quorate.reduction.native import library
 from quorate.reduction.native.engine import search
@@ -169,7 +169,7 @@ ALONE = [Reductions.NONE, *Reductions, Reductions.ALL]
 @cache
 def problem_of(text: str, *, stop: bool = False) -> Problem:
     spec = load_source(Source("test.spec", "spec Test\n" + text)).spec
-    interpreter = Interpreter(instantiate(for_instance(spec, spec.instances[0]), spec.instances[0]))
+    interpreter = Interpreter(instantiate(prepare_for_instance(spec, spec.instances[0]), spec.instances[0]))
     return problem(interpreter, Options(deadlock=False, stop_at_first=stop))
 
 

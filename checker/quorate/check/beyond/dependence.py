@@ -6,8 +6,8 @@ from collections.abc import Iterable
 
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.endless import counted_types, node_types, whole_types
-from quorate.language.traverse import reached
+from quorate.language.analyses.endless import counted_types, enumerated_types, node_types
+from quorate.language.traverse import walk_with_callees
 
 _COMPARISONS = ("==", "!=", "<", "<=", ">", ">=")
 
@@ -17,11 +17,11 @@ def has_fixed_count(spec: ir.Spec, name: str) -> bool:
     types = (ty.Sort(name), ty.Order(name))
 
     def counts(root: object) -> set[int]:
-        return {id(part) for part in reached(spec, root) if _counted_type(part) in types}
+        return {id(part) for part in walk_with_callees(spec, root) if _counted_type(part) in types}
 
     root = (spec.actions, [each for each in spec.properties if each.kind != "assume"], spec.liveness)
     relative = set[int]()
-    for part in reached(spec, root):
+    for part in walk_with_callees(spec, root):
         if isinstance(part, ir.Binary) and part.operator in _COMPARISONS and (compared := counts(part)):
             if counted_types(spec, part).isdisjoint(types):
                 return True
@@ -44,14 +44,14 @@ def observed_types(spec: ir.Spec, root: object) -> set[str]:
 
     To choose an element or to fill a map does not show the end.
     """
-    binders = [part.binder for part in reached(spec, root) if isinstance(part, ir.Pick | ir.MapOf)]
+    binders = [part.binder for part in walk_with_callees(spec, root) if isinstance(part, ir.Pick | ir.MapOf)]
     binders += [binder for action in spec.actions for binder in action.parameters]
-    return _names(spec, whole_types(spec, root, but={binder.uid for binder in binders}))
+    return _names(spec, enumerated_types(spec, root, but={binder.uid for binder in binders}))
 
 
 def pools(spec: ir.Spec) -> set[str]:
     """Return the sorts and orders, other than those of nodes, in which a step can search in vain for an element."""
-    return _names(spec, whole_types(spec, spec.actions)) - _names(spec, node_types(spec))
+    return _names(spec, enumerated_types(spec, spec.actions)) - _names(spec, node_types(spec))
 
 
 def _names(spec: ir.Spec, types: Iterable[ty.Type]) -> set[str]:

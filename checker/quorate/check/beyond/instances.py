@@ -11,11 +11,11 @@ from quorate.hunt.growing import AllowedSizes
 from quorate.interpret.overrides import with_overrides
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.endless import endless_orders, node_orders
+from quorate.language.analyses.endless import node_orders, unbounded_orders
 from quorate.language.analyses.sizes import all_sizes
-from quorate.language.analyses.unbounded import given_bounds
+from quorate.language.analyses.unbounded import instance_type_bounds
 from quorate.language.canonical import canonical_form
-from quorate.language.passes.limits import LIMITED, counts_action
+from quorate.language.passes.limits import ACTION_KINDS_BY_LIMIT, counts_action
 from quorate.search.agenda import open_results
 from quorate.support.frozen import frozen
 
@@ -48,7 +48,7 @@ class LargerSettings:
     @property
     def declared_values(self) -> dict[str, int]:
         """The sizes, bounds and limits of the instance."""
-        bounds = {each.name: each.most for each in given_bounds(self.spec, self.decl)}
+        bounds = {each.name: each.most for each in instance_type_bounds(self.spec, self.decl)}
         return all_sizes(self.spec, self.decl) | bounds | dict(self.decl.limits)
 
     def instance(self, settings: Settings, only: Collection[str] | None = None) -> ir.InstanceDecl:
@@ -81,7 +81,7 @@ class LargerSettings:
 
     def _longer(self, settings: Settings, orders: Iterable[str]) -> Settings:
         """Return the settings with longer orders and higher bounds of numbers, where the spec allows them."""
-        for bound in given_bounds(self.spec, self.instance(settings)):
+        for bound in instance_type_bounds(self.spec, self.instance(settings)):
             if self.allowed.is_allowed(self.instance(higher := {**settings, bound.name: bound.most + BOUND_INCREMENT})):
                 settings = higher
         return self._grow_sizes(settings, dict.fromkeys(orders, BOUND_INCREMENT))
@@ -125,7 +125,7 @@ class LargerSettings:
         return any(action.kind == "stop" for action in self.spec.actions)
 
     def _limit_has_effect(self, limit: str) -> bool:
-        if limit in LIMITED:
+        if limit in ACTION_KINDS_BY_LIMIT:
             return any(counts_action(limit, action) for action in self.spec.actions)
         return bool(self.spec.messages)
 
@@ -139,7 +139,7 @@ class LargerSettings:
         families = (given.get(quorum.name, ir.Majorities()) for quorum in spec.quorums if quorum.of in types)
         if not all(isinstance(each, ir.Majorities) for each in families):
             return False
-        return name in endless_orders(spec) or not has_fixed_count(spec, name)
+        return name in unbounded_orders(spec) or not has_fixed_count(spec, name)
 
 
 def left_out_claims(spec: ir.Spec, decl: ir.InstanceDecl, known: Collection[str]) -> dict[str, str]:
@@ -158,6 +158,6 @@ def refutable_claims(spec: ir.Spec, decl: ir.InstanceDecl, *, deadlock: bool) ->
 
 def _design_constants(spec: ir.Spec, decl: ir.InstanceDecl) -> object:
     """Return the constants of an instance that are neither sizes nor bounds."""
-    sizes = {*all_sizes(spec, decl), *(each.name for each in given_bounds(spec, decl))}
+    sizes = {*all_sizes(spec, decl), *(each.name for each in instance_type_bounds(spec, decl))}
     quorums = [(name, family) for name, family in decl.quorums if not isinstance(family, ir.Majorities)]
     return {name: canonical_form(value) for name, value in (*decl.constants, *quorums) if name not in sizes}

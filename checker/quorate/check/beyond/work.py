@@ -6,7 +6,7 @@ from dataclasses import replace
 
 from quorate.interpret.metered import MeteredInterpreter
 from quorate.language import ir
-from quorate.language.traverse import reached
+from quorate.language.traverse import walk_with_callees
 from quorate.search.answer import Answer
 from quorate.search.engine import Engine
 from quorate.search.interpreted.reference import INTERPRETER
@@ -31,7 +31,7 @@ _PARTS_PER_OFFER, _PARTS_PER_STEP = 1_500, 5  # the size of a model for which th
 
 def model_size(spec: ir.Spec) -> int:
     """The number of parts in the steps and properties of a spec."""
-    return sum(1 for _ in reached(spec, (spec.actions, spec.properties, spec.liveness)))
+    return sum(1 for _ in walk_with_callees(spec, (spec.actions, spec.properties, spec.liveness)))
 
 
 def compile_work(size: int) -> int:

@@ -15,7 +15,7 @@ from quorate.interpret.replay import trace_of_steps
 from quorate.language import ir
 from quorate.language.analyses.liveness import checked_liveness
 from quorate.language.passes.claims import without_liveness
-from quorate.language.passes.pipelines import for_instance
+from quorate.language.passes.pipelines import prepare_for_instance
 from quorate.search.check import to_verdict
 from quorate.search.interpreted.history_errors import unchecked_history
 from quorate.search.interpreted.left_out import left_out
@@ -100,7 +100,7 @@ def interpreter_for(spec: ir.Spec, decl: ir.InstanceDecl, goals: Sequence[Goal])
     """Return the interpreter for a search of the instance, with the ghost state that these additional goals read."""
     readers = (ir.Property(goal.name, goal.span, "reachable", goal.clauses) for goal in goals)
     only = None if decl.only is None else (*decl.only, *(goal.name for goal in goals))
-    finite = for_instance(
+    finite = prepare_for_instance(
         replace(without_liveness(spec), properties=(*spec.properties, *readers)), replace(decl, only=only)
     )
     original_properties = tuple(p for p in finite.properties if p.name not in {goal.name for goal in goals})

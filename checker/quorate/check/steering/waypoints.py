@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator, Sequence
 
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.load import expressions_about
+from quorate.language.load import make_expression_reader
 from quorate.language.syntax.parser import read_source
 from quorate.language.traverse import subterms
 from quorate.search.problem import Goal
@@ -47,7 +47,7 @@ def waypoint_goals(spec: ir.Spec, decl: ir.InstanceDecl, waypoints: Sequence[Sou
     """
     if not waypoints:
         return ()
-    read = expressions_about(spec, dict(decl.sizes))
+    read = make_expression_reader(spec, dict(decl.sizes))
     named = {p.name: p for p in spec.properties if p.kind == "reachable"}
     goals: list[Goal] = []
     errors: list[Diagnostic] = []

@@ -65,7 +65,7 @@ def _type_entries(spec: ir.Spec) -> list[Entry]:
 def _state_entries(spec: ir.Spec) -> list[Entry]:
     found = [Entry("constant", d.name, f": {show(d.type)}", d.span.line) for d in spec.constants if not d.origin]
     for v in spec.variables:
-        if v.of_network or v.kind in ("limit", "queued"):
+        if v.is_network_state or v.kind in ("limit", "queued"):
             continue
         type_ = v.type if v.role is None else getattr(v.type, "value", v.type)
         start = " = any" if v.initial is None else ""
@@ -77,7 +77,7 @@ def _state_entries(spec: ir.Spec) -> list[Entry]:
 def _behaviour_entries(spec: ir.Spec) -> list[Entry]:
     found = [Entry("role", d.name, "", d.span.line) for d in spec.roles]
     for a in spec.actions:
-        if a.kind in ("crash", "stop", "lie", "lose", "partition", "heal") or a.releases:
+        if a.kind in ("crash", "stop", "lie", "lose", "partition", "heal") or a.sends_queued_message:
             continue
         hidden = ("self",) if a.role else ()
         parameters = [b for b in a.parameters if b.name not in hidden]

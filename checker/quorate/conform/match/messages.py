@@ -203,14 +203,14 @@ class MessageMatcher:
     def _consumes_message(self, action: int) -> bool:
         """Whether the action removes the message that it receives from the network."""
         step = self.driver.spec.actions[action]
-        return step.message in self.matcher.transit_kinds and step.handles
+        return step.message in self.matcher.transit_kinds and step.is_handler
 
     def _peeks_at_message(self, action: ir.ActionDecl) -> bool:
         """Whether the action chooses its message among those in transit, and leaves it there."""
-        match None if action.receives else message_parameter(action):
+        match None if action.takes_message else message_parameter(action):
             case ir.Binder(type=ty.Message(kind), domain=domain) if domain and kind in self.matcher.transit_kinds:
                 spec = self.driver.spec
-                read = Analysis(spec).reads(domain)
+                read = Analysis(spec).variables_read(domain)
                 return spec.variables[self.transit.places[kind]].name in read and f"sent {kind}" not in read
             case _:
                 return False
@@ -225,7 +225,7 @@ class MessageMatcher:
     def _address_to_node(
         self, resolved: ResolvedEvent, candidate: Candidate, pattern: MessagePattern
     ) -> MessagePattern:
-        if resolved.node is None or not self.driver.spec.actions[candidate.action].handles:
+        if resolved.node is None or not self.driver.spec.actions[candidate.action].is_handler:
             return pattern
         return self.resolver.patterns.with_receiver(pattern, resolved.node)
 
@@ -390,7 +390,7 @@ class MessageMatcher:
         """The kinds of messages that can be removed after their last receipt, with their variables: no step reads them
         except to receive them, and every receipt gives the id."""
         spec, analysis = self.driver.spec, Analysis(self.driver.spec)
-        read = {name for a in spec.actions for name in inspected_variables(spec, analysis, a, a.receives)}
+        read = {name for a in spec.actions for name in inspected_variables(spec, analysis, a, a.takes_message)}
         return {
             v.message: i
             for i, v in enumerate(spec.variables)

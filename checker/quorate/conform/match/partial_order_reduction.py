@@ -16,7 +16,7 @@ from quorate.conform.stepping.action_bodies import deciding_statements, later_as
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis
-from quorate.language.passes.peeks import peeked
+from quorate.language.passes.peeks import transit_variables_read
 from quorate.language.traverse import children, expressions, subterms
 from quorate.support.frozen import frozen
 
@@ -109,7 +109,9 @@ class Commutativity:
         body = tuple(deciding_statements(self._spec, action))
         writes = {s.variable for s in body if isinstance(s, ir.Assign)}
         domains = [b.domain for b in action.parameters if b.domain is not None]
-        reads = {n for e in (*domains, *(e for s in body for e in expressions(s))) for n in self._analysis.reads(e)}
+        reads = {
+            n for e in (*domains, *(e for s in body for e in expressions(s))) for n in self._analysis.variables_read(e)
+        }
         own = {v.name for v in self._spec.variables if v.role is not None and v.role == action.role}
         if later_assertions(action):  # they can read the fields of other nodes
             own.clear()
@@ -135,18 +137,18 @@ def inspected_variables(spec: ir.Spec, analysis: Analysis, action: ir.ActionDecl
     """The variables that an action reads, except to find the message that it `receives` and to send messages."""
     message = message_parameter(action) if receives else None
     sent = {v.name for v in spec.variables if v.kind == "sent"}
-    found = {n for b in action.parameters if b.domain and b is not message for n in analysis.reads(b.domain)}
-    if message is not None and message.domain is not None and not action.receives:
+    found = {n for b in action.parameters if b.domain and b is not message for n in analysis.variables_read(b.domain)}
+    if message is not None and message.domain is not None and not action.takes_message:
         found |= _read_by_filter(analysis, message.domain)
     for statement in deciding_statements(spec, action):
         match statement:
             case ir.Send(name, messages=new) if name in sent:
-                found |= analysis.reads(new)
+                found |= analysis.variables_read(new)
             case ir.Assign(name, value):
-                found |= analysis.reads(value) - ({name} & message_variables(spec))
+                found |= analysis.variables_read(value) - ({name} & message_variables(spec))
             case _:
-                found |= {name for expr in expressions(statement) for name in analysis.reads(expr)}
-    return peeked(spec, action) | found
+                found |= {name for expr in expressions(statement) for name in analysis.variables_read(expr)}
+    return transit_variables_read(spec, action) | found
 
 
 def _read_by_filter(analysis: Analysis, domain: ir.Expr) -> VariableNames:
@@ -155,9 +157,9 @@ def _read_by_filter(analysis: Analysis, domain: ir.Expr) -> VariableNames:
         case ir.Read():
             return _NONE
         case ir.SetOf(binders=(ir.Binder(domain=ir.Read()),)):
-            return _NONE.union(*map(analysis.reads, children(domain)[1:]))
+            return _NONE.union(*map(analysis.variables_read, children(domain)[1:]))
         case _:
-            return analysis.reads(domain)
+            return analysis.variables_read(domain)
 
 
 def message_variables(spec: ir.Spec) -> VariableNames:

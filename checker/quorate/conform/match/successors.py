@@ -30,8 +30,8 @@ from quorate.interpret.interpreter import State
 from quorate.interpret.replay import consumed_message
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.unbounded import unbounded_in, unbounded_types
-from quorate.language.passes.peeks import peeked, with_sent_for_flying
+from quorate.language.analyses.unbounded import unbounded_types, unbounded_types_in
+from quorate.language.passes.peeks import replace_transit_reads_by_sent, transit_variables_read
 from quorate.support.budget import Budget
 
 MAX_TRIED = 1000
@@ -87,7 +87,7 @@ class Successors:
         spec, transit = self.driver.spec, messages.transit
         lost = {str(action.message) for action in spec.actions if action.kind == "lose"}
         self._lost_heads = {kind for kind in lost if transit.kinds[kind] == "fifo"}
-        exact = (peeked(spec, action) for action in with_sent_for_flying(spec).actions)
+        exact = (transit_variables_read(spec, action) for action in replace_transit_reads_by_sent(spec).actions)
         self._seen_losses = [{k for k in lost if spec.variables[transit.places[k]].name in read} for read in exact]
 
     def _growing_choices(self, action: ir.ActionDecl, growing: Set[str]) -> Iterator[_Choice]:
@@ -96,7 +96,7 @@ class Successors:
         chosen += [(b.name, b) for b in pick_binders(self.driver.spec, action.body)]
         for key, binder in chosen[action.role is not None :]:
             names = sorts_in(binder.type, self.driver.spec) & growing
-            unbounded = unbounded_in(binder.type, self.driver.spec)
+            unbounded = unbounded_types_in(binder.type, self.driver.spec)
             if binder.domain is None and (names or unbounded):
                 yield key, binder.type, names, unbounded
 
@@ -262,7 +262,7 @@ class Successors:
         yield self._lose_all(run) if ends_round else run
         if seen := {kind for number in actions for kind in self._seen_losses[number]}:
             yield from self._runs_with_any_losses(run, seen)
-        if not self._lost_heads or not any(self.driver.spec.actions[number].handles for number in actions):
+        if not self._lost_heads or not any(self.driver.spec.actions[number].is_handler for number in actions):
             return
         receiver = None if node is None else (self.matcher.resolver.roles[node[0]], node[1])
         edge = [(lost, ends) for lost, ends in self._head_losses(run, name) if receiver in (ends[-1], None)]

@@ -22,7 +22,7 @@ from quorate.interpret.instance import Computed, Instance, Valuation, instantiat
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.unbounded import unbounded_types
-from quorate.language.traverse import reached
+from quorate.language.traverse import walk_with_callees
 from quorate.source import Diagnostic, SpecError, did_you_mean
 from quorate.support.frozen import frozen
 from quorate.verdict import Hexadecimal
@@ -243,13 +243,15 @@ class Surveyor:
             self._to_one.update([name for name, pattern in resolved.sent or () if name and not pattern.to_all])
             if isinstance(received, str):
                 found.received.add((received, event.lane))
-                if received in self._to_one and all(self._spec.actions[c.action].handles for c in resolved.candidates):
+                if received in self._to_one and all(
+                    self._spec.actions[c.action].is_handler for c in resolved.candidates
+                ):
                     found.consumed.add(received)
 
     def _note_breaks(self, breaks: ChannelBreaks, resolved: ResolvedEvent) -> None:
         actions = [self._spec.actions[c.action] for c in resolved.candidates]
         self._steps |= {a.kind for a in actions}
-        handles = [a.handles for a in actions if message_parameter(a) is not None]
+        handles = [a.is_handler for a in actions if message_parameter(a) is not None]
         crashes = not resolved.is_first_state and any(a.kind in ("crash", "stop") for a in actions)
         if any(a.origin is ir.Origin.BREAK_CONNECTIONS for a in actions):
             breaks.postpone_break(resolved.event, resolved.nth)
@@ -363,7 +365,7 @@ _HINTS = {
 def _reword_for_trace(error: Diagnostic, spec: ir.Spec, found: Survey) -> Diagnostic:
     """An error of the instance in terms of the trace. A misspelt name adds an element, which can break an `assume`."""
     error = replace(error, hint=_HINTS.get(error.code, error.hint))
-    assumed = reached(spec, [clause for p in spec.properties if p.kind == "assume" for clause in p.clauses])
+    assumed = walk_with_callees(spec, [clause for p in spec.properties if p.kind == "assume" for clause in p.clauses])
     sorts = {sort for part in assumed if isinstance(part, ir.Binder) for sort in sorts_in(part.type, spec)}
     notes = tuple(
         (f"the {sort} `{name}` first occurs here", line.span())

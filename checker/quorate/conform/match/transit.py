@@ -145,7 +145,7 @@ class Transit:
     def _variable_index(self, message: ir.MessageDecl) -> int:
         """The variable that holds the messages of a kind in transit; -1 if there is none."""
         for i, variable in enumerate(self.spec.variables):
-            match variable.type if variable.of_network else None:
+            match variable.type if variable.is_network_state else None:
                 case ty.Bag(ty.Message(name)) if name == message.name:
                     return i
                 case ty.Map(_, ty.Map(_, ty.Queue(kinds))) if message.name in kinds:

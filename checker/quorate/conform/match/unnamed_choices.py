@@ -14,7 +14,7 @@ from quorate.conform.stepping.trace_values import elements_in, sorts_in
 from quorate.interpret.domains import Domains
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.traverse import binders, computed_names, reached
+from quorate.language.traverse import binders, computed_binders, walk_with_callees
 
 
 class UnnamedChoices:
@@ -63,7 +63,7 @@ class UnnamedChoices:
 
 def _types_with_distances(spec: ir.Spec) -> Iterator[tuple[ty.Type, bool]]:
     """The types in which steps can see distances, each with whether it is by a count, which has no bound."""
-    for part in reached(spec, (spec.variables, spec.initially, spec.actions)):
+    for part in walk_with_callees(spec, (spec.variables, spec.initially, spec.actions)):
         match part:
             case ir.Size(ir.Node(type=ty.Set(type_))) | ir.Fold(binders=(ir.Binder(type=type_), _)):
                 yield type_, True
@@ -72,4 +72,4 @@ def _types_with_distances(spec: ir.Spec) -> Iterator[tuple[ty.Type, bool]]:
             case ir.Next(type=type_) | ir.Previous(type=type_) | ty.Seq(type_, _):
                 yield type_, False
             case ir.Node():
-                yield from ((b.type, False) for b in binders(part) if not b.domain and b not in computed_names(part))
+                yield from ((b.type, False) for b in binders(part) if not b.domain and b not in computed_binders(part))

@@ -52,8 +52,8 @@ from quorate.conform.stepping.trace_values import ElementNames, ValueReader, sor
 from quorate.conform.stepping.undecided_guards import UndecidedGuards
 from quorate.interpret.instance import MAX_ELEMENTS
 from quorate.language import ir
-from quorate.language.analyses.unbounded import unbounded_in, unbounded_types
-from quorate.language.traverse import reached
+from quorate.language.analyses.unbounded import unbounded_types, unbounded_types_in
+from quorate.language.traverse import walk_with_callees
 from quorate.search.problem import first_state
 from quorate.source import Diagnostic, SpecError, did_you_mean
 from quorate.support.budget import STOPS, Budget, cause_of
@@ -313,7 +313,7 @@ class _PieceSearch:
     def _chosen_sorts(self) -> Set[str]:
         """The sorts and orders whose unnamed elements a step, constant or quantifier may use."""
         spec = self.job.spec
-        types = [part.type for part in reached(spec, spec.initially) if isinstance(part, ir.Binder)]
+        types = [part.type for part in walk_with_callees(spec, spec.initially) if isinstance(part, ir.Binder)]
         types += initial_choice_types(spec, self.given).values()
         at_first = {name for type_ in types for name in sorts_in(type_, spec)}
         return (self.steps.free | self.driver.monitor.quantified_over | at_first) & self.slack.keys()
@@ -324,7 +324,7 @@ class _PieceSearch:
         spec, found = self.job.spec, set[str]()
         open_ = {c.name for c in spec.constants} - self.given
         for clause in (clause for p in spec.properties if p.kind == "assume" for clause in p.clauses):
-            parts = list(reached(spec, clause))
+            parts = list(walk_with_callees(spec, clause))
             if any(isinstance(part, ir.Read) and part.name in open_ for part in parts):
                 found.update(*(self.driver.monitor.ranges_over(part) for part in parts if isinstance(part, ir.Node)))
         return found
@@ -404,7 +404,9 @@ class _PieceSearch:
         """The user's bound of an unbounded type limits the search, but not the spec."""
         spec = self.job.spec
         at_first = {
-            name for type_ in initial_choice_types(spec, self.given).values() for name in unbounded_in(type_, spec)
+            name
+            for type_ in initial_choice_types(spec, self.given).values()
+            for name in unbounded_types_in(type_, spec)
         }
         names = (self.steps.at_bound | at_first) & self.bounded
         return bound_caveat(min(names)) if names else ""

@@ -135,4 +135,4 @@ class ActionResolver:
 def message_parameter(action: ir.ActionDecl) -> ir.Binder | None:
     """The parameter for the message of a handler or a loss, or of an action outside of roles that reads one message."""
     messages = [binder for binder in action.parameters if isinstance(binder.type, ty.Message)]
-    return messages[0] if len(messages) == 1 and not action.releases else None
+    return messages[0] if len(messages) == 1 and not action.sends_queued_message else None

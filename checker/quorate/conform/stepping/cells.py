@@ -21,7 +21,7 @@ from quorate.interpret.witness import bindings
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.ir import build
-from quorate.language.traverse import children, expressions, free, statements
+from quorate.language.traverse import children, expressions, free_uids, statements
 
 Cell: TypeAlias = tuple[Value, ...]
 
@@ -98,7 +98,7 @@ class Cells:
         Raises EvaluationError.
         """
         old = names.get(OLD)
-        names = {OLD: old, **{uid: names[uid] for uid in free(formula)}}  # the others are left from its evaluation
+        names = {OLD: old, **{uid: names[uid] for uid in free_uids(formula)}}  # the others are left from its evaluation
 
         def holds(part: ir.Expr, names: Env) -> bool:
             return bool(self._driver.evaluate(part, state, names, old))

@@ -19,7 +19,7 @@ from quorate.language.analyses import expanded_size
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
-from quorate.language.traverse import binders, children, everything, expressions, free
+from quorate.language.traverse import binders, children, expressions, free_uids, walk_parts
 
 ALLOWED = Allowlist(
     "the folding of orders",
@@ -65,7 +65,7 @@ class FoldingAnalysis:
         for variable in spec.variables:
             if variable.initial is None:
                 yield sorts_in(variable.type, self._spec), f"`{variable.name}` can start with any of them"
-        for part in everything((spec.variables, spec.constants, spec.records, spec.messages, spec.actions)):
+        for part in walk_parts((spec.variables, spec.constants, spec.records, spec.messages, spec.actions)):
             if isinstance(part, ir.SizeOf):
                 yield sorts_in(part.of, self._spec), "the spec counts them"
 
@@ -89,7 +89,7 @@ class FoldingAnalysis:
 
     def _step_reasons(self) -> _Reasons:
         spec, analysis = self._spec, Analysis(self._spec)
-        if obstacle := expanded_size.obstacle(spec):
+        if obstacle := expanded_size.expansion_obstacle(spec):
             yield self.growing, obstacle
             return
         roots = [v.initial for v in spec.variables if v.initial is not None]
@@ -99,7 +99,7 @@ class FoldingAnalysis:
             roots += [b.domain for b in action.parameters if b.domain is not None]
             roots += [expr for each in deciding_statements(spec, action) for expr in expressions(each)]
         for root in roots:
-            yield from self._expression_reasons(analysis.inlined(root), {}, False)
+            yield from self._expression_reasons(analysis.inline_calls(root), {}, False)
 
     def _expression_reasons(self, expr: ir.Expr, ranging: Mapping[int, str], inspected: bool) -> _Reasons:
         """`ranging`: the names that range over an order. `inspected`: the value is only compared or used as a key."""
@@ -116,7 +116,7 @@ class FoldingAnalysis:
                 yield sorts_in(expr.type, self._spec), f"{line} chooses among them"
             case ir.Node(type=ty.Seq(index, _)):
                 yield sorts_in(index, self._spec), f"they are positions of a sequence at {line}"
-        used = {ranging[uid] for uid in free(expr) if uid in ranging} if binders(expr) else set()
+        used = {ranging[uid] for uid in free_uids(expr) if uid in ranging} if binders(expr) else set()
         for binder in () if isinstance(expr, ir.LetIn) else binders(expr):
             if isinstance(binder.type, ty.Order):
                 yield used & {binder.type.name}, f"{line} ranges over pairs of them"

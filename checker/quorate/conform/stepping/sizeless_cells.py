@@ -14,8 +14,8 @@ from quorate.interpret.domains import Domains, Value
 from quorate.interpret.interpreter import State
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.unbounded import bounds_in
-from quorate.language.traverse import binders, reached
+from quorate.language.analyses.unbounded import type_bounds_read
+from quorate.language.traverse import binders, walk_with_callees
 
 SIZES: Final = -1
 """A variable that no spec has."""
@@ -62,8 +62,8 @@ class SizelessCells(Cells):
 
 def sorts_in_bounds(spec: ir.Spec, part: object) -> set[str]:
     """The sorts, orders and unbounded types whose size is in a bound of a range in this part of the spec."""
-    bounds = [(each.low, each.high) for each in reached(spec, part) if isinstance(each, ty.Range)]
-    sizes = (each.of for each in reached(spec, bounds) if isinstance(each, ir.SizeOf))
+    bounds = [(each.low, each.high) for each in walk_with_callees(spec, part) if isinstance(each, ty.Range)]
+    sizes = (each.of for each in walk_with_callees(spec, bounds) if isinstance(each, ir.SizeOf))
     return {name for each in sizes for name in sorts_in(each, spec)} | {
-        n for _, high in bounds for n in bounds_in(high)
+        n for _, high in bounds for n in type_bounds_read(high)
     }

@@ -19,7 +19,7 @@ from quorate.interpret.evaluation_errors import CutOff
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import conjuncts
-from quorate.language.traverse import free
+from quorate.language.traverse import free_uids
 from quorate.source import Span
 from quorate.support.frozen import frozen
 
@@ -117,7 +117,7 @@ class NarrowEvaluator(Evaluator):
         """Where all of the items can be true. `hidden` are the names that do not have a value yet."""
         found: list[Interval] = []
         for item in items:
-            if not self._analysis.total(item):
+            if not self._analysis.is_total(item):
                 break  # it can raise an error, so it must be evaluated for all remaining values
             where = self._narrow_formula(item, binder, hidden)
             if isinstance(where, ValueList):
@@ -140,7 +140,7 @@ class NarrowEvaluator(Evaluator):
                     right, left, binder, hidden
                 )
             case ir.Binary(operator="in", left=ir.Local(uid=uid), right=right) if uid == binder.uid:
-                if free(right) & hidden or isinstance(right.type, ty.Quorum):
+                if free_uids(right) & hidden or isinstance(right.type, ty.Quorum):
                     return None
                 return ValueList(self.compile_set(right))
             case ir.Binary(operator="<" | "<=" | ">" | ">="):
@@ -153,7 +153,7 @@ class NarrowEvaluator(Evaluator):
     def _narrow_equality(
         self, side: ir.Expr, other: ir.Expr, binder: ir.Binder, hidden: frozenset[int]
     ) -> Candidates | None:
-        if not (isinstance(side, ir.Local) and side.uid == binder.uid) or free(other) & hidden:
+        if not (isinstance(side, ir.Local) and side.uid == binder.uid) or free_uids(other) & hidden:
             return None
         value = self.compile(other)
         return ValueList(lambda s, e: (value(s, e),))
@@ -163,7 +163,7 @@ class NarrowEvaluator(Evaluator):
         operator: str = expr.operator
         if isinstance(right, ir.Local) and right.uid == binder.uid:
             left, right, operator = right, left, _MIRRORED[operator]
-        if not (isinstance(left, ir.Local) and left.uid == binder.uid) or free(right) & hidden:
+        if not (isinstance(left, ir.Local) and left.uid == binder.uid) or free_uids(right) & hidden:
             return None
         if not isinstance(left.type, ty.Order | ty.Int | ty.Range):
             return None
@@ -185,7 +185,7 @@ class NarrowEvaluator(Evaluator):
         for i, field in enumerate(fields):
             lifted = isinstance(field, ir.Lift)
             inner = field.operand if isinstance(field, ir.Lift) else field
-            if isinstance(inner, ir.Local) and inner.uid == binder.uid and not free(messages) & hidden:
+            if isinstance(inner, ir.Local) and inner.uid == binder.uid and not free_uids(messages) & hidden:
                 return ValueList(_values_sent(self.compile(messages), i, lifted))
         return None
 
@@ -197,7 +197,7 @@ class NarrowEvaluator(Evaluator):
             return super()._compile_map(expr)
         last = self.domains.size(binder.type) - 1
         piece = self._compile_map_slice(expr.body, binder)
-        if self._analysis.total(expr):
+        if self._analysis.is_total(expr):
             return lambda s, e: piece(s, e, 0, last)
         plain = cache(partial(super()._compile_map, expr))
 
@@ -211,13 +211,13 @@ class NarrowEvaluator(Evaluator):
 
     def _compile_map_slice(self, body: ir.Expr, binder: ir.Binder) -> _MapSlice:
         uid = binder.uid
-        if uid not in free(body):
+        if uid not in free_uids(body):
             value = self.compile(body)
             return lambda s, e, low, high: (value(s, e),) * (high - low + 1)
         match body:
             case ir.At(operand=operand, key=ir.Local(uid=key)) if (
                 key == uid
-                and uid not in free(operand)
+                and uid not in free_uids(operand)
                 and isinstance(operand.type, ty.Map)
                 and operand.type.key == binder.type
             ):
@@ -243,7 +243,7 @@ class NarrowEvaluator(Evaluator):
     def _exact_interval(self, condition: ir.Expr, binder: ir.Binder) -> Interval | None:
         """The interval in which the condition is true, if it is true exactly there."""
         parts = list(conjuncts(condition))
-        if not self._analysis.total(condition):
+        if not self._analysis.is_total(condition):
             return None
         compared = [p for p in parts if isinstance(p, ir.Binary) and p.operator in _MIRRORED]
         bounds = [

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Mapping
 
 from quorate.conform.stepping.single_step import BlockedStep, TakenStep
 from quorate.language import ir
-from quorate.language.traverse import reached, statements
+from quorate.language.traverse import statements, walk_with_callees
 from quorate.source import Diagnostic, SpecError, did_you_mean
 from quorate.support.frozen import frozen
 
@@ -37,7 +37,7 @@ def undecided_guards(spec: ir.Spec, listed: Mapping[str, str]) -> UndecidedGuard
     found = UndecidedGuards({full: listed[name] for full, name in names.items() if name in listed})
     bodies = [*(each.body for each in spec.actions), *(each.body for each in spec.procedures)] if listed else []
     for guard in (each.condition for body in bodies for each in statements(body) if isinstance(each, ir.Require)):
-        for part in () if found.reason(guard) else reached(spec, guard):
+        for part in () if found.reason(guard) else walk_with_callees(spec, guard):
             if isinstance(part, ir.Call) and found.reason(part):
                 message = f"`undecided` in the map file names `{names[part.name]}`, which is only a part of this guard"
                 hint = "give the call a `require` of its own, or make the whole guard a definition and name that"

@@ -12,7 +12,7 @@ from quorate.interpret.domains import Domains, Value
 from quorate.interpret.evaluation_errors import CutOff, EvaluationError
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.traverse import binders, children, computed_names
+from quorate.language.traverse import binders, children, computed_binders
 
 _COPYING = (
     *(ir.Call, ir.LetIn, ir.If, ir.Old, ir.Lift, ir.Unwrap, ir.FieldOf, ir.Construct, ir.WithField),
@@ -59,7 +59,7 @@ class MonitoringEvaluator(NarrowEvaluator):
             case ir.MapOf():
                 types = []  # each entry depends only on its own key
             case _:
-                types = [b.type for b in binders(expr) if b not in computed_names(expr) and self._tries_last_value(b)]
+                types = [b.type for b in binders(expr) if b not in computed_binders(expr) and self._tries_last_value(b)]
                 types += self._compared_keys(expr)
         return {name for type_ in types for name in sorts_in(type_, self.spec) if name in self._named}
 

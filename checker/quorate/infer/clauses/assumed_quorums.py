@@ -7,7 +7,7 @@ from collections.abc import Iterable
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.ir import build
-from quorate.language.traverse import reached
+from quorate.language.traverse import walk_with_callees
 from quorate.support.frozen import frozen
 
 
@@ -31,7 +31,7 @@ def find_assumed_quorums(spec: ir.Spec) -> list[AssumedQuorums]:
     A spec can say in many ways that quorums intersect, and any other assumption only adds useless candidates.
     """
     assumptions = tuple(clause for each in spec.properties if each.kind == "assume" for clause in each.clauses)
-    read = {part.name for part in reached(spec, assumptions) if isinstance(part, ir.Read)}
+    read = {part.name for part in walk_with_callees(spec, assumptions) if isinstance(part, ir.Read)}
     found = []
     for constant in spec.constants:
         match constant.type:

@@ -19,7 +19,7 @@ from quorate.interpret.interpreter import State
 from quorate.interpret.operations.bags_and_queues import message_counter
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis
-from quorate.language.analyses.transit import kinds_in
+from quorate.language.analyses.transit import message_kinds_in
 from quorate.native.compiler import shapes as sh
 from quorate.native.compiler.lower.encoding import WORLD, Encoding
 from quorate.native.compiler.state_packing import Layout, lay_out
@@ -112,7 +112,10 @@ def pack_states(tables: Tables, instance: Instance, state: State, *others: State
     kept = {i: v for i, v in enumerate(instance.spec.variables) if tables.variable_layouts(v.name)}
     rows = tuple(tuple(each[i] for i in kept) for each in (state, *others))
     copies = (
-        message_counter(v.type)(each[i]) for i, v in kept.items() if kinds_in(v.type) for each in (state, *others)
+        message_counter(v.type)(each[i])
+        for i, v in kept.items()
+        if message_kinds_in(v.type)
+        for each in (state, *others)
     )
     shapes = sh.Shapes(valuation.domains, max(1, _largest_set_size(rows), *copies))
     layout = lay_out((v.name, shapes.of(v.type)) for v in kept.values())

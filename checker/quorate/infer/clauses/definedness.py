@@ -17,13 +17,13 @@ class Definedness(Preconditions):
         self._make = ExpressionMaker(spec)
 
     def condition_for(self, expr: ir.Expr) -> ir.Expr:
-        return build.all_of(self.conditions(expr) or [build.truth(True, expr.span)])
+        return build.all_of(self.conditions(expr) or [build.boolean(True, expr.span)])
 
-    def needs(self, operation: ir.Expr) -> tuple[ir.Expr, ...]:
+    def root_conditions(self, operation: ir.Expr) -> tuple[ir.Expr, ...]:
         return self._make.guards(operation)
 
-    def unhandled(self, expr: ir.Expr) -> tuple[ir.Expr, ...]:
+    def fallback_conditions(self, expr: ir.Expr) -> tuple[ir.Expr, ...]:
         return ()
 
-    def _folded(self, expr: ir.Fold) -> tuple[ir.Expr, ...]:
+    def _fold_conditions(self, expr: ir.Fold) -> tuple[ir.Expr, ...]:
         return ()

@@ -186,7 +186,7 @@ class GateList:
         if isinstance(type_, ty.Option):
             inside = self.exists_value(type_.item, lambda item: test(OptionWires(TRUE, item)))
             return self.or_gate(test(OptionWires(FALSE, None)), inside)
-        if (union := ty.union(self.spec, type_)) and union.untagged:
+        if (union := ty.union_decl(self.spec, type_)) and union.untagged:
             members = enumerate(union.members.values())
             return reduce(
                 self.or_gate,
@@ -241,7 +241,7 @@ class GateList:
                 self.select(value.present, self.gate(Gate.ADD, TRUE, self._position(type_.item, value.item)), FALSE)
             )
         if isinstance(type_, ty.Record):
-            union = ty.union(self.spec, type_)
+            union = ty.union_decl(self.spec, type_)
             return self._union_position(union, value) if union else self._record_position(type_, value)
         return self.gate(Gate.SUBTRACT, value, self.gate(Gate.LEAST, self.tables.domain(type_)))
 

@@ -23,10 +23,10 @@ from quorate.infer.clauses.worlds import random_valuations
 from quorate.interpret.instance import Instance, Valuation, default_instance, instantiate
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.endless import names_nodes
+from quorate.language.analyses.endless import is_node_or_counted_order
 from quorate.language.analyses.unbounded import bound_offsets
 from quorate.language.passes.claims import without_liveness, without_safety
-from quorate.language.traverse import everything
+from quorate.language.traverse import walk_parts
 from quorate.source import SpecError
 from quorate.support.frozen import frozen
 
@@ -156,7 +156,7 @@ def _with_random_valuations(
     if not types or decl.constants or any(isinstance(each, ty.Int | ty.Range) for each in types):
         return None
     if any(
-        isinstance(e, ir.Read | ir.Call) for r in everything(spec) if isinstance(r, ty.Range) for e in everything(r)
+        isinstance(e, ir.Read | ir.Call) for r in walk_parts(spec) if isinstance(r, ty.Range) for e in walk_parts(r)
     ):
         return None
     empty = instantiate(replace(spec, constants=(), properties=()), decl)
@@ -209,7 +209,7 @@ def _sizes(spec: ir.Spec, proportions: Proportions) -> Iterator[tuple[str, int]]
     for sort in (each for each in spec.sorts if not each.single):
         yield sort.name, proportions.nodes if ty.Sort(sort.name) in nodes else proportions.sorts
     for order in spec.orders:
-        yield order.name, proportions.nodes if names_nodes(spec, order.name) else proportions.orders
+        yield order.name, proportions.nodes if is_node_or_counted_order(spec, order.name) else proportions.orders
 
 
 def _members_of_quorums(spec: ir.Spec) -> list[ty.Type]:

@@ -11,7 +11,7 @@ from collections.abc import Sequence
 
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.traverse import everything
+from quorate.language.traverse import walk_parts
 
 FIRST_LARGE = 112  # as in unpack.h
 _END_OF_CELLS = 128
@@ -20,7 +20,7 @@ _MAX_LANDMARKS = (_END_OF_CELLS - FIRST_LARGE - 1) // 2
 
 def find_landmarks(spec: ir.Spec) -> list[int]:
     """Return the least absolute values of the large literals in ascending order, or none if all literals fit."""
-    parts = everything((spec.variables, spec.actions, spec.procedures, spec.definitions, spec.properties))
+    parts = walk_parts((spec.variables, spec.actions, spec.procedures, spec.definitions, spec.properties))
     sizes = {abs(part.value) for part in parts if isinstance(part, ir.Const) and isinstance(part.type, ty.Int)}
     large = sorted(size for size in sizes if size >= FIRST_LARGE)
     return large[:_MAX_LANDMARKS] if large and large[-1] >= _END_OF_CELLS else []

@@ -15,9 +15,9 @@ from quorate.interpret.evaluation_errors import CutOff, EvaluationError
 from quorate.interpret.instance import Instance
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.language import ir
-from quorate.language.constructs.allowlist import Allowlist, named
-from quorate.language.control_paths import Choose, paths
-from quorate.language.traverse import reached
+from quorate.language.constructs.allowlist import Allowlist, constructs_of
+from quorate.language.control_paths import Choose, control_paths_of
+from quorate.language.traverse import walk_with_callees
 from quorate.native.build import SOURCES
 from quorate.native.compiler.shapes import Shapes
 from quorate.native.compiler.state_packing import Layout
@@ -42,7 +42,7 @@ WORK = 40_000_000
 class _ProofWalker(Walker):
     """A walker that also accepts the network that proofs have for synchronous rounds."""
 
-    ALLOWED = Allowlist("the sample", ALLOWED.constructs | named(ir.Network, kind="round"))
+    ALLOWED = Allowlist("the sample", ALLOWED.constructs | constructs_of(ir.Network, kind="round"))
     RUNTIME = SOURCES / "walker.h"  # no searches are compiled, because the core has its own walks
 
 
@@ -138,8 +138,8 @@ def _action_cost(instance: Instance, action: ir.ActionDecl) -> int:
     def values(binders: Iterable[ir.Binder]) -> int:
         return prod(domains.size(b.type) for b in binders if b.domain is None)
 
-    choices = (values(x.binder for x in path.items if isinstance(x, Choose)) for path in paths(spec, action))
-    loops = (values(x.binders) for x in reached(spec, [action]) if isinstance(x, ir.Quantified | ir.SetOf))
+    choices = (values(x.binder for x in path.items if isinstance(x, Choose)) for path in control_paths_of(spec, action))
+    loops = (values(x.binders) for x in walk_with_callees(spec, [action]) if isinstance(x, ir.Quantified | ir.SetOf))
     return max([values(action.parameters) * max(choices, default=1), *loops])
 
 

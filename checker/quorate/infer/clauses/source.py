@@ -36,7 +36,7 @@ from quorate.interpret.interpreter import Interpreter, State, state_readers
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.unbounded import can_be_lemma
-from quorate.language.traverse import reached, subterms
+from quorate.language.traverse import subterms, walk_with_callees
 from quorate.search.engine import Unavailable
 from quorate.source import SpecError
 from quorate.support import plurals
@@ -187,7 +187,7 @@ class ClauseSource:
                     self._search.prefer_block(block)
 
     def _instances(self) -> Iterator[InstanceSample]:
-        size = sum(isinstance(part, ir.Node) for part in reached(self.spec, self.spec.actions))
+        size = sum(isinstance(part, ir.Node) for part in walk_with_callees(self.spec, self.spec.actions))
         reason, made = "no small instance satisfies the assumptions", 0
         for instance in small_instances(self._circuit, self._chance):
             self._progress("compiling a small instance")
@@ -323,7 +323,7 @@ class ClauseSource:
         while self._doublings < min(effort, MAX_DOUBLINGS):
             self._doublings += 1
             self._sample(max(sample.count for sample in self._samples))
-        read = {part.name for part in reached(self.spec, tuple(about)) if isinstance(part, ir.Read)}
+        read = {part.name for part in walk_with_callees(self.spec, tuple(about)) if isinstance(part, ir.Read)}
         extra_costs = bytes(
             UNRELATED_COST * (bool(about) and not each.reads <= read) for each in self._vocabulary.families
         )

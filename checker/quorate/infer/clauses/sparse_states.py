@@ -9,9 +9,9 @@ from quorate.infer.clauses.tables import Tables, is_scalar
 from quorate.interpret.evaluate import Evaluator
 from quorate.interpret.instance import Instance
 from quorate.language import types as ty
-from quorate.language.analyses.defaults import default, has_default
+from quorate.language.analyses.defaults import default_value, has_default
 from quorate.language.passes.sparse_maps.selection import with_sparse_maps
-from quorate.language.traverse import everything
+from quorate.language.traverse import walk_parts
 from quorate.native.compiler.shapes import Collection, Shapes
 from quorate.native.compiler.state_packing import Field, Layout, decode, encode
 from quorate.search.engine import Unavailable
@@ -22,7 +22,7 @@ def with_sparse_states(instance: Instance) -> Instance:
     spec = with_sparse_maps(instance.spec)
     if spec is instance.spec:
         return instance
-    if any(isinstance(part, ty.Entry) and is_scalar(part.key) for part in everything(spec)):  # it would have tables
+    if any(isinstance(part, ty.Entry) and is_scalar(part.key) for part in walk_parts(spec)):  # it would have tables
         raise Unavailable("a map has too many numbers as keys")
     domains = replace(instance.valuations[0].domains, spec=spec, _listed={})
     return replace(
@@ -56,6 +56,6 @@ class TotalMaps:
         (type_, sparse, total), spec = self._maps[position], self._domains.spec
         entries, absent = dict(decode(sparse.shape, bits >> sparse.at)), None
         if has_default(type_.value, spec.orders):
-            absent = Evaluator(self._domains, {}).compile(default(type_.value, spec.span))((), {})
+            absent = Evaluator(self._domains, {}).compile(default_value(type_.value, spec.span))((), {})
         values = (entries.get(key, absent) for key in self._domains.values(type_.key, spec.span))
         return encode(total.shape, values) << total.at

@@ -15,8 +15,8 @@ from typing import assert_never
 from quorate.infer.clauses.large_numbers import find_landmarks
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.transit import stores
-from quorate.language.traverse import reached
+from quorate.language.analyses.transit import transit_variables
+from quorate.language.traverse import walk_with_callees
 from quorate.support.frozen import frozen
 
 MAX_KEYS = 6  # as in circuit.h
@@ -75,7 +75,7 @@ class Tables:
             self._add_domain(type_)
         for sort in spec.sorts:
             self.domains[Subsets(ty.Sort(sort.name))] = len(self.domains)
-        self.stores = stores(spec)
+        self.stores = transit_variables(spec)
         self.transit_bags = {
             kind: replace(v, name=f"flying {kind}", type=ty.Bag(ty.Message(kind)), kind="flying", message=kind)
             for kind, v in self.stores.items()
@@ -87,7 +87,9 @@ class Tables:
         self.members = {q.name: self._tabulate(ty.Map(ty.Quorum(q.name), ty.Set(q.of)), ()) for q in spec.quorums}
         """For each kind of quorums, the members of each quorum."""
         claims = tuple(p for p in spec.properties if p.kind in ("invariant", "lemma", "step"))
-        bound = (part for part in reached(spec, claims) if isinstance(part, ir.Binder) and part.domain is None)
+        bound = (
+            part for part in walk_with_callees(spec, claims) if isinstance(part, ir.Binder) and part.domain is None
+        )
         self.quantified = [*dict.fromkeys(each.type for each in bound if isinstance(each.type, ty.Range))]
         """The ranges over which the properties quantify."""
         for numbers in self.quantified:
@@ -119,7 +121,7 @@ class Tables:
         key = type_.key.item if isinstance(type_.key, ty.Option) else type_.key
         if not isinstance(key, ty.Record):
             return None
-        union = ty.union(self.spec, key)
+        union = ty.union_decl(self.spec, key)
         parts = (union.members if union and union.untagged else dict(ty.fields(self.spec, key))).values()
         if not union and (len(parts) > _MAX_FIELDS or any(isinstance(part, ty.Range) for part in parts)):
             return None

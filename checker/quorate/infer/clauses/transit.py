@@ -14,7 +14,7 @@ from quorate.infer.clauses.gates import FALSE, TRUE, CopyWires, Gate, GateList, 
 from quorate.infer.clauses.tables import NoTableFormError
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.transit import kinds_in, one_message
+from quorate.language.analyses.transit import message_kinds_in, message_of_pattern
 from quorate.language.traverse import subterms
 
 _NEW = 100  # a place behind all stored messages
@@ -29,7 +29,7 @@ class TransitWiring:
 
     def channels(self, type_: ty.Type) -> Wires:
         """The stored queues, as a map of maps."""
-        stored = {kind: self._stored_bag(kind) for kind in kinds_in(type_)}
+        stored = {kind: self._stored_bag(kind) for kind in message_kinds_in(type_)}
         return lambda a: (
             lambda b: tuple(self._filter_bag(*x, partial(self._is_on_same_link, (a, b))) for x in stored.items())
         )
@@ -81,12 +81,12 @@ class TransitWiring:
                     self._add_message(lane, message, place) if kind == message.type else lane for kind, lane in lanes
                 )
             case ir.Dequeue(queue):
-                named = zip(kinds_in(queue.type), of(queue), strict=True)
+                named = zip(message_kinds_in(queue.type), of(queue), strict=True)
                 return tuple(
                     self._filter_bag(*lane, lambda m: gates.not_gate(self._is_queue_head(m))) for lane in named
                 )
             case ir.Empty():
-                empty = tuple(self._bag(kind, lambda _: FALSE, lambda _: FALSE) for kind in kinds_in(expr.type))
+                empty = tuple(self._bag(kind, lambda _: FALSE, lambda _: FALSE) for kind in message_kinds_in(expr.type))
                 return empty if isinstance(expr.type, ty.Queue) else empty[0]
             case _:
                 assert_never(expr)
@@ -107,7 +107,7 @@ class TransitWiring:
         if isinstance(store, ir.Read) and store.name not in self._written:
             return self._stored_bag(kind)
         senders, receivers = map(gates.tables.domain, (store.type.key, store.type.value.key))
-        lane = kinds_in(store.type).index(kind)
+        lane = message_kinds_in(store.type).index(kind)
 
         def each(how: Gate, loop: Callable[[SetWires, Test], int], test: Test) -> int:
             return gates.loop_gate(
@@ -141,7 +141,7 @@ class TransitWiring:
     # --- order
 
     def _loop_over_matches(self, pattern: ir.InTransit) -> _Loop:
-        one = one_message(self._gates.spec, pattern)
+        one = message_of_pattern(self._gates.spec, pattern)
         if one is not None and isinstance(copy := self._operand(one), CopyWires):
             return lambda test: test(copy)
         found: SetWires = self.wire(pattern)

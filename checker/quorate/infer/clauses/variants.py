@@ -21,7 +21,7 @@ from quorate.infer.clauses.wiring import CircuitTranslator
 from quorate.language import control_paths as cp
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.traverse import everything, free
+from quorate.language.traverse import free_uids, walk_parts
 
 VARIANTS = ((0, 4), (1, 4), (2, 0), (3, 0), (0, 0), (5, 0), (6, 4), (7, 4), (0, 1), (9, 0), (10, 2), (11, 0))
 """For each variant, the number of the state that it comes from, and the odds to 4 that a cell is cleared. Some variants
@@ -89,7 +89,7 @@ class Variation:
             if action is None and formula is not None:
                 with suppress(NoTableFormError):
                     yield gates.not_gate(start.wire(formula))
-            for path in cp.paths(gates.spec, action) if action else ():
+            for path in cp.control_paths_of(gates.spec, action) if action else ():
                 with suppress(NoTableFormError):
                     yield start.exists_choice(
                         path.parameters, None, partial(self._path_fails, formula, path, path.items)
@@ -123,7 +123,7 @@ class Variation:
     def _is_within_orders(self, wiring: CircuitTranslator, part: object) -> int:
         """Whether no `next` passes the end of its order."""
         gates = self._gates
-        steps = [e for e in everything(part) if isinstance(e, ir.Next) and free(e) <= wiring.names.keys()]
+        steps = [e for e in walk_parts(part) if isinstance(e, ir.Next) and free_uids(e) <= wiring.names.keys()]
         return gates.and_all(
             gates.less_than(wiring.wire(e), gates.gate(Gate.ELEMENTS, gates.tables.domain(e.type))) for e in steps
         )

@@ -67,7 +67,7 @@ def _read_value(block: StateBlock, domains: Domains, stored: TableLayout, entry:
             return cell()
         case ty.Option():
             return _read_value(block, domains, stored.parts[0], entry) if cell() else None
-        case ty.Record() if not ty.union(domains.spec, stored.type):
+        case ty.Record() if not ty.union_decl(domains.spec, stored.type):
             return tuple(_read_value(block, domains, part, entry) for part in stored.parts)
         case ty.Map(key, _):
             return tuple(_read_value(block, domains, stored.parts[0], at) for at in entries(key))

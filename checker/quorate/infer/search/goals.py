@@ -9,7 +9,7 @@ from typing import TypeAlias
 
 from quorate.infer.clauses.conjectures import Conjecture
 from quorate.language import ir
-from quorate.language.traverse import everything
+from quorate.language.traverse import walk_parts
 from quorate.prove.counting.first_order import has_count
 from quorate.prove.counting.sums import as_integers
 from quorate.prove.failures.from_lists import circular_premises
@@ -63,7 +63,7 @@ class Goals:
         explicit = {p.name for p in plan.spec.properties if p.explicit}
         self.offered = tuple(fact for fact in plan.invariants if fact.source not in explicit)
         """The hypotheses of an obligation without a `proof`."""
-        self.has_choose = any(isinstance(part, ir.First) for part in everything(plan.spec))
+        self.has_choose = any(isinstance(part, ir.First) for part in walk_parts(plan.spec))
         self.clause_goals = cache(lambda clause: tuple(self._build_clause_goals(clause)))
         self.obligation_goal = cache(self._build_obligation_goal)
         self.formula, self._counters = cache(self._formula), cache(_counters)
@@ -100,7 +100,7 @@ class Goals:
 
     def _build_clause_goals(self, clause: Conjecture) -> Iterator[InductionGoal]:
         """The goals of a clause: it is true initially, and kept by each step that writes what it reads."""
-        plan, reads = self.plan, self.plan.evaluator.analysis.reads(clause.formula)
+        plan, reads = self.plan, self.plan.evaluator.analysis.variables_read(clause.formula)
         start = tuple(fact.formula for fact in (*plan.axioms, *plan.initial))
         yield InductionGoal(clause, self.clause_term(clause, plan.start.__getitem__), start, initial=True)
         for step in plan.transitions:

@@ -67,15 +67,15 @@ def format_clause(style: NamingStyle, clause: Implication) -> ClauseText:
     parts = (*(b.domain for b in clause.binders if b.domain is not None), *clause.premises, *clause.conclusions)
     inner = [binder for part in parts for each in subterms(part) for binder in binders(each)]
     printer = FormulaPrinter(style.spec, style.choose_names([*clause.binders, *inner]))
-    head = f"forall {printer.bindings(clause.binders)}:" if clause.binders else ""
-    premises = tuple(printer.conjuncts(clause.premises, False))
+    head = f"forall {printer.bindings_text(clause.binders)}:" if clause.binders else ""
+    premises = tuple(printer.conjunct_texts(clause.premises, False))
     match clause.conclusions:
         case (ir.And((_, *_) as items),):
-            return ClauseText(head, premises, tuple(printer.conjuncts(items, True)), "and")
+            return ClauseText(head, premises, tuple(printer.conjunct_texts(items, True)), "and")
         case (only,) if not premises:
             return ClauseText(head, premises, (printer.text(only),))
         case _:
-            return ClauseText(head, premises, tuple(printer.disjuncts(clause.conclusions, True)))
+            return ClauseText(head, premises, tuple(printer.disjunct_texts(clause.conclusions, True)))
 
 
 def clause_text(spec: ir.Spec, formula: ir.Expr) -> str:

@@ -14,9 +14,9 @@ from quorate.infer.text.naming_style import NamingStyle
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import conjuncts, has_range
-from quorate.language.formula_printer import ASCENDING, FormulaPrinter, plain
+from quorate.language.formula_printer import ASCENDING, FormulaPrinter, strip_lift
 from quorate.language.ir import build
-from quorate.language.traverse import children, free, rebuild, substitute, subterms
+from quorate.language.traverse import children, free_uids, rebuild, substitute, subterms
 from quorate.support.frozen import frozen
 
 
@@ -54,17 +54,17 @@ def _arrange_as_implication(style: NamingStyle, formula: ir.Expr) -> Implication
     literals = [_tidy_expression(style.with_definitions(literal)) for literal in literals]
     for binder in reversed(bound):
         literals = _inline_alias(style, binder, bound, literals)
-    literals = _drop_implied_literals(literals) or [build.truth(False, formula.span)]
-    partial = [i for i, literal in enumerate(literals) if not style.analysis.total(literal)]
+    literals = _drop_implied_literals(literals) or [build.boolean(False, formula.span)]
+    partial = [i for i, literal in enumerate(literals) if not style.analysis.is_total(literal)]
     guards = [x for x in literals[: max(partial, default=0)] if _is_flexible(x) or _tests_case(style.spec, x)]
     others = [literal for literal in literals if literal not in guards]
     shapes = FormulaPrinter(style.spec, defaultdict(str))
 
     def order(literal: ir.Expr) -> tuple[int, str]:
-        if literal in guards or not style.analysis.total(literal):
+        if literal in guards or not style.analysis.is_total(literal):
             return 2, ""  # the sort is stable
         if _is_flexible(literal):
-            return 3 if style.analysis.reads(literal) else 4, shapes.text(literal)
+            return 3 if style.analysis.variables_read(literal) else 4, shapes.text(literal)
         has_message = any(isinstance(part, ir.SentMatch | ir.Ahead) for part in subterms(literal))
         return 0 if has_message else 1, shapes.text(literal)
 
@@ -135,7 +135,7 @@ def _use_implications(style: NamingStyle, expr: ir.Expr) -> ir.Expr:
     """The expression with `forall x: A => B` for `forall x: B or not A`, where no literal protects another."""
     expr = rebuild(expr, [_use_implications(style, child) for child in children(expr)])
     match expr:
-        case ir.Quantified("forall", _, _, ir.Or(items) as body) if style.analysis.total(body):
+        case ir.Quantified("forall", _, _, ir.Or(items) as body) if style.analysis.is_total(body):
             premises = [negate_readably(item) for item in items if isinstance(item, ir.Not)]
             conclusions = [item for item in items if not isinstance(item, ir.Not)]
             if premises and conclusions:
@@ -158,7 +158,7 @@ def _orient_comparison(expr: ir.Binary) -> ir.Expr:
 
 
 def _simplicity(expr: ir.Expr) -> int:
-    match plain(expr):
+    match strip_lift(expr):
         case ir.Const() | ir.NoneValue() | ir.SetLiteral() | ir.SeqLiteral():
             return 2
         case ir.Local() | ir.Construct():
@@ -176,7 +176,7 @@ def _is_flexible(literal: ir.Expr) -> bool:
     if not isinstance(literal, ir.Binary):
         return False
     if literal.operator in ("==", "!="):
-        return is_blank(plain(literal.right)) or isinstance(plain(literal.left), ir.Local)
+        return is_blank(strip_lift(literal.right)) or isinstance(strip_lift(literal.left), ir.Local)
     return literal.operator in ASCENDING
 
 
@@ -191,7 +191,9 @@ def is_blank(value: ir.Expr) -> bool:
 
 def _tests_case(spec: ir.Spec, literal: ir.Expr) -> bool:
     field = literal.left if isinstance(literal, ir.Binary) else None
-    return isinstance(field, ir.FieldOf) and field.field == ty.CASE and ty.union(spec, field.operand.type) is not None
+    return (
+        isinstance(field, ir.FieldOf) and field.field == ty.CASE and ty.union_decl(spec, field.operand.type) is not None
+    )
 
 
 def _awkwardness(style: NamingStyle, literal: ir.Expr) -> int:
@@ -200,9 +202,9 @@ def _awkwardness(style: NamingStyle, literal: ir.Expr) -> int:
         return 4
     assert isinstance(literal, ir.Binary)
     if literal.operator == "==":  # its negation is a good premise, unless it compares variables
-        return 0 if isinstance(plain(literal.left), ir.Local) and isinstance(literal.right, ir.Local) else 3
+        return 0 if isinstance(strip_lift(literal.left), ir.Local) and isinstance(literal.right, ir.Local) else 3
     weak = literal.operator != "<"  # `b <= c` is a better conclusion than `c < b`, which is a better premise
-    return (1 if weak else 2) if style.analysis.reads(literal) else (2 if weak else 3)
+    return (1 if weak else 2) if style.analysis.variables_read(literal) else (2 if weak else 3)
 
 
 def _inline_alias(
@@ -210,13 +212,13 @@ def _inline_alias(
 ) -> list[ir.Expr]:
     """`P(t)` for `t == x => P(x)`, if that does not repeat `t`."""
     uses = sum(isinstance(part, ir.Local) and part.uid == binder.uid for x in literals for part in subterms(x))
-    in_domain = any(other.domain is not None and binder.uid in free(other.domain) for other in bound)
+    in_domain = any(other.domain is not None and binder.uid in free_uids(other.domain) for other in bound)
     if uses != 2 or binder.domain is not None or in_domain or has_range(binder.type, style.spec):
         return literals
     for literal in literals:
         match literal:
-            case ir.Binary("!=", term, ir.Local(uid=binder.uid)) if binder.uid not in free(term):
-                if style.analysis.total(term):
+            case ir.Binary("!=", term, ir.Local(uid=binder.uid)) if binder.uid not in free_uids(term):
+                if style.analysis.is_total(term):
                     return [_tidy_expression(substitute(x, {binder.uid: term})) for x in literals if x is not literal]
             case _:
                 pass
@@ -262,5 +264,5 @@ def _order_binders(spec: ir.Spec, bound: list[ir.Binder], literals: Sequence[ir.
     others = [binder for binder in bound if binder.domain is not None or isinstance(binder.type, ty.Range)]
     ordered = sorted(free_standing, key=lambda binder: types.index(binder.type))
     # The other domains may be empty, so their variables stay even if they do not occur.
-    independent = not any(binder.domain is not None and free(binder.domain) for binder in others)
+    independent = not any(binder.domain is not None and free_uids(binder.domain) for binder in others)
     return (*others, *ordered) if independent and any(b.domain for b in others) else (*ordered, *others)

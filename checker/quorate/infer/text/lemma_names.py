@@ -13,7 +13,7 @@ from itertools import count
 from quorate.infer.text.implications import Implication, is_blank, negate_readably
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.formula_printer import plain
+from quorate.language.formula_printer import strip_lift
 from quorate.language.traverse import subterms
 
 _RELATIONS = {
@@ -63,7 +63,7 @@ def _candidate_names(spec: ir.Spec, clauses: Sequence[Implication]) -> Iterator[
         yield _unconditional_name(spec, first) if alone else effect or "Lemma"
     if alone and len(causes) == 1 and (bound := _bound_of_optional(clause.premises, first)):
         yield bound
-    is_absence = isinstance(first, ir.Binary) and first.operator == "==" and is_blank(plain(first.right))
+    is_absence = isinstance(first, ir.Binary) and first.operator == "==" and is_blank(strip_lift(first.right))
     least = max(1, len(causes)) if is_absence else 1  # with fewer, "no entries" would seem to be always true
     for number in range(least, len(causes) + 1):
         cause = "And".join(causes[:number])
@@ -88,10 +88,12 @@ def _candidate_names(spec: ir.Spec, clauses: Sequence[Implication]) -> Iterator[
 def _bound_of_optional(premises: Sequence[ir.Expr], literal: ir.Expr) -> str:
     """A name such as `CachedVersionIsAtLeastFloor`, if the only premise is that the record on one side exists."""
     match premises, literal:
-        case [ir.Binary("!=", optional, none)], ir.Binary("<" | "<=" as operator, low, high) if is_blank(plain(none)):
+        case [ir.Binary("!=", optional, none)], ir.Binary("<" | "<=" as operator, low, high) if is_blank(
+            strip_lift(none)
+        ):
             sides = ((low, "Below" if operator == "<" else "AtMost", high), (high, _MIRRORED[operator], low))
             for side, relation, other in sides:
-                match plain(side):
+                match strip_lift(side):
                     case ir.FieldOf(ir.Unwrap(record)) if record == optional and _subject(other):
                         name = f"{_subject(side)}Is{relation}{_subject(other)}{_offset_word(other)}"
                         return name if _subject(other) != _subject(side) else ""
@@ -169,7 +171,7 @@ def _describe_literal(spec: ir.Spec, literal: ir.Expr, verb: str = "") -> str:
 
 
 def _describe_comparison(spec: ir.Spec, literal: ir.Binary, verb: str) -> str:
-    left, right, value = _subject(literal.left), _subject(literal.right), plain(literal.right)
+    left, right, value = _subject(literal.left), _subject(literal.right), strip_lift(literal.right)
     if literal.operator in ("==", "!="):
         equal = literal.operator == "=="
         if isinstance(value, ir.Const) and isinstance(value.type, ty.Enum):
@@ -194,7 +196,7 @@ def _describe_comparison(spec: ir.Spec, literal: ir.Binary, verb: str) -> str:
 
 def _offset_word(expr: ir.Expr) -> str:
     """The second operand of a sum or difference, without which the name of a comparison would be false."""
-    match plain(expr):
+    match strip_lift(expr):
         case ir.Binary("+" | "-" as operator, left, right) if _subject(left):
             return _add_prefix("Plus" if operator == "+" else "Minus", _subject(right) or _number_word(right))
         case _:
@@ -203,7 +205,7 @@ def _offset_word(expr: ir.Expr) -> str:
 
 def _number_word(expr: ir.Expr) -> str:
     """An integer other than 0 as a part of a name; empty for any other expression."""
-    match plain(expr):
+    match strip_lift(expr):
         case ir.Const(value, type=ty.Int()) if value:
             return str(value).replace("-", "Minus")
         case ir.Binary("-", ir.Const(0), operand):
@@ -226,7 +228,11 @@ def _add_prefix(prefix: str, word: str) -> str:
 
 def _subject(expr: ir.Expr) -> str:
     """The first message, definition, variable or field of a message that the expression mentions."""
-    if isinstance(value := plain(expr), ir.Const) and value.value == 0 and isinstance(value.type, ty.Order | ty.Int):
+    if (
+        isinstance(value := strip_lift(expr), ir.Const)
+        and value.value == 0
+        and isinstance(value.type, ty.Order | ty.Int)
+    ):
         return "Zero"
     for part in subterms(expr):
         match part:

@@ -15,11 +15,11 @@ from quorate.language.canonical import canonical_form
 from quorate.language.traverse import (
     binders,
     children,
-    everything,
-    reached,
     rebuild,
     substitute,
     subterms,
+    walk_parts,
+    walk_with_callees,
 )
 from quorate.support.frozen import frozen_by_identity
 
@@ -61,7 +61,7 @@ class NamingStyle:
         """The short names that the author has bound, with their types. Those of properties come first."""
         spec, found = self.spec, list[tuple[ty.Type, str]]()
         for place in (spec.properties, (spec.definitions, spec.actions)):
-            bound = (part for part in everything(place) if isinstance(part, ir.Binder))
+            bound = (part for part in walk_parts(place) if isinstance(part, ir.Binder))
             written = Counter(
                 (_naming_type(b.type), b.name) for b in bound if len(b.name) < 3 and b.span.text == b.name
             )
@@ -89,8 +89,8 @@ class NamingStyle:
     def _abbreviations(self) -> tuple[ir.DefinitionDecl, ...]:
         """The definitions that a property calls, directly or not, except mere aliases and those hidden from proofs."""
         clauses = [clause for p in self.spec.properties for clause in p.clauses]
-        called = {part.name for part in reached(self.spec, clauses) if isinstance(part, ir.Call)}
-        useful = [d for d in self.spec.definitions if d.name in called and self.analysis.reads(d.body)]
+        called = {part.name for part in walk_with_callees(self.spec, clauses) if isinstance(part, ir.Call)}
+        useful = [d for d in self.spec.definitions if d.name in called and self.analysis.variables_read(d.body)]
         owners = {"", *(role.name for role in self.spec.roles)}  # the others are generated, as are names with blanks
         declared = (d for d in useful if d.name.rpartition(".")[0] in owners and " " not in d.name)
         return tuple(d for d in declared if children(d.body) and d.name not in self.spec.folded)
@@ -98,7 +98,7 @@ class NamingStyle:
 
 def _naming_type(type_: ty.Type) -> ty.Type:
     """The type as far as it matters for names: all messages are named alike, and so are all integers."""
-    return ty.Message("message") if isinstance(type_, ty.Message) else ty.erased(type_)
+    return ty.Message("message") if isinstance(type_, ty.Message) else ty.erase_ranges(type_)
 
 
 def _word_for_type(type_: ty.Type) -> str:

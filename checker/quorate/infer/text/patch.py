@@ -69,7 +69,7 @@ def make_patch(
         return name if isinstance(name, str) else names[name]
 
     editor = SpecEditor(spec, frozenset(removed))
-    families = {action.qualified: action.family for action in spec.actions}
+    families = {action.qualified: action.family_name for action in spec.actions}
     for line in proofs:
         editor.update_proof(resolved(line.name), families.get(line.action, line.action), map(resolved, line.names))
     result = editor.build_edits([lemma.text for lemma in lemmas])

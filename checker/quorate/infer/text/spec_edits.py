@@ -11,7 +11,7 @@ from collections.abc import Set as AbstractSet
 
 from quorate.infer.text.formulas import INDENT, fill_lines
 from quorate.language import ir
-from quorate.language.elaborate.steps import full_name
+from quorate.language.elaborate.steps import qualified_step_name
 from quorate.language.syntax import tree as s
 from quorate.language.syntax.compose import compose
 from quorate.language.syntax.parser import parse
@@ -122,7 +122,7 @@ class SpecEditor:
 
 
 def _key(item: s.ProofItem) -> _Key:
-    return item.name.text, full_name(item.step) if item.step else ""
+    return item.name.text, qualified_step_name(item.step) if item.step else ""
 
 
 def _head(key: _Key) -> str:

@@ -43,7 +43,7 @@ class Definedness:
     def is_defined(self, expr: ir.Expr, names: Env, most: int) -> bool:
         """Whether the expression is seen to be defined, in at `most` so many cases."""
         predicate = self.predicate
-        if predicate.analysis.total(expr) or predicate.place(expr, names) is not None:
+        if predicate.analysis.is_total(expr) or predicate.place(expr, names) is not None:
             return True
         with suppress(EvaluationError):
             if not predicate.is_fixed(expr):
@@ -62,7 +62,7 @@ class Definedness:
                     [name], (where, term), names, most
                 )
             case ir.Call(arguments=arguments) if all(map(predicate.is_fixed, arguments)):
-                return predicate.analysis.expansion.allows(expr) and self.is_defined(
+                return predicate.analysis.expansion.may_expand(expr) and self.is_defined(
                     *predicate.unfold_call(expr, names), most
                 )
             case _ if isinstance(expr, ir.And | ir.Or | ir.If | ir.Binary) or groups.TOTAL.has_root(expr):
@@ -87,7 +87,7 @@ class DefinednessByRanges(Definedness):
 
     def _are_parts_defined(self, expr: ir.Expr, names: Env, most: int) -> bool:
         predicate = self.predicate
-        if isinstance(expr, ir.Call) and predicate.analysis.total_root(expr):
+        if isinstance(expr, ir.Call) and predicate.analysis.is_total_root(expr):
             return all(self.is_defined(each, names, most) for each in expr.arguments)
         if isinstance(expr, ir.At):
             match [(place := predicate.place(each, names)) and predicate.type_at(place) for each in children(expr)]:

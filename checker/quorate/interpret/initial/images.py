@@ -13,7 +13,7 @@ from quorate.interpret.initial.steps import Conjunct
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.ir import build
-from quorate.language.traverse import free, freshened, substitute
+from quorate.language.traverse import free_uids, substitute, with_fresh_uids
 from quorate.support.frozen import frozen
 
 MAX_ITEMS = 32
@@ -50,10 +50,14 @@ def _image_claims(formula: ir.Expr) -> list[Image]:
                 if isinstance(own, ir.Size) and isinstance(items := own.operand, ir.SetOf) and items.where is None:
                     found.append(Image(items.binders, items.item, other, *bounds))
         case ir.Quantified("forall", (each,), None, ir.Quantified("exists", binders, None, ir.Binary("==", a, b))):
-            count = _size_expr(build.where(each, build.truth(True, each.span)))
+            count = _size_expr(build.set_where(each, build.boolean(True, each.span)))
             for item, name in ((a, b), (b, a)):
                 parts = (item, *(binder.domain for binder in binders if binder.domain))
-                if isinstance(name, ir.Local) and name.uid == each.uid and all(each.uid not in free(p) for p in parts):
+                if (
+                    isinstance(name, ir.Local)
+                    and name.uid == each.uid
+                    and all(each.uid not in free_uids(p) for p in parts)
+                ):
                     found.append(Image(binders, item, count, at_least=True, at_most=False))
         case _:
             pass
@@ -67,7 +71,7 @@ def prefix_tests(image: Image, choices: Sequence[Env], count: int) -> list[Conju
     for choice in choices if len(choices) <= MAX_ITEMS else ():
         copies = {binder.uid: ir.Binder(binder.name, binder.type, None, span) for binder in image.binders}
         names = names | {copy.uid: choice[uid] for uid, copy in copies.items()}
-        items.append(freshened(substitute(image.item, {uid: build.use(copy) for uid, copy in copies.items()})))
+        items.append(with_fresh_uids(substitute(image.item, {uid: build.use(copy) for uid, copy in copies.items()})))
         size = _size_expr(ir.SetLiteral(tuple(items), type=ty.Set(image.item.type), span=span))
         if image.at_least and (least := count - len(choices) + len(items)) > 1:
             tests.append(Conjunct(build.compare(size, ">=", ir.Const(least, type=ty.Int(), span=span)), names))

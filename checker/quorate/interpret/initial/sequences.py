@@ -17,7 +17,7 @@ from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.initial.steps import Conjunct, Place, Tries, Values, with_value
 from quorate.language import ir
 from quorate.language.analyses.expressions import Analysis
-from quorate.language.traverse import bottom_up, children, free
+from quorate.language.traverse import children, free_uids, rewrite_bottom_up
 
 
 class Formulas(Protocol):
@@ -110,18 +110,20 @@ class SequenceSearch:
             match expr:
                 case ir.Length(operand) if self._is_sequence(operand, names):
                     return ir.Const(length, type=expr.type, span=expr.span)
-                case ir.Call(_, arguments) if all(map(analysis.total, arguments)) and analysis.expansion.allows(expr):
-                    return bottom_up(analysis.unfolded(expr), change)
+                case ir.Call(_, arguments) if all(map(analysis.is_total, arguments)) and analysis.expansion.may_expand(
+                    expr
+                ):
+                    return rewrite_bottom_up(analysis.unfold_call(expr), change)
                 case _:
                     return expr
 
-        return bottom_up(formula, change)
+        return rewrite_bottom_up(formula, change)
 
     def _is_sequence(self, expr: ir.Expr, names: Env) -> bool:
         return self.formulas.place(expr, names) == self.cell
 
     def _is_constant(self, expr: ir.Expr, names: Env) -> bool:
-        return free(expr) <= names.keys() and self.formulas.is_fixed(expr)
+        return free_uids(expr) <= names.keys() and self.formulas.is_fixed(expr)
 
     def _last_needed_position(self, expr: ir.Expr, names: Env, length: int) -> int:
         """The last position on which the value can depend, or 0. Raises _MayBeUndefined or EvaluationError."""
@@ -141,7 +143,7 @@ class SequenceSearch:
                     if self._is_constant(item, names) and self.formulas.value(item, names) == isinstance(expr, ir.Or):
                         break
                 return needed
-            case _ if not self.formulas.analysis.total_root(expr):
+            case _ if not self.formulas.analysis.is_total_root(expr):
                 raise _MayBeUndefined
             case _:
                 inside = max((self._last_needed_position(child, names, length) for child in children(expr)), default=0)

@@ -38,7 +38,7 @@ from quorate.interpret.initial.steps import (
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis
-from quorate.language.traverse import children, free
+from quorate.language.traverse import children, free_uids
 from quorate.support.frozen import frozen
 
 FEW_SEQUENCES = 1_000
@@ -157,7 +157,7 @@ class InitialPredicate:
         return definition.body, {binder.uid: self.value(argument, names) for binder, argument in pairs}
 
     def is_fixed(self, expr: ir.Expr) -> bool:
-        return self.analysis.reads(expr).isdisjoint(self.unknown)
+        return self.analysis.variables_read(expr).isdisjoint(self.unknown)
 
     def has_fixed_domains(self, binders: Iterable[ir.Binder]) -> bool:
         return all(binder.domain is None or self.is_fixed(binder.domain) for binder in binders)
@@ -179,7 +179,7 @@ class InitialPredicate:
         spec = self.analysis.spec
         if isinstance(type_, ty.Map):
             return [type_.value] * len(self.domains.values(type_.key, spec.initially[0].span))
-        if isinstance(type_, ty.Record) and not ty.union(spec, type_):
+        if isinstance(type_, ty.Record) and not ty.union_decl(spec, type_):
             return [field for _, field in self.domains.fields(type_)]
         return None
 
@@ -207,7 +207,7 @@ class InitialPredicate:
                     return (*whole, self.analysis.field_names(operand.type).index(field))
             case ir.At(operand, key) if (whole := self.place(operand, names)) is not None:
                 type_ = self.type_at(whole)
-                if isinstance(type_, ty.Map) and self.is_fixed(key) and free(key) <= names.keys():
+                if isinstance(type_, ty.Map) and self.is_fixed(key) and free_uids(key) <= names.keys():
                     try:
                         position = self.domains.position_finder(type_.key, key.span)(self.value(key, names))
                     except EvaluationError:
@@ -289,7 +289,7 @@ class InitialPredicate:
         for target, values in sides:
             place, wanted = self.place(target, names), ty.Set(target.type) if formula.operator == "in" else target.type
             quorums = formula.operator == "subset" and isinstance(wanted, ty.Quorum)
-            if place is not None and not quorums and ty.erased(wanted) == ty.erased(values.type):
+            if place is not None and not quorums and ty.erase_ranges(wanted) == ty.erase_ranges(values.type):
                 missing, reads = set(self._cells(place)) - known, self.reads(values, names)
                 if missing and missing.isdisjoint(reads):
                     return _ValueSource(place, formula.operator, values, reads)

@@ -11,7 +11,7 @@ from quorate.interpret.domains import Domains, Value
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.defaults import default
+from quorate.language.analyses.defaults import default_value
 from quorate.source import Span
 
 
@@ -44,7 +44,7 @@ def _choose_order_key(
             return lambda v: [rank(field) for rank, field in zip(parts, v, strict=True)]
         case ty.Set(ty.Entry(complete=False) as entry):
             of_key, of_value = (_choose_order_key(compiled, domains, part, span) for part in (entry.key, entry.value))
-            absent = compiled(default(entry.value, span))((), {})
+            absent = compiled(default_value(entry.value, span))((), {})
             return cmp_to_key(partial(_compare_maps, of_key, of_value, absent))
         case ty.Set():
             return lambda v: (len(v), sorted(map(parts[0], v)))

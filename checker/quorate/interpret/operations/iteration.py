@@ -37,9 +37,9 @@ def subsets(expr: ir.Subsets, whole: Eval, ordered: Callable[[Collection[Value]]
 
     def listed(s: StateValues, e: Env) -> Sequence[Value]:
         items = ordered(whole(s, e))
-        if len(items) > ir.MOST_IN_SUBSETS:
+        if len(items) > ir.MAX_SUBSETS_OPERAND_SIZE:
             what = f"`{expr.operand.span.text}` has {len(items)} elements, too many to enumerate its subsets"
-            raise EvaluationError("Q0612", f"{what}: the limit is {ir.MOST_IN_SUBSETS}", expr.span)
+            raise EvaluationError("Q0612", f"{what}: the limit is {ir.MAX_SUBSETS_OPERAND_SIZE}", expr.span)
         return [*all_subsets(items)]
 
     return listed

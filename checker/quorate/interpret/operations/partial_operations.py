@@ -31,7 +31,7 @@ def unwrap(option: Eval, expr: ir.Unwrap, spec: ir.Spec) -> Eval:
     """The value in an option, or a field of an enum."""
     field = expr.operand
     what = f"`{field.span.text}` is none, so it has no value"
-    if isinstance(field, ir.FieldOf) and (union := ty.union(spec, field.operand.type)):
+    if isinstance(field, ir.FieldOf) and (union := ty.union_decl(spec, field.operand.type)):
         what = f"the case of `{field.operand.span.text}` has no field `{field.field}`"
         if union.untagged:
             what = f"`{field.operand.span.text}` is not a value of `{ty.show(union.members[field.field])}`"

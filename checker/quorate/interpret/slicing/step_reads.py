@@ -16,7 +16,7 @@ from quorate.interpret.replay import TraceWriter
 from quorate.interpret.slicing.key_steps import Reads
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.traverse import reached
+from quorate.language.traverse import walk_with_callees
 from quorate.verdict import RecordValue, ShownValue
 from quorate.verdict.trace import ReadPart
 
@@ -37,7 +37,7 @@ class StepReader(PartReader):
 
     @property
     def reads(self) -> Reads:
-        skipped = (each for each in reached(self._spec, tuple(self._skipped)) if isinstance(each, ir.Assign))
+        skipped = (each for each in walk_with_callees(self._spec, tuple(self._skipped)) if isinstance(each, ir.Assign))
         parts = tuple(ReadPart(part.variable, part.keys) for part in self.parts)
         return Reads(parts, tuple(self._messages), frozenset(each.variable for each in skipped))
 
@@ -68,7 +68,7 @@ class StepReader(PartReader):
                     self.parts = known
                 else:
                     self.visit(guard.condition, env)
-                    if action.receives and action.message is not None:
+                    if action.takes_message and action.message is not None:
                         writer = TraceWriter(self._interpreter, self._before)
                         self._messages[writer.show_message(action.message, env[action.parameters[-1].uid])] = None
 
@@ -126,7 +126,7 @@ class StepReader(PartReader):
         return choice.otherwise
 
     def _visit_domains(self, action: ir.ActionDecl, env: Env) -> None:
-        for binder in action.parameters[: -1 if action.receives else None]:
+        for binder in action.parameters[: -1 if action.takes_message else None]:
             if binder.domain is not None:
                 self._record_member(binder.domain, env[binder.uid], env)
 
@@ -135,7 +135,7 @@ class StepReader(PartReader):
         value, variable = statement.value, self._variables.get(statement.variable)
         if variable is None:
             return
-        self._assigned = variable.name if variable.of_network else ""
+        self._assigned = variable.name if variable.is_network_state else ""
         while isinstance(value, ir.WithAt) and _root_variable(value.operand) == variable.name:
             self.visit(value.key, env)
             value = value.value

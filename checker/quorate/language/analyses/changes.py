@@ -9,13 +9,13 @@ from quorate.language.ir import build
 from quorate.source import Span
 
 
-def system_state(spec: ir.Spec, among: Collection[str] | None = None) -> list[ir.Read]:
+def system_variable_reads(spec: ir.Spec, among: Collection[str] | None = None) -> list[ir.Read]:
     """The variables of the system, or those of them with these names."""
-    variables = (v for v in spec.variables if v.is_of_system and (among is None or v.name in among))
+    variables = (v for v in spec.variables if v.is_system_state and (among is None or v.name in among))
     return [build.read(v) for v in variables]
 
 
-def changes(spec: ir.Spec, assigned: Collection[str] | None, span: Span) -> ir.Expr:
+def state_change_condition(spec: ir.Spec, assigned: Collection[str] | None, span: Span) -> ir.Expr:
     """The condition that a step changes the state, if it has assigned at most these variables."""
-    differences = [build.compare(now, "!=", build.old(now)) for now in system_state(spec, assigned)]
-    return build.any_of(differences or [build.truth(False, span)])
+    differences = [build.compare(now, "!=", build.old(now)) for now in system_variable_reads(spec, assigned)]
+    return build.any_of(differences or [build.boolean(False, span)])

@@ -16,9 +16,13 @@ def has_default(type_: t.Type, orders: Iterable[ir.OrderDecl]) -> bool:
         case t.Bool() | t.Int() | t.Option() | t.Set() | t.Seq():
             return True
         case t.Range(low, ir.Read(origin=ir.Origin.BOUND) as high):
-            return is_default(low) or _is_negative(low) or (isinstance(low, ir.Binary) and low.right == high)
+            return is_default(low) or _is_negative_literal(low) or (isinstance(low, ir.Binary) and low.right == high)
         case t.Range(low, high):
-            return not _is_negative(high) if is_default(low) else _is_negative(low) and isinstance(high, ir.Const)
+            return (
+                not _is_negative_literal(high)
+                if is_default(low)
+                else _is_negative_literal(low) and isinstance(high, ir.Const)
+            )
         case t.Order(name):
             return any(order.name == name and order.from_zero for order in orders)
         case t.Map(_, value):
@@ -29,7 +33,7 @@ def has_default(type_: t.Type, orders: Iterable[ir.OrderDecl]) -> bool:
             assert_never(type_)
 
 
-def _is_negative(bound: ir.Expr) -> bool:
+def _is_negative_literal(bound: ir.Expr) -> bool:
     match bound:
         case ir.Binary("-", ir.Const(0), ir.Const()):
             return True
@@ -37,9 +41,9 @@ def _is_negative(bound: ir.Expr) -> bool:
             return False
 
 
-def default(type_: t.Type, span: Span) -> ir.Expr:
+def default_value(type_: t.Type, span: Span) -> ir.Expr:
     """`false`, 0, `zero`, `none` or an empty collection, for a type that has a default."""
-    type_ = t.erased(type_)
+    type_ = t.erase_ranges(type_)
     match type_:
         case t.Option():
             return ir.NoneValue(type=type_, span=span)
@@ -49,7 +53,7 @@ def default(type_: t.Type, span: Span) -> ir.Expr:
             return ir.SeqLiteral((), type=type_, span=span)
         case t.Map(key, value):
             binder = ir.Binder("key", key, None, span)
-            return ir.MapOf(binder, default(value, span), type=type_, span=span)
+            return ir.MapOf(binder, default_value(value, span), type=type_, span=span)
         case t.Bool() | t.Int() | t.Range() | t.Order():
             return ir.Const(False if type_ == t.Bool() else 0, type=type_, span=span)
         case t.Sort() | t.Quorum() | t.Enum() | t.Record() | t.Message() | t.Bag() | t.Queue():

@@ -11,10 +11,18 @@ from functools import cached_property, partial
 
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.expanded_size import Expansion
+from quorate.language.analyses.expanded_size import ExpandedSizes
 from quorate.language.constructs import groups
 from quorate.language.ir import build
-from quorate.language.traverse import bottom_up, children, free, freshened, reached, substitute, subterms
+from quorate.language.traverse import (
+    children,
+    free_uids,
+    rewrite_bottom_up,
+    substitute,
+    subterms,
+    walk_with_callees,
+    with_fresh_uids,
+)
 
 _ALWAYS_DEFINED = groups.TOTAL | groups.CONTROL | groups.SENT | groups.IN_TRANSIT
 
@@ -30,7 +38,7 @@ class Totality:
         self._total: dict[str, bool] = {}
         self._defined: dict[int, ir.Expr] = {}  # total expressions by identity, since control paths share their parts
 
-    def total(self, *exprs: ir.Expr | None) -> bool:
+    def is_total(self, *exprs: ir.Expr | None) -> bool:
         """Whether none of the expressions has a partial operation, directly or through definitions.
 
         A lookup in a map counts as partial if its keys contain integers, since a key may be out of range.
@@ -39,14 +47,14 @@ class Totality:
         while todo:
             here = todo.pop()
             if id(here) not in self._defined and id(here) not in seen:
-                if not self.total_root(here):
+                if not self.is_total_root(here):
                     return False
                 seen[id(here)] = here
                 todo += children(here)
         self._defined |= seen
         return True
 
-    def total_root(self, expr: ir.Expr) -> bool:
+    def is_total_root(self, expr: ir.Expr) -> bool:
         """Whether the expression is defined if its operands are."""
         match expr:
             case ir.Extreme() | ir.Recur():
@@ -57,7 +65,7 @@ class Totality:
                 return isinstance(expr.operand.type, ty.Map) and not self._has_range(expr.operand.type.key)
             case ir.Call():
                 if expr.name not in self._total:
-                    self._total[expr.name] = self.total(self._body_of(expr.name))
+                    self._total[expr.name] = self.is_total(self._body_of(expr.name))
                 return self._total[expr.name]
             case _:
                 return _ALWAYS_DEFINED.has_root(expr)
@@ -74,13 +82,13 @@ class Analysis(Totality):
         super().__init__(self.body_of, partial(has_range, spec=spec))
 
     @cached_property
-    def expansion(self) -> Expansion:
-        return Expansion(self.spec)
+    def expansion(self) -> ExpandedSizes:
+        return ExpandedSizes(self.spec)
 
     def body_of(self, definition: str) -> ir.Expr:
         return self.definitions[definition].body
 
-    def reads(self, expr: ir.Expr) -> frozenset[str]:
+    def variables_read(self, expr: ir.Expr) -> frozenset[str]:
         """The state variables, without constants, on which the value may depend, directly or through definitions."""
         found: set[str] = set()
         for part in subterms(expr):
@@ -93,43 +101,45 @@ class Analysis(Totality):
     def definition_reads(self, name: str) -> frozenset[str]:
         """The state variables that a definition's body reads."""
         if name not in self._reads:
-            self._reads[name] = self.reads(self.definitions[name].body)
+            self._reads[name] = self.variables_read(self.definitions[name].body)
         return self._reads[name]
 
-    def unfolded(self, call: ir.Call) -> ir.Expr:
+    def unfold_call(self, call: ir.Call) -> ir.Expr:
         """The body of the definition with these arguments, and new uids for bound names.
 
         Raises SpecError if the call is too large to expand.
         """
-        self.expansion.require(call)
+        self.expansion.check_expandable(call)
         definition = self.definitions[call.name]
         values = {b.uid: argument for b, argument in zip(definition.parameters, call.arguments, strict=True)}
-        return substitute(freshened(definition.body), values)
+        return substitute(with_fresh_uids(definition.body), values)
 
     def is_arithmetic(self, name: str) -> bool:
         """Whether a definition computes an integer from integers and constants."""
         definition = self.definitions[name]
-        types = {ty.erased(definition.type), *(ty.erased(each.type) for each in definition.parameters)}
+        types = {ty.erase_ranges(definition.type), *(ty.erase_ranges(each.type) for each in definition.parameters)}
         return bool(definition.parameters) and types == {ty.Int()} and not self.definition_reads(name)
 
-    def inlined(self, expr: ir.Expr, is_kept: Callable[[str], bool] = lambda _: False) -> ir.Expr:
+    def inline_calls(self, expr: ir.Expr, is_kept: Callable[[str], bool] = lambda _: False) -> ir.Expr:
         """The expression with the calls replaced by the bodies of definitions, except those that are kept."""
 
         def unfold(e: ir.Expr) -> ir.Expr:
-            return self.inlined(self.unfolded(e), is_kept) if isinstance(e, ir.Call) and not is_kept(e.name) else e
+            return (
+                self.inline_calls(self.unfold_call(e), is_kept) if isinstance(e, ir.Call) and not is_kept(e.name) else e
+            )
 
-        return bottom_up(expr, unfold)
+        return rewrite_bottom_up(expr, unfold)
 
-    def narrowed(self, binder: ir.Binder, where: ir.Expr | None) -> ir.Binder:
+    def narrow_subset_binder(self, binder: ir.Binder, where: ir.Expr | None) -> ir.Binder:
         """For `s in Set[T] where s subset e`, a binder that ranges only over the subsets of `e`."""
         match binder, where and next(conjuncts(where)):
             case ir.Binder(type=ty.Set(item), domain=None), ir.Binary("subset", ir.Local() as part, whole) if (
-                part.uid == binder.uid and binder.uid not in free(whole) and self.total(whole)
+                part.uid == binder.uid and binder.uid not in free_uids(whole) and self.is_total(whole)
             ):
                 span = whole.span
                 if has_range(item, self.spec):  # `e` can have integers that the type does not have
                     one = ir.Binder("item", item, None, span)
-                    whole = replace(build.where(one, build.compare(build.use(one), "in", whole)), type=whole.type)
+                    whole = replace(build.set_where(one, build.compare(build.use(one), "in", whole)), type=whole.type)
                 return replace(binder, domain=ir.Subsets(whole, type=ty.Set(binder.type), span=span))
             case _:
                 return binder
@@ -141,16 +151,16 @@ class Analysis(Totality):
 
     # --- simplification
 
-    def simplified(self, expr: ir.Expr) -> ir.Expr:
+    def simplify_root(self, expr: ir.Expr) -> ir.Expr:
         """The expression after simplifying its root: access to fields of new values, and operations on constants.
 
         Does not remove operands that may be undefined.
         """
         match expr:
             case ir.At():
-                return self._simplified_at(expr)
+                return self._simplify_lookup(expr)
             case ir.FieldOf():
-                return self._simplified_field(expr)
+                return self._simplify_field(expr)
             case ir.Unwrap(operand=ir.Lift() as lifted):
                 return lifted.operand
             case ir.Not(operand=ir.Const() as constant):
@@ -160,54 +170,56 @@ class Analysis(Totality):
             case ir.If(condition=ir.Const() as constant):
                 return expr.then if constant.value else expr.otherwise
             case ir.And() | ir.Or():
-                return _simplified_junction(expr)
+                return _simplify_junction(expr)
             case ir.Binary(operator="==" | "!="):
-                return self._simplified_equality(expr)
+                return self._simplify_equality(expr)
             case ir.Binary(operator="=>", left=ir.Const() as constant):
                 return expr.right if constant.value else replace(constant, value=True, span=expr.span)
             case _:
                 return expr
 
-    def _simplified_at(self, expr: ir.At) -> ir.Expr:
+    def _simplify_lookup(self, expr: ir.At) -> ir.Expr:
         """`x[k := e][k]` is `e`. If the keys may be different, the result is an `if`."""
         operand = expr.operand
-        if not isinstance(operand, ir.WithAt) or not self.total(operand) or not self.total(expr.key):
+        if not isinstance(operand, ir.WithAt) or not self.is_total(operand) or not self.is_total(expr.key):
             return expr
-        below = self.simplified(ir.At(operand.operand, expr.key, type=expr.type, span=expr.span))
-        same = self.simplified(ir.Binary("==", operand.key, expr.key, type=ty.Bool(), span=expr.span))
-        return self.simplified(ir.If(same, operand.value, below, type=expr.type, span=expr.span))
+        below = self.simplify_root(ir.At(operand.operand, expr.key, type=expr.type, span=expr.span))
+        same = self.simplify_root(ir.Binary("==", operand.key, expr.key, type=ty.Bool(), span=expr.span))
+        return self.simplify_root(ir.If(same, operand.value, below, type=expr.type, span=expr.span))
 
-    def _simplified_field(self, expr: ir.FieldOf) -> ir.Expr:
+    def _simplify_field(self, expr: ir.FieldOf) -> ir.Expr:
         match expr.operand:
-            case ir.Construct() as built if self.total(built):
+            case ir.Construct() as built if self.is_total(built):
                 return built.fields[self.field_names(built.type).index(expr.field)]
-            case ir.WithField() as changed if self.total(changed):
+            case ir.WithField() as changed if self.is_total(changed):
                 if changed.field == expr.field:
                     return changed.value
-                return self.simplified(replace(expr, operand=changed.operand))
-            case ir.If() as choice if self.total(choice):
-                then = self.simplified(replace(expr, operand=choice.then))
-                otherwise = self.simplified(replace(expr, operand=choice.otherwise))
+                return self.simplify_root(replace(expr, operand=changed.operand))
+            case ir.If() as choice if self.is_total(choice):
+                then = self.simplify_root(replace(expr, operand=choice.then))
+                otherwise = self.simplify_root(replace(expr, operand=choice.otherwise))
                 return replace(choice, then=then, otherwise=otherwise, type=expr.type)
             case _:
                 return expr
 
-    def _simplified_equality(self, expr: ir.Binary) -> ir.Expr:
+    def _simplify_equality(self, expr: ir.Binary) -> ir.Expr:
         """Simplifies a comparison of identical expressions or of two constants."""
         positive = expr.operator == "=="
         left, right = expr.left, expr.right
-        if left == right and self.total(left):
+        if left == right and self.is_total(left):
             return ir.Const(positive, type=expr.type, span=expr.span)
-        if _differ(left, right):
+        if _are_evidently_different(left, right):
             return ir.Const(not positive, type=expr.type, span=expr.span)
         if isinstance(left, ir.Lift) and isinstance(right, ir.Lift):
-            return self.simplified(replace(expr, left=left.operand, right=right.operand))
+            return self.simplify_root(replace(expr, left=left.operand, right=right.operand))
         return expr
 
 
 def has_assertions(spec: ir.Spec) -> bool:
     """Whether a step has an `assert` that is not a lemma."""
-    return any(isinstance(part, ir.Let) and ir.is_assertion(part.value) for part in reached(spec, spec.actions))
+    return any(
+        isinstance(part, ir.Let) and ir.is_assertion(part.value) for part in walk_with_callees(spec, spec.actions)
+    )
 
 
 def conjuncts(expr: ir.Expr) -> Iterator[ir.Expr]:
@@ -219,7 +231,7 @@ def conjuncts(expr: ir.Expr) -> Iterator[ir.Expr]:
         yield expr
 
 
-def _simplified_junction(expr: ir.And | ir.Or) -> ir.Expr:
+def _simplify_junction(expr: ir.And | ir.Or) -> ir.Expr:
     """Removes neutral constants, and all items after a constant that decides the result."""
     neutral = isinstance(expr, ir.And)
     kept: list[ir.Expr] = []
@@ -234,7 +246,7 @@ def _simplified_junction(expr: ir.And | ir.Or) -> ir.Expr:
     return kept[0] if len(kept) == 1 else replace(expr, items=tuple(kept))
 
 
-def _differ(left: ir.Expr, right: ir.Expr) -> bool:
+def _are_evidently_different(left: ir.Expr, right: ir.Expr) -> bool:
     match left, right:
         case (ir.Const(), ir.Const()):
             return left.value != right.value

@@ -10,21 +10,21 @@ from typing import assert_never
 
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.defaults import default
-from quorate.language.analyses.endless import in_use
+from quorate.language.analyses.defaults import default_value
+from quorate.language.analyses.endless import without_unused_parts
 from quorate.language.ir import build
-from quorate.language.traverse import everything, reached
+from quorate.language.traverse import walk_parts, walk_with_callees
 from quorate.source import Span
 from quorate.support.frozen import frozen
 
 
-def ordered_sorts(spec: ir.Spec, *also: object) -> dict[str, Span]:
+def sorts_ordered_by_choose(spec: ir.Spec, *also: object) -> dict[str, Span]:
     """The sorts whose order matters to the spec or to these further parts, each with the place of a `choose`."""
-    if not any(isinstance(part, ir.First) for part in everything((spec, also))):
+    if not any(isinstance(part, ir.First) for part in walk_parts((spec, also))):
         return {}
     members: dict[ty.Type, ty.Type] = {ty.Quorum(quorum.name): quorum.of for quorum in spec.quorums}
     found: dict[str, Span] = {}
-    for part in reached(spec, (in_use(spec), also)):
+    for part in walk_with_callees(spec, (without_unused_parts(spec), also)):
         if isinstance(part, ir.First):
             for type_ in ty.types_in(part.type, spec):
                 if isinstance(sort := members.get(type_, type_), ty.Sort) and sort.name not in spec.fixed_sizes:
@@ -39,7 +39,7 @@ class ValueOrder:
     spec: ir.Spec
     span: Span
 
-    def before(self, a: ir.Expr, b: ir.Expr) -> ir.Expr:
+    def precedes_formula(self, a: ir.Expr, b: ir.Expr) -> ir.Expr:
         """The formula stating that `a` comes before `b`. It repeats both, so they must not bind names."""
         match a.type:
             case ty.Bool():
@@ -48,82 +48,92 @@ class ValueOrder:
                 return build.compare(a, "<", b)
             case ty.Option():
                 none = ir.NoneValue(type=a.type, span=self.span)
-                inside = self.before(build.unwrapped(a), build.unwrapped(b))
-                return build.all_of([build.compare(b, "!=", none), self._if(build.compare(a, "!=", none), inside)])
+                inside = self.precedes_formula(build.unwrap(a), build.unwrap(b))
+                return build.all_of(
+                    [build.compare(b, "!=", none), self._implication(build.compare(a, "!=", none), inside)]
+                )
             case ty.Record() | ty.Message():
                 fields = ty.fields(self.spec, a.type)
                 pairs = [[ir.FieldOf(x, name, type=of, span=self.span) for x in (a, b)] for name, of in fields]
-                return self._in_turn(pairs, build.truth(False, self.span))
+                return self._compare_lexicographically(pairs, build.boolean(False, self.span))
             case ty.Set(ty.Entry(complete=False) as entry):
-                return self._as_maps(a, b, entry)
+                return self._compare_sparse_maps(a, b, entry)
             case ty.Set(item):
-                x = self._name(item, build.set_operation("minus", a, b))
-                y = self._name(item, build.set_operation("minus", b, a))
-                is_first = build.quantified("forall", [y], self.before(build.use(x), build.use(y)))
+                x = self._new_binder(item, build.set_operation("minus", a, b))
+                y = self._new_binder(item, build.set_operation("minus", b, a))
+                is_first = build.quantified("forall", [y], self.precedes_formula(build.use(x), build.use(y)))
                 sizes = [ir.Size(each, type=ty.Int(), span=self.span) for each in (a, b)]
-                return self._in_turn([sizes], build.quantified("exists", [x], is_first))
+                return self._compare_lexicographically([sizes], build.quantified("exists", [x], is_first))
             case ty.Seq(index, item):
-                index = ty.erased(index)
+                index = ty.erase_ranges(index)
                 lengths = [ir.Length(each, type=index, span=self.span) for each in (a, b)]
-                return self._in_turn([lengths], self._at_first_difference(a, b, item, lambda: self._place(lengths[0])))
+                return self._compare_lexicographically(
+                    [lengths], self._compare_at_first_difference(a, b, item, lambda: self._position_binder(lengths[0]))
+                )
             case ty.Map(key, value):
-                return self._at_first_difference(a, b, value, lambda: self._name(key, None))
+                return self._compare_at_first_difference(a, b, value, lambda: self._new_binder(key, None))
             case ty.Bag() | ty.Queue():
                 raise TypeError("a set does not contain bags or queues")
             case _:
                 assert_never(a.type)
 
-    def _in_turn(self, pairs: Sequence[Sequence[ir.Expr]], if_equal: ir.Expr) -> ir.Expr:
+    def _compare_lexicographically(self, pairs: Sequence[Sequence[ir.Expr]], if_equal: ir.Expr) -> ir.Expr:
         """The comparison of the first pair whose values differ."""
         for a, b in reversed(pairs):
-            if_equal = ir.If(build.compare(a, "!=", b), self.before(a, b), if_equal, type=ty.Bool(), span=self.span)
+            if_equal = ir.If(
+                build.compare(a, "!=", b), self.precedes_formula(a, b), if_equal, type=ty.Bool(), span=self.span
+            )
         return if_equal
 
-    def _at_first_difference(self, a: ir.Expr, b: ir.Expr, item: ty.Type, key: Callable[[], ir.Binder]) -> ir.Expr:
+    def _compare_at_first_difference(
+        self, a: ir.Expr, b: ir.Expr, item: ty.Type, key: Callable[[], ir.Binder]
+    ) -> ir.Expr:
         def at(whole: ir.Expr, place: ir.Binder) -> ir.Expr:
             return ir.At(whole, build.use(place), type=item, span=self.span)
 
         here, other = key(), key()
-        same = self._if(self.before(build.use(other), build.use(here)), build.compare(at(a, other), "==", at(b, other)))
-        decides = [self.before(at(a, here), at(b, here)), build.quantified("forall", [other], same)]
+        same = self._implication(
+            self.precedes_formula(build.use(other), build.use(here)), build.compare(at(a, other), "==", at(b, other))
+        )
+        decides = [self.precedes_formula(at(a, here), at(b, here)), build.quantified("forall", [other], same)]
         return build.quantified("exists", [here], build.all_of(decides))
 
-    def _as_maps(self, a: ir.Expr, b: ir.Expr, entry: ty.Entry) -> ir.Expr:
+    def _compare_sparse_maps(self, a: ir.Expr, b: ir.Expr, entry: ty.Entry) -> ir.Expr:
         """The comparison of two sparse maps. Maps with an entry for every key are compared as sets instead."""
-        value, span = ty.erased(entry.value), self.span
+        value, span = ty.erase_ranges(entry.value), self.span
         differing = build.set_operation("union", build.set_operation("minus", a, b), build.set_operation("minus", b, a))
-        here, other = self._name(entry, differing), self._name(entry, differing)
+        here, other = self._new_binder(entry, differing), self._new_binder(entry, differing)
 
         def key(name: ir.Binder) -> ir.Expr:
             return ir.FieldOf(build.use(name), "key", type=entry.key, span=span)
 
         def value_here(whole: ir.Expr) -> ir.Binder:
-            each, absent = self._name(entry, whole), default(value, span)
+            each, absent = self._new_binder(entry, whole), default_value(value, span)
             matches, own = (
                 build.compare(key(each), "==", key(here)),
                 ir.FieldOf(build.use(each), "value", type=value, span=span),
             )
-            found = ir.Fold("fold", (each, self._name(value, None)), absent, matches, own, type=value, span=span)
-            return self._name(value, build.set_of(ty.Set(value), [found], span))
+            found = ir.Fold("fold", (each, self._new_binder(value, None)), absent, matches, own, type=value, span=span)
+            return self._new_binder(value, build.set_of(ty.Set(value), [found], span))
 
         x, y = value_here(a), value_here(b)
-        is_first = build.not_(build.quantified("exists", [other], self.before(key(other), key(here))))
-        is_less = build.quantified("exists", [x, y], self.before(build.use(x), build.use(y)))
+        is_first = build.not_(build.quantified("exists", [other], self.precedes_formula(key(other), key(here))))
+        is_less = build.quantified("exists", [x, y], self.precedes_formula(build.use(x), build.use(y)))
         return build.quantified("exists", [here], build.all_of([is_first, is_less]))
 
-    def _place(self, length: ir.Expr) -> ir.Binder:
+    def _position_binder(self, length: ir.Expr) -> ir.Binder:
         """A name for the positions of a sequence of this length."""
         index, span = length.type, self.span
         if isinstance(index, ty.Int):
-            return self._name(
+            return self._new_binder(
                 index, ir.Interval(ir.Const(1, type=index, span=span), length, type=ty.Set(index), span=span)
             )
-        each, zero = self._name(index, None), ir.Const(0, type=index, span=span)
+        each, zero = self._new_binder(index, None), ir.Const(0, type=index, span=span)
         inside = [build.compare(zero, "<", build.use(each)), build.compare(build.use(each), "<=", length)]
-        return self._name(index, build.where(each, build.all_of(inside)))
+        return self._new_binder(index, build.set_where(each, build.all_of(inside)))
 
-    def _name(self, type_: ty.Type, domain: ir.Expr | None) -> ir.Binder:
+    def _new_binder(self, type_: ty.Type, domain: ir.Expr | None) -> ir.Binder:
         return ir.Binder("part", type_, domain, self.span)
 
-    def _if(self, premise: ir.Expr, conclusion: ir.Expr) -> ir.Expr:
+    def _implication(self, premise: ir.Expr, conclusion: ir.Expr) -> ir.Expr:
         return build.compare(premise, "=>", conclusion)

@@ -11,9 +11,9 @@ from dataclasses import replace
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.analyses.expressions import Analysis, conjuncts
-from quorate.language.analyses.ranges import inhabited, within
+from quorate.language.analyses.ranges import in_range_conditions, nonempty_type_conditions
 from quorate.language.ir import build
-from quorate.language.traverse import bottom_up, free, freshened, substitute, subterms
+from quorate.language.traverse import free_uids, rewrite_bottom_up, substitute, subterms, with_fresh_uids
 from quorate.support.frozen import frozen
 
 
@@ -33,30 +33,33 @@ def ghost_start(spec: ir.Spec) -> GhostStart:
     analysis = Analysis(spec)
     formulas = [part for formula in spec.initially for part in conjuncts(formula)]
     groups = [{name} for name in ghosts]
-    for names in map(analysis.reads, formulas):
+    for names in map(analysis.variables_read, formulas):
         joined = set[str]().union(*(group for group in groups if group & names))
         groups = [group for group in (*(group for group in groups if not group & names), joined) if group]
     conditions = []
     for group in groups:
         chosen = [ghost for name, ghost in ghosts.items() if name in group]
-        about = [part for f in formulas if analysis.reads(f) & group for part in conjuncts(analysis.inlined(f))]
+        about = [
+            part for f in formulas if analysis.variables_read(f) & group for part in conjuncts(analysis.inline_calls(f))
+        ]
         unknowns = [ir.Binder(v.short_name, v.type, None, v.span) for v in chosen]
         for ghost, unknown in zip(chosen, unknowns, strict=True):
             about = [
-                _with(formula, ir.Read(ghost.name, type=ghost.type, span=ghost.span), unknown) for formula in about
+                _replace_by_binder(formula, ir.Read(ghost.name, type=ghost.type, span=ghost.span), unknown)
+                for formula in about
             ]
-        if needed := _solvable(unknowns, about, spec):
+        if needed := _solvability_conditions(unknowns, about, spec):
             conditions.append((chosen[0], build.all_of(needed)))
     protocol = replace(
         spec,
         variables=tuple(v for v in spec.variables if v.name not in ghosts),
         definitions=tuple(d for d in spec.definitions if analysis.definition_reads(d.name).isdisjoint(ghosts)),
-        initially=tuple(formula for formula in formulas if analysis.reads(formula).isdisjoint(ghosts)),
+        initially=tuple(formula for formula in formulas if analysis.variables_read(formula).isdisjoint(ghosts)),
     )
     return GhostStart(protocol, tuple(conditions))
 
 
-def _solvable(unknowns: Sequence[ir.Binder], formulas: Sequence[ir.Expr], spec: ir.Spec) -> list[ir.Expr]:
+def _solvability_conditions(unknowns: Sequence[ir.Binder], formulas: Sequence[ir.Expr], spec: ir.Spec) -> list[ir.Expr]:
     """Formulas that are all true if and only if some values of the unknowns satisfy the given ones.
 
     They avoid quantifiers over maps and sets where they can, because proofs for every size have none.
@@ -64,15 +67,15 @@ def _solvable(unknowns: Sequence[ir.Binder], formulas: Sequence[ir.Expr], spec: 
     formulas = [part for formula in formulas for part in conjuncts(formula)]
     for x in unknowns:
         others = [other for other in unknowns if other is not x]
-        if not any(x.uid in free(formula) for formula in formulas):
-            return [*inhabited(x.type, spec, x.span), *_solvable(others, formulas, spec)]
+        if not any(x.uid in free_uids(formula) for formula in formulas):
+            return [*nonempty_type_conditions(x.type, spec, x.span), *_solvability_conditions(others, formulas, spec)]
         for formula in formulas:
             if (value := _solution(formula, x)) is not None:
-                rest = [freshened(substitute(f, {x.uid: value})) for f in formulas if f is not formula]
-                return _solvable(others, [*within(value, x.type, spec), *rest], spec)
+                rest = [with_fresh_uids(substitute(f, {x.uid: value})) for f in formulas if f is not formula]
+                return _solvability_conditions(others, [*in_range_conditions(value, x.type, spec), *rest], spec)
     if not unknowns:
         return list(formulas)
-    by_key = _by_key(unknowns, formulas, spec)
+    by_key = _solvability_conditions_per_key(unknowns, formulas, spec)
     return by_key if by_key is not None else [build.quantified("exists", unknowns, build.all_of(formulas))]
 
 
@@ -80,33 +83,35 @@ def _solution(formula: ir.Expr, x: ir.Binder) -> ir.Expr | None:
     """The value of the unknown, if the formula is an equation for it."""
     if isinstance(formula, ir.Binary) and formula.operator == "==":
         for one, other in (formula.left, formula.right), (formula.right, formula.left):
-            if isinstance(one, ir.Local) and one.uid == x.uid and x.uid not in free(other):
+            if isinstance(one, ir.Local) and one.uid == x.uid and x.uid not in free_uids(other):
                 return other
     return None
 
 
-def _by_key(maps: Sequence[ir.Binder], formulas: Sequence[ir.Expr], spec: ir.Spec) -> list[ir.Expr] | None:
-    """Like `_solvable`, if each formula is `forall k`, and reads the maps only at k."""
+def _solvability_conditions_per_key(
+    maps: Sequence[ir.Binder], formulas: Sequence[ir.Expr], spec: ir.Spec
+) -> list[ir.Expr] | None:
+    """Like `_solvability_conditions`, if each formula is `forall k`, and reads the maps only at k."""
     if not isinstance(first := maps[0].type, t.Map):
         return None
     key, bodies, entries = ir.Binder("key", first.key, None, maps[0].span), [], []
     for formula in formulas:
         match formula:
             case ir.Quantified("forall", (k,), None, body) if k.domain is None and k.type == key.type:
-                bodies.append(substitute(body, {k.uid: replace(build.use(key), type=t.erased(key.type))}))
+                bodies.append(substitute(body, {k.uid: replace(build.use(key), type=t.erase_ranges(key.type))}))
             case _:
                 return None
     for x in maps:
         if not isinstance(x.type, t.Map) or x.type.key != key.type:
             return None
         entries.append(entry := replace(x, uid=ir.new_uid(), type=x.type.value))
-        bodies = [_with(body, build.at(build.use(x), build.use(key)), entry) for body in bodies]
-        if any(x.uid in free(body) for body in bodies):
+        bodies = [_replace_by_binder(body, build.at(build.use(x), build.use(key)), entry) for body in bodies]
+        if any(x.uid in free_uids(body) for body in bodies):
             return None
-    return [build.quantified("forall", (key,), each) for each in _solvable(entries, bodies, spec)]
+    return [build.quantified("forall", (key,), each) for each in _solvability_conditions(entries, bodies, spec)]
 
 
-def _with(formula: ir.Expr, old: ir.Expr, new: ir.Binder) -> ir.Expr:
+def _replace_by_binder(formula: ir.Expr, old: ir.Expr, new: ir.Binder) -> ir.Expr:
     """The formula with a bound name in place of a variable or of an entry."""
 
     def shape(expr: ir.Expr) -> list[object]:
@@ -116,4 +121,4 @@ def _with(formula: ir.Expr, old: ir.Expr, new: ir.Binder) -> ir.Expr:
         is_old = type(part) is type(old) and shape(part) == shape(old)
         return ir.Local(new.name, new.uid, type=part.type, span=part.span) if is_old else part
 
-    return bottom_up(formula, changed)
+    return rewrite_bottom_up(formula, changed)

@@ -12,10 +12,10 @@ from dataclasses import fields, replace
 
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.endless import endless_orders
+from quorate.language.analyses.endless import unbounded_orders
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.canonical import canonical_form
-from quorate.language.traverse import Body, everything, map_body, without_unused_names
+from quorate.language.traverse import Body, map_body, walk_parts, without_unused_lets
 from quorate.source import Span
 
 _FOR_PROOFS = {"name", "span", "source", "bases", "proofs", "step_proofs", "rankings", "folded", "instances"}
@@ -23,22 +23,22 @@ _IF_USED = {"definitions", "records", "enums"}
 _BY_EFFECT = {"roles"}  # a role means its variables and steps, and that its order has an end
 
 
-def differences(spec: ir.Spec, other: ir.Spec) -> Iterator[tuple[str, list[Span]]]:
+def meaning_differences(spec: ir.Spec, other: ir.Spec) -> Iterator[tuple[str, list[Span]]]:
     """The parts whose meaning differs in the specs, each with all places in it. What a part uses comes before it."""
-    here, there = _parts(spec), _parts(other)
+    here, there = _meaning_parts(spec), _meaning_parts(other)
     for name in reversed(there | here):
         if canonical_form(here.get(name)) != canonical_form(there.get(name)):
-            spans = (getattr(part, "span", None) for part in everything((here.get(name), there.get(name))))
+            spans = (getattr(part, "span", None) for part in walk_parts((here.get(name), there.get(name))))
             yield name, [span for span in spans if span is not None]
-    for name in sorted(endless_orders(spec) ^ endless_orders(other) if spec.liveness else ()):
+    for name in sorted(unbounded_orders(spec) ^ unbounded_orders(other) if spec.liveness else ()):
         yield f"whether `{name}` has an end", [role.span for role in spec.roles if role.name == name]
 
 
-def _parts(spec: ir.Spec) -> dict[str, tuple[object, ...]]:
+def _meaning_parts(spec: ir.Spec) -> dict[str, tuple[object, ...]]:
     """The parts of the meaning by their descriptions."""
-    ghosts, reads = {v.name for v in spec.variables if v.kind == "ghost"}, Analysis(spec).reads
+    ghosts, reads = {v.name for v in spec.variables if v.kind == "ghost"}, Analysis(spec).variables_read
     chosen = {v.name for v in spec.variables if v.name in ghosts and v.initial is None}
-    initially = [formula for formula in spec.initially if not _is_true(formula)]
+    initially = [formula for formula in spec.initially if not _is_trivially_true(formula)]
     of_ghosts = [f for f in initially if reads(f) and reads(f) <= chosen]  # they restrict nothing else: `ghost_start`
     protocol = replace(
         spec,
@@ -56,36 +56,39 @@ def _parts(spec: ir.Spec) -> dict[str, tuple[object, ...]]:
     unused: dict[tuple[type, str], object] = {(ir.Call, d.name): d for d in spec.definitions}
     unused |= {(ty.Record, r.name): r for r in spec.records} | {(ty.Enum, e.name): e for e in spec.enums}
     unused |= {(ir.Read, v.name): v for v in spec.variables if v.name in ghosts}
-    todo: list[object] = [*found.values(), *(_updates(action.ghost_updates, set()) for action in spec.actions)]
+    todo: list[object] = [
+        *found.values(),
+        *(_updates_needed_for(action.ghost_updates, set()) for action in spec.actions),
+    ]
     while todo:
-        for part in everything(todo.pop()):
+        for part in walk_parts(todo.pop()):
             if (key := (type(part), getattr(part, "name", ""))) in unused:
                 todo.append(used := unused.pop(key))
                 found[f"`{key[1]}`"] = (*found.get(f"`{key[1]}`", ()), used)
                 if isinstance(used, ir.VariableDecl):
                     todo.append(start := tuple(formula for formula in of_ghosts if used.name in reads(formula)))
                     found[f"`{used.name}`"] += start
-                    todo += [_updates(action.ghost_updates, {used.name}) for action in spec.actions]
+                    todo += [_updates_needed_for(action.ghost_updates, {used.name}) for action in spec.actions]
     needed = {name for name in ghosts if (ir.Read, name) not in unused}
     return found | {
         f"`after {action.qualified}`": (action.parameters, updates)
         for action in spec.actions
-        if (updates := _updates(action.ghost_updates, needed))
+        if (updates := _updates_needed_for(action.ghost_updates, needed))
     }
 
 
-def _is_true(formula: ir.Expr) -> bool:
+def _is_trivially_true(formula: ir.Expr) -> bool:
     """Whether the formula is the one for an initial value in which all entries are `any`."""
     match formula:
         case ir.Quantified("forall", binders, None, body):
-            return all(binder.domain is None for binder in binders) and _is_true(body)
+            return all(binder.domain is None for binder in binders) and _is_trivially_true(body)
         case ir.And(items):
-            return all(map(_is_true, items))
+            return all(map(_is_trivially_true, items))
         case _:
             return isinstance(formula, ir.Const) and formula.value is True
 
 
-def _updates(body: Body, ghosts: AbstractSet[str]) -> Body:
+def _updates_needed_for(body: Body, ghosts: AbstractSet[str]) -> Body:
     """The unnamed assertions, and the statements that compute these ghosts."""
     own = map_body(body, lambda each: [] if isinstance(each, ir.Assign) and each.variable not in ghosts else [each])
-    return without_unused_names(own, ir.is_assertion)
+    return without_unused_lets(own, ir.is_assertion)

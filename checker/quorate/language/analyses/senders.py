@@ -6,31 +6,31 @@ from collections.abc import Iterator
 
 from quorate.language import ir
 from quorate.language import types as t
-from quorate.language.traverse import reached
+from quorate.language.traverse import walk_with_callees
 
 
 def delivery_notes(spec: ir.Spec) -> Iterator[str]:
     """The network of each kind of messages, if they differ, and the kinds that a stop does not lose."""
     if spec.other_networks:
-        yield f"the networks are assumed to be {'; '.join(_networks(spec))}"
-    yield from _never_lost(spec)
+        yield f"the networks are assumed to be {'; '.join(_describe_networks(spec))}"
+    yield from _never_lost_notes(spec)
 
 
-def _networks(spec: ir.Spec) -> Iterator[str]:
+def _describe_networks(spec: ir.Spec) -> Iterator[str]:
     for network in spec.networks:
         kinds = [decl.name for decl in spec.messages if spec.network_of(decl.name) is network]
         if kinds and network.span is not None:
             yield f"`{network.span.text}` for {', '.join(kinds)}"
 
 
-def _never_lost(spec: ir.Spec) -> Iterator[str]:
+def _never_lost_notes(spec: ir.Spec) -> Iterator[str]:
     """A note for each kind of messages that arrives in its round although the node that sends it can stop."""
     if spec.network is None or not spec.network.synchronous:
         return
     stopping = {action.role for action in spec.actions if action.kind == "stop"}
     steps = tuple(action.body for action in spec.actions if action.role in stopping)
-    sent = {part.type for part in reached(spec, steps) if isinstance(part, ir.Construct)}
-    handled = {action.message for action in spec.actions if action.handles}
+    sent = {part.type for part in walk_with_callees(spec, steps) if isinstance(part, ir.Construct)}
+    handled = {action.message for action in spec.actions if action.is_handler}
     for decl in spec.messages:
         if decl.sender is None and decl.name in handled and t.Message(decl.name) in sent:
             yield (

@@ -7,14 +7,14 @@ from dataclasses import replace
 
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.traverse import reached
+from quorate.language.traverse import walk_with_callees
 
 
 def size_constants(spec: ir.Spec) -> frozenset[str]:
     """The numbers on which the last key of a stored map depends."""
     keys = (part.key for v in spec.variables for part in ty.types_in(v.type, spec) if isinstance(part, ty.Map))
     ends = [key.high for key in keys if isinstance(key, ty.Range)]
-    read = {part.name for part in reached(spec, ends) if isinstance(part, ir.Read)}
+    read = {part.name for part in walk_with_callees(spec, ends) if isinstance(part, ir.Read)}
     numbers = (c for c in spec.constants if c.type == ty.Int() and c.origin is not ir.Origin.BOUND)
     return frozenset(c.name for c in numbers if c.name in read)
 
@@ -24,7 +24,7 @@ def all_sizes(spec: ir.Spec, decl: ir.InstanceDecl) -> dict[str, int]:
     return dict(decl.sizes) | {name: x.value for name, x in decl.constants if name in names and isinstance(x, ir.Const)}
 
 
-def resized(decl: ir.InstanceDecl, sizes: Mapping[str, int]) -> ir.InstanceDecl:
+def with_sizes(decl: ir.InstanceDecl, sizes: Mapping[str, int]) -> ir.InstanceDecl:
     """The instance with other values for some of `all_sizes`."""
     constants = tuple(
         (name, replace(x, value=sizes.get(name, x.value)) if isinstance(x, ir.Const) else x)

@@ -10,56 +10,58 @@ from quorate.language import ir
 from quorate.language import types as ty
 
 
-def stores(spec: ir.Spec) -> dict[str, ir.VariableDecl]:
+def transit_variables(spec: ir.Spec) -> dict[str, ir.VariableDecl]:
     """The bag or the channels of each kind of messages that has these."""
-    return {kind: v for v in spec.variables if v.kind in ("flying", "channels") for kind in kinds_in(v.type)}
+    return {kind: v for v in spec.variables if v.kind in ("flying", "channels") for kind in message_kinds_in(v.type)}
 
 
-def kinds_in(type_: ty.Type) -> list[str]:
+def message_kinds_in(type_: ty.Type) -> list[str]:
     """The kinds of the messages in the bags and queues of a value."""
     parts = (part for part in ty.types_in(type_) if isinstance(part, ty.Bag | ty.Queue))
     return [ty.show(kind) for part in parts for kind in ty.component_types(part)]
 
 
-def recorded(spec: ir.Spec, store: ir.VariableDecl) -> list[ir.VariableDecl]:
+def sent_sets_covering(spec: ir.Spec, store: ir.VariableDecl) -> list[ir.VariableDecl]:
     """The sets of sent messages that include those in a variable. A message that waits in a node is not yet sent."""
-    kinds = kinds_in(store.type) if store.role is None else []
+    kinds = message_kinds_in(store.type) if store.role is None else []
     return [v for v in spec.variables if v.kind == "sent" and v.message in kinds] if kinds else []
 
 
-def flying(spec: ir.Spec, store: ir.VariableDecl, kind: str) -> ir.BagItems:
+def in_transit_set(spec: ir.Spec, store: ir.VariableDecl, kind: str) -> ir.BagItems:
     """The set of the messages of a kind in a bag or in channels."""
     message, read = ty.Message(kind), ir.Read(store.name, type=store.type, span=store.span)
     pattern = ir.InTransit(read, (None,) * len(ty.fields(spec, message)), type=ty.Bag(message), span=store.span)
     return ir.BagItems(pattern, type=ty.Set(message), span=store.span)
 
 
-def matching(spec: ir.Spec, kind: str, fields: Iterable[ir.Expr | None]) -> ir.InTransit:
+def in_transit_with_fields(spec: ir.Spec, kind: str, fields: Iterable[ir.Expr | None]) -> ir.InTransit:
     """The messages in transit with these fields."""
-    return replace(cast(ir.InTransit, flying(spec, stores(spec)[kind], kind).bag), fields=tuple(fields))
+    return replace(
+        cast(ir.InTransit, in_transit_set(spec, transit_variables(spec)[kind], kind).bag), fields=tuple(fields)
+    )
 
 
-def on_link(spec: ir.Spec, kind: str, *ends: ir.Expr | None) -> ir.InTransit:
+def in_transit_on_link(spec: ir.Spec, kind: str, *ends: ir.Expr | None) -> ir.InTransit:
     """The messages in transit with this sender and receiver."""
-    return matching(spec, kind, (*(None for _ in ty.fields(spec, ty.Message(kind))[:-2]), *ends))
+    return in_transit_with_fields(spec, kind, (*(None for _ in ty.fields(spec, ty.Message(kind))[:-2]), *ends))
 
 
-def copies_of(spec: ir.Spec, message: ir.Expr) -> ir.InTransit:
+def in_transit_copies_of(spec: ir.Spec, message: ir.Expr) -> ir.InTransit:
     assert isinstance(message.type, ty.Message)
     layout = ty.fields(spec, message.type)
-    fields = (ir.FieldOf(message, name, type=ty.erased(type_), span=message.span) for name, type_ in layout)
-    return matching(spec, message.type.name, fields)
+    fields = (ir.FieldOf(message, name, type=ty.erase_ranges(type_), span=message.span) for name, type_ in layout)
+    return in_transit_with_fields(spec, message.type.name, fields)
 
 
-def counted(pattern: ir.InTransit) -> ir.Expr:
+def count_expression(pattern: ir.InTransit) -> ir.Expr:
     return ir.QueueLength(pattern, type=ty.Int(), span=pattern.span)
 
 
-def positions(pattern: ir.InTransit) -> ir.Expr:
+def positions_expression(pattern: ir.InTransit) -> ir.Expr:
     return ir.Positions(pattern, type=ty.Set(ty.Int()), span=pattern.span)
 
 
-def per_copy(spec: ir.Spec, total: ir.Fold) -> tuple[ir.InTransit, ir.Expr] | None:
+def match_sum_over_copies(spec: ir.Spec, total: ir.Fold) -> tuple[ir.InTransit, ir.Expr] | None:
     """For `sum m in flying M: copies(m) * x`: the pattern and `x`. This is the sum of `x` over all copies."""
     match total.binders[0], total.body:
         case ir.Binder(uid=uid, domain=ir.BagItems(ir.InTransit() as pattern)), ir.Binary(right=term):
@@ -67,13 +69,13 @@ def per_copy(spec: ir.Spec, total: ir.Fold) -> tuple[ir.InTransit, ir.Expr] | No
             a, b = (term.left, term.right) if isinstance(term, ir.Binary) and term.operator == "*" else (term, one)
             for count, factor in ((a, b), (b, a)):
                 if isinstance(count, ir.QueueLength) and isinstance(own := count.operand, ir.InTransit):
-                    message = one_message(spec, own)
+                    message = message_of_pattern(spec, own)
                     if isinstance(message, ir.Local) and message.uid == uid and own.store == pattern.store:
                         return pattern, factor
     return None
 
 
-def one_message(spec: ir.Spec, pattern: ir.InTransit) -> ir.Expr | None:
+def message_of_pattern(spec: ir.Spec, pattern: ir.InTransit) -> ir.Expr | None:
     """The message whose fields the pattern has, as in `copies(m)`."""
     match pattern.fields:
         case (ir.FieldOf(ir.Node(type=ty.Message(pattern.kind) as kind) as one), *_):

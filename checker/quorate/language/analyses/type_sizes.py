@@ -12,18 +12,18 @@ from quorate.language import types as t
 
 _OPERATORS: dict[str, Callable[[int, int], int]] = {"+": operator.add, "-": operator.sub, "*": operator.mul}
 
-HUGE = 10**18
+MAX_TYPE_SIZE = 10**18
 """The greatest size that is computed: larger domains have this size too."""
 
 
-def size_in(type_: t.Type, spec: ir.Spec, instance: ir.InstanceDecl) -> int:
-    """A lower bound on the size of any type in an instance, up to `HUGE`."""
+def size_in_instance(type_: t.Type, spec: ir.Spec, instance: ir.InstanceDecl) -> int:
+    """A lower bound on the size of any type in an instance, up to `MAX_TYPE_SIZE`."""
 
     def size(part: t.Type) -> int:
-        return size_in(part, spec, instance)
+        return size_in_instance(part, spec, instance)
 
     def power(base: int, exponent: int) -> int:
-        return min(HUGE, math.prod([base] * min(exponent, HUGE.bit_length())))
+        return min(MAX_TYPE_SIZE, math.prod([base] * min(exponent, MAX_TYPE_SIZE.bit_length())))
 
     match type_:
         case t.Map(key, value) | t.Set(t.Entry(key=key, value=value)):
@@ -33,22 +33,22 @@ def size_in(type_: t.Type, spec: ir.Spec, instance: ir.InstanceDecl) -> int:
         case t.Seq(index, item):
             return power(size(item), size(index) - 1)
         case t.Option(item):
-            return min(HUGE, 1 + size(item))
+            return min(MAX_TYPE_SIZE, 1 + size(item))
         case t.Record() | t.Message():
-            cases = union.cases if (union := t.union(spec, type_)) else (t.fields(spec, type_),)
-            return min(HUGE, sum(math.prod(size(field) for _, field in case) for case in cases))
+            cases = union.cases if (union := t.union_decl(spec, type_)) else (t.fields(spec, type_),)
+            return min(MAX_TYPE_SIZE, sum(math.prod(size(field) for _, field in case) for case in cases))
         case t.Bool() | t.Int() | t.Range() | t.Sort() | t.Order() | t.Enum() | t.Quorum() | t.Bag() | t.Queue():
-            return _size(type_, spec, instance)
+            return _flat_type_size(type_, spec, instance)
         case _:
             assert_never(type_)
 
 
 def estimated_size(type_: t.Type, spec: ir.Spec) -> int:
     """The size of a type without collections in the smallest declared instance. An unknown part has one value."""
-    return min(_size(type_, spec, instance) for instance in spec.instances or (None,))
+    return min(_flat_type_size(type_, spec, instance) for instance in spec.instances or (None,))
 
 
-def _size(type_: t.Type, spec: ir.Spec, instance: ir.InstanceDecl | None) -> int:
+def _flat_type_size(type_: t.Type, spec: ir.Spec, instance: ir.InstanceDecl | None) -> int:
     def number(bound: object) -> int | None:
         match bound:
             case ir.Const(value):
@@ -56,7 +56,7 @@ def _size(type_: t.Type, spec: ir.Spec, instance: ir.InstanceDecl | None) -> int
             case ir.Read(name) if instance:
                 return number(dict(instance.constants).get(name))
             case ir.SizeOf(of):
-                return _size(of, spec, instance)
+                return _flat_type_size(of, spec, instance)
             case ir.Binary(sign, left, right) if sign in _OPERATORS:
                 first, second = number(left), number(right)
                 return None if first is None or second is None else _OPERATORS[sign](first, second)
@@ -74,10 +74,10 @@ def _size(type_: t.Type, spec: ir.Spec, instance: ir.InstanceDecl | None) -> int
         case t.Enum(name):
             return next(len(enum.values) for enum in spec.enums if enum.name == name)
         case t.Option(item):
-            return 1 + _size(item, spec, instance)
+            return 1 + _flat_type_size(item, spec, instance)
         case t.Record(name):
             fields = next(record.fields for record in spec.records if record.name == name)
-            return math.prod(_size(field, spec, instance) for _, field in fields)
+            return math.prod(_flat_type_size(field, spec, instance) for _, field in fields)
         case t.Int() | t.Quorum() | t.Message() | t.Map() | t.Set() | t.Seq() | t.Bag() | t.Queue():
             return 1
         case _:

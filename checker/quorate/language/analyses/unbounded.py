@@ -13,31 +13,31 @@ from dataclasses import replace
 from quorate.bounds import Limit
 from quorate.language import ir
 from quorate.language import types as t
-from quorate.language.analyses.liveness import formulas
+from quorate.language.analyses.liveness import liveness_formulas
 from quorate.language.traverse import (
     Body,
     binders,
     children,
-    computed_names,
-    everything,
-    executed,
+    computed_binders,
     expressions,
-    free,
-    reached,
+    free_uids,
+    statements_with_callees,
     subterms,
+    walk_parts,
+    walk_with_callees,
 )
 from quorate.source import Diagnostic, Span
 
 _SIGNS = {"invariant": 1, "lemma": 1, "step": 1, "reachable": -1}
-_A_PICK = "choose this value with `pick`"
-_A_RANGE = "use a set, or a range such as `0..count` or `1..length(queue)`"
+_PICK_HINT = "choose this value with `pick`"
+_RANGE_HINT = "use a set, or a range such as `0..count` or `1..length(queue)`"
 
 
 def unbounded_types(spec: ir.Spec) -> list[str]:
     return [constant.name for constant in spec.constants if constant.origin is ir.Origin.BOUND]
 
 
-def counter_of(type_: t.Type) -> str | None:
+def counter_type_name(type_: t.Type) -> str | None:
     """The name of an order, or of an unbounded type that begins at a natural number."""
     match type_:
         case t.Order(name):
@@ -48,129 +48,143 @@ def counter_of(type_: t.Type) -> str | None:
             return None
 
 
-def given_bounds(spec: ir.Spec, decl: ir.InstanceDecl) -> list[Limit]:
+def instance_type_bounds(spec: ir.Spec, decl: ir.InstanceDecl) -> list[Limit]:
     names = unbounded_types(spec)
     return [Limit(name, most.value) for name, most in decl.constants if name in names and isinstance(most, ir.Const)]
 
 
-def bounds_in(expr: ir.Expr) -> list[str]:
+def type_bounds_read(expr: ir.Expr) -> list[str]:
     """The unbounded types whose bounds an expression reads."""
     return [x.name for x in subterms(expr) if isinstance(x, ir.Read) and x.origin is ir.Origin.BOUND]
 
 
-def unbounded_in(type_: t.Type, spec: ir.Spec | None = None) -> list[str]:
+def unbounded_types_in(type_: t.Type, spec: ir.Spec | None = None) -> list[str]:
     """The unbounded types that a type is made of."""
-    return [name for part in t.types_in(type_, spec) if isinstance(part, t.Range) for name in bounds_in(part.high)]
+    return [
+        name for part in t.types_in(type_, spec) if isinstance(part, t.Range) for name in type_bounds_read(part.high)
+    ]
 
 
 def bound_offsets(spec: ir.Spec) -> dict[str, int]:
     """For each unbounded type, what to add to a made-up bound: its least value if that is a positive number, or 0."""
     found = dict.fromkeys(unbounded_types(spec), 0)
-    for part in everything(spec) if found else ():
+    for part in walk_parts(spec) if found else ():
         if isinstance(part, t.Range) and isinstance(part.low, ir.Const):
-            found |= dict.fromkeys(bounds_in(part.high), max(0, part.low.value))
+            found |= dict.fromkeys(type_bounds_read(part.high), max(0, part.low.value))
     return found
 
 
 def can_disable(spec: ir.Spec, body: Body) -> bool:
-    return any(isinstance(part, ir.Require | ir.Pick) for part in executed(spec, body))
+    return any(isinstance(part, ir.Require | ir.Pick) for part in statements_with_callees(spec, body))
 
 
-def misuses(spec: ir.Spec) -> tuple[Diagnostic, ...]:
+def unbounded_type_errors(spec: ir.Spec) -> tuple[Diagnostic, ...]:
     """The errors for all that would depend on the bound of an unbounded type."""
     if not unbounded_types(spec) or spec.source.is_for_proof:
         return ()
-    uses = _Uses(spec)
-    return (*uses.of_keys(),) or (*uses.of_spec(),)
+    uses = _MisuseFinder(spec)
+    return (*uses.map_key_errors(),) or (*uses.spec_errors(),)
 
 
 def can_be_lemma(spec: ir.Spec, formula: ir.Expr) -> bool:
     """Whether a lemma with this formula would have none of these errors."""
-    return not unbounded_types(spec) or not any(_Uses(spec).of_value(formula, 1))
+    return not unbounded_types(spec) or not any(_MisuseFinder(spec).expression_errors(formula, 1))
 
 
-class _Uses:
+class _MisuseFinder:
     def __init__(self, spec: ir.Spec) -> None:
         self.spec = spec
         self.definitions = {definition.name: definition.body for definition in spec.definitions}
         self.procedures = {procedure.name: procedure.body for procedure in spec.procedures}
         self.seen: set[tuple[str, int]] = set()
 
-    def refuse(self, names: list[str], what: str, span: Span, hint: str) -> Iterator[Diagnostic]:
+    def error_for_first(self, names: list[str], what: str, span: Span, hint: str) -> Iterator[Diagnostic]:
         yield from (Diagnostic("Q0323", f"`{name}` is unbounded, so {what}", span, hint) for name in names[:1])
 
-    def whole(self, binder: ir.Binder) -> list[str]:
-        return unbounded_in(binder.type, self.spec) if binder.domain is None else []
+    def enumerated_unbounded_types(self, binder: ir.Binder) -> list[str]:
+        return unbounded_types_in(binder.type, self.spec) if binder.domain is None else []
 
-    def of_keys(self) -> Iterator[Diagnostic]:
+    def map_key_errors(self) -> Iterator[Diagnostic]:
         span = self.spec.span
-        for part in everything(self.spec):
+        for part in walk_parts(self.spec):
             span = part.span if isinstance(part, ir.Declared) else span
-            if isinstance(part, t.Map) and (names := unbounded_in(part.key, self.spec)):
+            if isinstance(part, t.Map) and (names := unbounded_types_in(part.key, self.spec)):
                 hint = f"use a sequence `Seq[{names[0]}, {t.show(part.value)}]`, a set of records, or an order as keys"
-                yield from self.refuse(names, "it cannot be in the keys of a map", span, hint)
+                yield from self.error_for_first(names, "it cannot be in the keys of a map", span, hint)
                 return
 
-    def of_spec(self) -> Iterator[Diagnostic]:
+    def spec_errors(self) -> Iterator[Diagnostic]:
         spec = self.spec
         for p in spec.properties:
             for clause in p.clauses:
-                yield from self.of_value(clause, _SIGNS.get(p.kind, 0))
+                yield from self.expression_errors(clause, _SIGNS.get(p.kind, 0))
         for action in spec.actions:
-            yield from self.of_action(action)
+            yield from self.action_errors(action)
         assumed = [b for p in spec.liveness for each in p.recurring for b in each.binders]
         for binder in assumed:
-            yield from self.refuse(self.whole(binder), "an assumption cannot range over it", binder.span, _A_RANGE)
+            yield from self.error_for_first(
+                self.enumerated_unbounded_types(binder), "an assumption cannot range over it", binder.span, _RANGE_HINT
+            )
         named = (*assumed, *(b for p in spec.liveness for clause in p.clauses for b in clause.binders))
         others = [*spec.initially, *(v.initial for v in spec.variables), *(b.domain for b in named)]
-        others += [*formulas(replace(spec, rankings=())), *(x for decl in spec.instances for x in decl.formulas)]
+        others += [
+            *liveness_formulas(replace(spec, rankings=())),
+            *(x for decl in spec.instances for x in decl.formulas),
+        ]
         for value in filter(None, others):
-            yield from self.of_value(value, 0)
+            yield from self.expression_errors(value, 0)
 
-    def of_action(self, action: ir.ActionDecl) -> Iterator[Diagnostic]:
+    def action_errors(self, action: ir.ActionDecl) -> Iterator[Diagnostic]:
         for domain in filter(None, (parameter.domain for parameter in action.parameters)):
-            yield from self.of_value(domain, 0)
-            for other in (each for each in action.parameters if each.uid in free(domain)):
+            yield from self.expression_errors(domain, 0)
+            for other in (each for each in action.parameters if each.uid in free_uids(domain)):
                 what = f"the values of a parameter cannot depend on `{other.name}`"
-                yield from self.refuse(self.whole(other), what, domain.span, _A_PICK)
-        picked = (part.binder for part in reached(self.spec, action.body) if isinstance(part, ir.Pick))
+                yield from self.error_for_first(self.enumerated_unbounded_types(other), what, domain.span, _PICK_HINT)
+        picked = (part.binder for part in walk_with_callees(self.spec, action.body) if isinstance(part, ir.Pick))
         for binder in (*action.parameters, *picked) if action.fairness and self.spec.liveness else ():
-            yield from self.refuse(
-                self.whole(binder), "a fair step cannot choose from all of it", binder.span, _A_RANGE
+            yield from self.error_for_first(
+                self.enumerated_unbounded_types(binder),
+                "a fair step cannot choose from all of it",
+                binder.span,
+                _RANGE_HINT,
             )
-        yield from self.of_body(action, action.body + action.ghost_updates, ())
+        yield from self.body_errors(action, action.body + action.ghost_updates, ())
 
-    def of_body(self, action: ir.ActionDecl, body: Body, later: Body) -> Iterator[Diagnostic]:
+    def body_errors(self, action: ir.ActionDecl, body: Body, later: Body) -> Iterator[Diagnostic]:
         """The errors in a block. `later` has the statements that run after it."""
         for i, statement in enumerate(body):
             for value in expressions(statement):
-                yield from self.of_value(value, 0)
+                yield from self.expression_errors(value, 0)
             match statement:
                 case ir.Pick(binder) if action.prevents_deadlock and can_disable(self.spec, later):
                     what = "no `require` or `pick` can follow the block of this `pick`"
-                    yield from self.refuse(self.whole(binder), what, binder.span, "move them before the block")
+                    yield from self.error_for_first(
+                        self.enumerated_unbounded_types(binder), what, binder.span, "move them before the block"
+                    )
                 case ir.Choice(branches, otherwise):
                     for block in (*(block for _, block in branches), otherwise):
-                        yield from self.of_body(action, block, body[i + 1 :] + later)
+                        yield from self.body_errors(action, block, body[i + 1 :] + later)
                 case ir.Invoke(name):
                     rest = body[i + 1 :] + later
                     if (call := (name, action.prevents_deadlock and can_disable(self.spec, rest))) not in self.seen:
                         self.seen.add(call)
-                        yield from self.of_body(action, self.procedures[name], rest)
+                        yield from self.body_errors(action, self.procedures[name], rest)
 
-    def of_value(self, x: ir.Expr, sign: int) -> Iterator[Diagnostic]:
+    def expression_errors(self, x: ir.Expr, sign: int) -> Iterator[Diagnostic]:
         """The errors in an expression. With the `sign` 1, a search reports it only if it is false; with -1, if true.
 
         A quantifier is allowed if one value shows this result, because each greater bound has that value too.
         """
         signs = [0] * len(children(x))
-        chosen = [binder for binder in binders(x) if binder not in computed_names(x) and not binder.sparse]
+        chosen = [binder for binder in binders(x) if binder not in computed_binders(x) and not binder.sparse]
         match x:
             case ir.Read():
-                yield from self.refuse(bounds_in(x), "a formula cannot use its end", x.span, _A_RANGE)
+                yield from self.error_for_first(
+                    type_bounds_read(x), "a formula cannot use its end", x.span, _RANGE_HINT
+                )
             case ir.Call(name) if (name, sign) not in self.seen:
                 self.seen.add((name, sign))
-                yield from self.of_value(self.definitions[name], sign)
+                yield from self.expression_errors(self.definitions[name], sign)
             case ir.And() | ir.Or() | ir.Old():
                 signs = [sign] * len(signs)
             case ir.Not():
@@ -181,6 +195,8 @@ class _Uses:
                 signs[-1] = sign
                 chosen = [] if sign == (1 if kind == "forall" else -1) else chosen
         for binder in chosen:
-            yield from self.refuse(self.whole(binder), "this formula cannot range over all of it", x.span, _A_RANGE)
+            yield from self.error_for_first(
+                self.enumerated_unbounded_types(binder), "this formula cannot range over all of it", x.span, _RANGE_HINT
+            )
         for child, own in zip(children(x), signs, strict=True):
-            yield from self.of_value(child, own)
+            yield from self.expression_errors(child, own)

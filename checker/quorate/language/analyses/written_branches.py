@@ -28,7 +28,7 @@ class WrittenBranches:
     """The branches of a spec and of those that it extends. `in_steps` has those of steps and procedures."""
 
     def __init__(self, spec: ir.Spec) -> None:
-        from quorate.language.syntax.compose import compose  # a member of the portfolio starts without the parser
+        from quorate.language.syntax.compose import compose  # an engine of the portfolio starts without the parser
 
         file, _ = compose(spec.source, {source.name: source for source in spec.bases}.__getitem__)
         trees = tuple(s.walk(file.items))
@@ -36,12 +36,12 @@ class WrittenBranches:
         self._at = {tree.span: found for tree in trees if (found := _branches(tree))}
         self.in_steps = tuple(branch for tree in s.walk(steps) for branch in _branches(tree))
 
-    def of_statement(self, span: Span) -> tuple[WrittenBranch, ...]:
+    def statement_branches(self, span: Span) -> tuple[WrittenBranch, ...]:
         """All branches in order, or none if the statement is generated."""
         found = self._at.get(span, ())
         return found if found and found[0].kind == "if" else ()
 
-    def of_expression(self, expr: ir.Expr) -> tuple[WrittenBranch, ...]:
+    def expression_branches(self, expr: ir.Expr) -> tuple[WrittenBranch, ...]:
         """Both branches, if the expression is an `if` that the user wrote."""
         return self._at.get(expr.written, ()) if isinstance(expr, ir.If) and expr.written else ()
 
@@ -55,11 +55,11 @@ def _branches(tree: s.Tree) -> tuple[WrittenBranch, ...]:
     tests = [condition.span for condition, _ in tree.branches]
     found = [WrittenBranch("elif" if i else "if", each, each) for i, each in enumerate(tests)]
     if tree.otherwise:
-        return (*found, WrittenBranch("else", tests[-1], _else(tree)))
+        return (*found, WrittenBranch("else", tests[-1], _else_keyword_span(tree)))
     return (*found, WrittenBranch("no else", tests[-1], tests[-1]))
 
 
-def _else(tree: s.IfStatement) -> Span:
+def _else_keyword_span(tree: s.IfStatement) -> Span:
     """The position of the word `else`, which the tree does not keep."""
     span, body = tree.span, tree.otherwise[0].span
     for number in range(span.line, span.end_line):

@@ -8,7 +8,7 @@ from functools import cache, cached_property
 from typing import Any, NamedTuple
 
 from quorate.language import ir
-from quorate.language.traverse import is_position
+from quorate.language.traverse import is_position_field
 from quorate.source import Source, Span
 from quorate.support.frozen import frozen
 
@@ -47,11 +47,13 @@ class Constructs:
 
     @cached_property
     def _classes(self) -> Mapping[type, tuple[str, ...]]:
-        """The classes in the set, each with its `_choices`."""
-        return {form.owner: _choices(form.owner) for form in self.handled if form == Form(form.owner)}
+        """The classes in the set, each with its `_literal_fields`."""
+        return {form.owner: _literal_fields(form.owner) for form in self.handled if form == Form(form.owner)}
 
 
-def named(owners: type | tuple[type, ...], names: str = "", /, *, ignored: str = "", **values: str) -> Constructs:
+def constructs_of(
+    owners: type | tuple[type, ...], names: str = "", /, *, ignored: str = "", **values: str
+) -> Constructs:
     """Classes with some of their fields. A field with a `Literal` type is named with its values. Names are separated by
     spaces, or by commas if one has a space. The position, the name of a declaration and the type of an expression are
     always included."""
@@ -62,12 +64,12 @@ def named(owners: type | tuple[type, ...], names: str = "", /, *, ignored: str =
             raise TypeError(f"`{owner.__name__}` has no field `{min(unknown)}`")
         common = ["name"] if issubclass(owner, ir.Declared) else ["type"] if issubclass(owner, ir.Node) else []
         handled |= {Form(owner, name) for name in ("", *common, *names.split())}
-        handled |= {Form(owner, name, value) for name in values for value in _words(values[name])}
+        handled |= {Form(owner, name, value) for name in values for value in _split_names(values[name])}
         skipped |= {Form(owner, name) for name in ignored.split()}
     return Constructs(frozenset(handled), frozenset(skipped))
 
 
-def _words(text: str) -> list[str]:
+def _split_names(text: str) -> list[str]:
     return text.split(", ") if "," in text else text.split()
 
 
@@ -84,7 +86,7 @@ class Allowlist:
         A field is not in use if it has its default value, or has no default and is empty. A `Literal` always is.
         """
         for part in parts:
-            for form, span in _used(part, self.constructs.ignored).items():
+            for form, span in _cached_constructs_in(part, self.constructs.ignored).items():
                 if form not in self.constructs.handled:
                     place = "" if span is None else f" ({span.source.name}:{span.line})"
                     return f"{self.name} does not support {form}{place}"
@@ -94,15 +96,15 @@ class Allowlist:
 _PLAIN = frozenset((str, int, bool, type(None), Span, Source))
 
 
-def _used(root: object, ignored: frozenset[Form]) -> Mapping[Form, Span | None]:
+def _cached_constructs_in(root: object, ignored: frozenset[Form]) -> Mapping[Form, Span | None]:
     """The constructs in a part of a spec, each with its first position. Parts never change, so they keep the result."""
     known: dict[frozenset[Form], dict[Form, Span | None]] = getattr(root, "__dict__", {}).setdefault("_used", {})
     if ignored not in known:
-        known[ignored] = _collected(root, ignored)
+        known[ignored] = _collect_constructs(root, ignored)
     return known[ignored]
 
 
-def _collected(root: object, ignored: frozenset[Form]) -> dict[Form, Span | None]:
+def _collect_constructs(root: object, ignored: frozenset[Form]) -> dict[Form, Span | None]:
     found: dict[Form, Span | None] = {}
     todo: list[tuple[Any, Span | None]] = [(root, None)]
     seen: set[int] = set()
@@ -116,11 +118,11 @@ def _collected(root: object, ignored: frozenset[Form]) -> dict[Form, Span | None
             todo += [(item, span) for item in reversed(part)]
             continue
         if part is not root and isinstance(part, ir.Declared):  # versions of a spec share most declarations
-            for form, place in _used(part, ignored).items():
+            for form, place in _cached_constructs_in(part, ignored).items():
                 found.setdefault(form, place)
             continue
         span = getattr(part, "span", span)
-        whole, choices, contents = _forms(owner, ignored)
+        whole, choices, contents = _forms_of_class(owner, ignored)
         found.setdefault(whole, span)
         for name in choices:
             found.setdefault(Form(owner, name, str(getattr(part, name))), span)
@@ -134,21 +136,25 @@ def _collected(root: object, ignored: frozenset[Form]) -> dict[Form, Span | None
 
 
 @cache
-def _forms(owner: Any, ignored: frozenset[Form]) -> tuple[Form, tuple[str, ...], tuple[tuple[Form, object], ...]]:
-    """The form of a class, and those of its `_choices` and `_contents` that are not ignored."""
-    choices = tuple(name for name in _choices(owner) if Form(owner, name) not in ignored)
-    return Form(owner), choices, tuple(each for each in _contents(owner) if each[0] not in ignored)
+def _forms_of_class(
+    owner: Any, ignored: frozenset[Form]
+) -> tuple[Form, tuple[str, ...], tuple[tuple[Form, object], ...]]:
+    """The form of a class, and those of its `_literal_fields` and `_other_fields` that are not ignored."""
+    choices = tuple(name for name in _literal_fields(owner) if Form(owner, name) not in ignored)
+    return Form(owner), choices, tuple(each for each in _other_fields(owner) if each[0] not in ignored)
 
 
 @cache
-def _choices(owner: Any) -> tuple[str, ...]:
+def _literal_fields(owner: Any) -> tuple[str, ...]:
     """The fields of a class whose type is a `Literal`, directly or through an alias in `ir`."""
     annotations = {field.name: str(field.type) for field in fields(owner)} if is_dataclass(owner) else {}
     return tuple(name for name, text in annotations.items() if "Literal[" in f"{text} {getattr(ir, text, '')}")
 
 
-def _contents(owner: Any) -> tuple[tuple[Form, object], ...]:
+def _other_fields(owner: Any) -> tuple[tuple[Form, object], ...]:
     """The other fields of a class with their defaults, the last first, without the position."""
-    excluded = _choices(owner)
-    others = (f for f in fields(owner) if f.name not in excluded and not is_position(f)) if is_dataclass(owner) else ()
+    excluded = _literal_fields(owner)
+    others = (
+        (f for f in fields(owner) if f.name not in excluded and not is_position_field(f)) if is_dataclass(owner) else ()
+    )
     return tuple((Form(owner, f.name), () if f.default is MISSING else f.default) for f in others)[::-1]

@@ -19,16 +19,16 @@ from quorate.language.traverse import statements
 from quorate.source import Span
 
 
-def check(name: s.Word | None, condition: ir.Expr, span: Span) -> ir.Let:
+def assertion_statement(name: s.Word | None, condition: ir.Expr, span: Span) -> ir.Let:
     """The statement `let _ = the (if condition then true else none)`."""
     option = t.Option(t.Bool())
-    some, none = ir.Lift(build.truth(True, span), type=option, span=span), ir.NoneValue(type=option, span=span)
+    some, none = ir.Lift(build.boolean(True, span), type=option, span=span), ir.NoneValue(type=option, span=span)
     result = ir.If(condition, some, none, type=option, span=span)
     title = name.text if name is not None else " ".join(condition.span.text.split())
     return ir.Let(ir.Binder("asserted", t.Bool(), None, span), ir.Unwrap(result, title, type=t.Bool(), span=span), span)
 
 
-def report_disabling(symbols: Symbols, spec: ir.Spec) -> None:
+def report_disabling_assertions(symbols: Symbols, spec: ir.Spec) -> None:
     """Report the assertions that could disable their step, because they pass the end of an order."""
     bodies = [action.body for action in spec.actions] + [procedure.body for procedure in spec.procedures]
     lines = (line for body in bodies for line in statements(body))
@@ -43,21 +43,21 @@ def report_disabling(symbols: Symbols, spec: ir.Spec) -> None:
 # --- lemmas -----------------------------------------------------------------------------------------
 
 
-def within(item: s.Declaration) -> list[tuple[s.Word, s.ExprTree]]:
+def named_assertions_in(item: s.Declaration) -> list[tuple[s.Word, s.ExprTree]]:
     """The names and conditions of the lemmas in an `after` block, in order."""
     trees = s.walk(item) if isinstance(item, s.AfterItem) else ()
     found = [(tree.name, tree.condition) for tree in trees if isinstance(tree, s.AssertStatement) and tree.name]
     return sorted(found, key=lambda pair: pair[0].span.line)
 
 
-def variable(name: s.Word) -> ir.VariableDecl:
-    return ir.VariableDecl(f"{name.text}.holds", name.span, t.Bool(), build.truth(True, name.span), "ghost")
+def ghost_variable(name: s.Word) -> ir.VariableDecl:
+    return ir.VariableDecl(f"{name.text}.holds", name.span, t.Bool(), build.boolean(True, name.span), "ghost")
 
 
-def update(name: s.Word, condition: ir.Expr, span: Span) -> ir.Assign:
-    return ir.Assign(variable(name).name, condition, span)
+def ghost_assignment(name: s.Word, condition: ir.Expr, span: Span) -> ir.Assign:
+    return ir.Assign(ghost_variable(name).name, condition, span)
 
 
 def lemma(name: s.Word, condition: s.ExprTree) -> ir.Property:
-    clause = ir.Read(variable(name).name, type=t.Bool(), span=condition.span)
+    clause = ir.Read(ghost_variable(name).name, type=t.Bool(), span=condition.span)
     return ir.Property(name.text, name.span, "lemma", (clause,), asserted=clause.name)

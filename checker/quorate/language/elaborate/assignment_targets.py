@@ -10,13 +10,13 @@ from typing import NoReturn
 
 from quorate.language import ir
 from quorate.language import types as t
-from quorate.language.elaborate.context import Broken, Failed, Reads, Scope
+from quorate.language.elaborate.context import BrokenName, ElaborationFailed, Scope, StateAccesses
 from quorate.language.elaborate.formulas import name_resolution, unions
-from quorate.language.elaborate.formulas.coercions import brief, value_of
-from quorate.language.elaborate.formulas.collections import not_indexable
+from quorate.language.elaborate.formulas.coercions import read_type, short_text
+from quorate.language.elaborate.formulas.collections import fail_not_indexable
 from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.syntax import tree as s
-from quorate.language.traverse import freshened
+from quorate.language.traverse import with_fresh_uids
 from quorate.source import Span
 from quorate.support.frozen import frozen
 
@@ -35,28 +35,28 @@ class AssignmentTarget:
     steps: tuple[tuple[Span, ir.Expr, ir.Expr | str], ...] = ()
 
 
-def resolve(ex: Expressions, target: s.ExprTree, scope: Scope, after: bool) -> AssignmentTarget:
+def resolve_target(ex: Expressions, target: s.ExprTree, scope: Scope, after: bool) -> AssignmentTarget:
     """The target that an expression denotes. `after` is true in ghost updates, which can assign ghost state only."""
     match target:
         case s.Name(span, text):
-            return _variable(ex, s.Word(span, text), scope, after)
+            return _resolve_variable(ex, s.Word(span, text), scope, after)
         case s.Dot(span, operand, word):
-            node = _node(ex, operand, word, scope)
+            node = _node_before_dot(ex, operand, word, scope)
             if node is not None:
-                return _field_of_node(ex, span, node, word, scope, after)
-            return _field_of_record(ex, span, resolve(ex, operand, scope, after), word)
+                return _resolve_node_field(ex, span, node, word, scope, after)
+            return _resolve_record_field(ex, span, resolve_target(ex, operand, scope, after), word)
         case s.Subscript(span, operand, key):
-            return _element(ex, span, resolve(ex, operand, scope, after), key, scope)
+            return _resolve_entry(ex, span, resolve_target(ex, operand, scope, after), key, scope)
         case _:
-            message = f"`{brief(target.span)}` cannot be assigned to"
+            message = f"`{short_text(target.span)}` cannot be assigned to"
             ex.report.error("Q0408", message, target.span, "assign to a variable, a field or an entry")
 
 
-def rebuilt(where: AssignmentTarget, value: ir.Expr) -> ir.Expr:
+def updated_variable_value(where: AssignmentTarget, value: ir.Expr) -> ir.Expr:
     """The value of the whole variable with this part replaced."""
     for position, (span, whole, part) in reversed([*enumerate(where.steps)]):
         # after the first step, `whole` contains keys of earlier steps, whose bound names must stay unique
-        operand = freshened(whole) if position else whole
+        operand = with_fresh_uids(whole) if position else whole
         if isinstance(part, str):
             value = ir.WithField(type=whole.type, span=span, operand=operand, field=part, value=value)
         else:
@@ -69,11 +69,11 @@ def rebuilt(where: AssignmentTarget, value: ir.Expr) -> ir.Expr:
 # --- the variable ------------------------------------------------------------------------------
 
 
-def _variable(ex: Expressions, word: s.Word, scope: Scope, after: bool) -> AssignmentTarget:
+def _resolve_variable(ex: Expressions, word: s.Word, scope: Scope, after: bool) -> AssignmentTarget:
     if word.text in scope.names:
         bound = scope.names[word.text]
         if bound.expr is None:
-            raise Failed
+            raise ElaborationFailed
         note = ("it is bound here", bound.span)
         hint = "only state variables can be assigned; bind a new name with `let`"
         ex.report.error("Q0408", f"`{word.text}` cannot be assigned to", word.span, hint, note)
@@ -81,16 +81,16 @@ def _variable(ex: Expressions, word: s.Word, scope: Scope, after: bool) -> Assig
     match symbol:
         case ir.VariableDecl():
             if symbol.role is not None:
-                return _at_node(ex, word.span, symbol, scope.node, after)
+                return _node_field_target(ex, word.span, symbol, scope.node, after)
             _check_assignable(ex, symbol, word.span, after)
-            scope.reads.mark("state", word.span)
+            scope.reads.record_access("state", word.span)
             if symbol.kind == "state":
-                scope.reads.mark("outside", word.span)
+                scope.reads.record_access("outside", word.span)
             return AssignmentTarget(
-                symbol, symbol.type, ir.Read(type=value_of(symbol.type), span=word.span, name=symbol.name)
+                symbol, symbol.type, ir.Read(type=read_type(symbol.type), span=word.span, name=symbol.name)
             )
         case None:
-            name_resolution.unknown(ex, word, "name", scope)
+            name_resolution.fail_undeclared_name(ex, word, "name", scope)
         case _:
             _report_no_variable(ex, word, symbol.span)
 
@@ -114,60 +114,66 @@ def _check_assignable(ex: Expressions, decl: ir.VariableDecl, span: Span, after:
         ex.report.error("Q0415", f"a step cannot assign the ghost variable `{short}`", span, hint, note)
 
 
-def _node(ex: Expressions, tree: s.ExprTree, word: s.Word, scope: Scope) -> ir.Expr | None:
+def _node_before_dot(ex: Expressions, tree: s.ExprTree, word: s.Word, scope: Scope) -> ir.Expr | None:
     """The node before the dot, or None if the expression is not a node of a role."""
-    value = name_resolution.unwrapped(name_resolution.before_dot(ex, tree, word, replace(scope, reads=Reads())))
+    value = name_resolution.unwrap_if_option(
+        name_resolution.elaborate_dot_operand(ex, tree, word, replace(scope, reads=StateAccesses()))
+    )
     role = ex.symbols.role_of(value.type)
-    return name_resolution.before_dot(ex, tree, word, scope) if role is not None else None
+    return name_resolution.elaborate_dot_operand(ex, tree, word, scope) if role is not None else None
 
 
-def _field_of_node(
+def _resolve_node_field(
     ex: Expressions, span: Span, node: ir.Expr, word: s.Word, scope: Scope, after: bool
 ) -> AssignmentTarget:
-    node = name_resolution.unwrapped(node)
+    node = name_resolution.unwrap_if_option(node)
     assert isinstance(node.type, t.Sort | t.Order)
     role = ex.symbols.roles[node.type.name]
-    decl = name_resolution.role_member(ex, role, word)
-    if isinstance(decl, Broken):
-        raise Failed
+    decl = name_resolution.require_role_member(ex, role, word)
+    if isinstance(decl, BrokenName):
+        raise ElaborationFailed
     if not isinstance(decl, ir.VariableDecl):
         _report_no_variable(ex, word, decl.span)
     if not name_resolution.is_self(node, role, scope):
         if scope.role is not None and not after:
             hint = f"send a message that `{role.name}` handles, or move this action out of the role"
             ex.report.error("Q0401", "a node cannot change another node's state", span, hint)
-        scope.reads.mark("nodes", span)
-    return _at_node(ex, span, decl, node, after)
+        scope.reads.record_access("nodes", span)
+    return _node_field_target(ex, span, decl, node, after)
 
 
-def _at_node(ex: Expressions, span: Span, decl: ir.VariableDecl, node: ir.Expr, after: bool) -> AssignmentTarget:
+def _node_field_target(
+    ex: Expressions, span: Span, decl: ir.VariableDecl, node: ir.Expr, after: bool
+) -> AssignmentTarget:
     _check_assignable(ex, decl, span, after)
     assert isinstance(decl.type, t.Map)
     whole = ir.Read(type=decl.type, span=span, name=decl.name)
-    here = ir.At(type=value_of(decl.type.value), span=span, operand=whole, key=node)
+    here = ir.At(type=read_type(decl.type.value), span=span, operand=whole, key=node)
     return AssignmentTarget(decl, decl.type.value, here, ((span, whole, node),))
 
 
 # --- fields and entries ----------------------------------------------------------------------------------
 
 
-def _field_of_record(ex: Expressions, span: Span, base: AssignmentTarget, word: s.Word) -> AssignmentTarget:
-    current = name_resolution.unwrapped(base.current)
+def _resolve_record_field(ex: Expressions, span: Span, base: AssignmentTarget, word: s.Word) -> AssignmentTarget:
+    current = name_resolution.unwrap_if_option(base.current)
     if not isinstance(current.type, t.Record):
-        name_resolution.no_field(ex, current.type, word)
-    if unions.declared(ex, current.type) is not None:
-        hint = f"assign a whole value to `{brief(current.span)}`"
+        name_resolution.fail_no_such_field(ex, current.type, word)
+    if unions.union_declaration(ex, current.type) is not None:
+        hint = f"assign a whole value to `{short_text(current.span)}`"
         ex.report.error("Q0408", f"a field of the enum `{current.type.name}` cannot be assigned to", span, hint)
-    read = name_resolution.field(ex, span, current, word)
+    read = name_resolution.elaborate_field(ex, span, current, word)
     type_ = dict(name_resolution.fields_of(ex, current.type))[word.text]
     return AssignmentTarget(base.variable, type_, read, (*base.steps, (span, current, word.text)))
 
 
-def _element(ex: Expressions, span: Span, base: AssignmentTarget, key: s.ExprTree, scope: Scope) -> AssignmentTarget:
+def _resolve_entry(
+    ex: Expressions, span: Span, base: AssignmentTarget, key: s.ExprTree, scope: Scope
+) -> AssignmentTarget:
     match base.type:
         case t.Map(key_type, item) | t.Seq(key_type, item):
             position = ex.check(key, key_type, scope)
         case _:
-            not_indexable(ex, base.type, span)
-    here = ir.At(type=value_of(item), span=span, operand=base.current, key=position)
+            fail_not_indexable(ex, base.type, span)
+    here = ir.At(type=read_type(item), span=span, operand=base.current, key=position)
     return AssignmentTarget(base.variable, item, here, (*base.steps, (span, base.current, position)))

@@ -16,20 +16,20 @@ from quorate.language import types as t
 from quorate.language.analyses.expressions import Totality
 from quorate.language.name_uses import Alternatives, NameUses
 from quorate.language.syntax import tree as s
-from quorate.language.syntax.habits import Habit, advised
-from quorate.language.syntax.keywords import BINARY, CONDITIONAL, PREFIX, TYPES, VALUES, words
-from quorate.language.syntax.visible_names import as_single
-from quorate.language.traverse import freshened, substitute, subterms
+from quorate.language.syntax.habits import Habit, add_habit_advice
+from quorate.language.syntax.keywords import BINARY, CONDITIONAL, PREFIX, TYPES, VALUES, word_set
+from quorate.language.syntax.visible_names import single_role_marker
+from quorate.language.traverse import substitute, subterms, with_fresh_uids
 from quorate.source import Diagnostic, Fix, Span, most_similar, replacing
 from quorate.support.frozen import frozen
 
 
-class Failed(Exception):
+class ElaborationFailed(Exception):
     """Abandons a clause or statement after an error, or after a consequence of one, has been reported."""
 
 
 @frozen
-class Intended:
+class SuggestedValue:
     """The text of the value that the context wants, and a description such as "an empty map"."""
 
     text: str
@@ -39,7 +39,7 @@ class Intended:
 class NeedsType(Exception):
     """Raised for `none`, `zero`, `{}`, `[]` and a case of several enums. The enclosing expression may give a type."""
 
-    def __init__(self, text: str, span: Span, instead: Intended | None = None) -> None:
+    def __init__(self, text: str, span: Span, instead: SuggestedValue | None = None) -> None:
         super().__init__(text)
         self.text, self.span, self.instead = text, span, instead
 
@@ -57,9 +57,9 @@ class Diagnostics:
         self.abandoned = False
 
     def error(self, code: str, message: str, span: Span, hint: str | None = None, *notes: Note) -> NoReturn:
-        """Record an error and raise Failed."""
+        """Record an error and raise ElaborationFailed."""
         self.add(code, message, span, hint, *notes)
-        raise Failed
+        raise ElaborationFailed
 
     def add(
         self, code: str, message: str, span: Span, hint: str | None = None, *notes: Note, fixes: tuple[Fix, ...] = ()
@@ -68,36 +68,36 @@ class Diagnostics:
         self.diagnostics.append(Diagnostic(code, message, span, hint, notes, fixes=fixes))
 
     @contextmanager
-    def recovering(self) -> Iterator[None]:
-        """Suppress `Failed`, so that elaboration continues after the block."""
+    def continue_after_failure(self) -> Iterator[None]:
+        """Suppress `ElaborationFailed`, so that elaboration continues after the block."""
         try:
             yield
-        except Failed:
+        except ElaborationFailed:
             self.abandoned = True
 
-    def both(self, first: Callable[[], A], second: Callable[[], B]) -> tuple[A, B]:
+    def run_both(self, first: Callable[[], A], second: Callable[[], B]) -> tuple[A, B]:
         """The results of both functions. The second runs even if the first fails, so that both report their errors."""
         try:
             left = first()
-        except Failed:
-            with suppress(Failed, NeedsType):
+        except ElaborationFailed:
+            with suppress(ElaborationFailed, NeedsType):
                 second()
             raise
         return left, second()
 
-    def each(self, function: Callable[[A], B], parts: Sequence[A]) -> tuple[B, ...]:
-        """The result for each part. All parts report their errors before Failed is raised."""
+    def run_for_each(self, function: Callable[[A], B], parts: Sequence[A]) -> tuple[B, ...]:
+        """The result for each part. All parts report their errors before ElaborationFailed is raised."""
         found: list[B] = []
         for part in parts:
-            with self.recovering():
+            with self.continue_after_failure():
                 found.append(function(part))
         if len(found) < len(parts):
-            raise Failed
+            raise ElaborationFailed
         return tuple(found)
 
 
 @frozen
-class File:
+class BufferedFile:
     """The fields of a `buffered` line, which reach the disk together. The first one gives the file its name."""
 
     fields: tuple[ir.VariableDecl, ...]
@@ -121,13 +121,13 @@ class Role:
     members: dict[str, Member] = field(default_factory=dict)
     faults: dict[str, s.FaultItem] = field(default_factory=dict)  # by kind
     byzantine: tuple[ir.Binder, ir.Expr] | None = None
-    files: list[File] = field(default_factory=list)
+    files: list[BufferedFile] = field(default_factory=list)
     syncs: dict[str, ir.ProcedureDecl] = field(default_factory=dict)  # generated for `sync` statements, by name
     queued: dict[str, Span] = field(default_factory=dict)  # kinds of messages that can wait for a sync
     waits: dict[str, s.WaitItem] = field(default_factory=dict)  # the lines `send M after sync`, by kind
 
     @property
-    def stopped(self) -> ir.Read | None:
+    def stopped_variable(self) -> ir.Read | None:
         """The variable that records which nodes have stopped, or None if the role has no fault `stop`."""
         decl = self.members.get("stopped") if "stop" in self.faults else None
         return ir.Read(type=decl.type, span=decl.span, name=decl.name) if isinstance(decl, ir.VariableDecl) else None
@@ -146,9 +146,9 @@ class Definition:
     role: Role | None
     span: Span
     decl: ir.DefinitionDecl | None = None
-    reads: Reads = field(default_factory=lambda: Reads())
+    reads: StateAccesses = field(default_factory=lambda: StateAccesses())
     depth: int = 0
-    working: bool = False
+    is_in_progress: bool = False
     failed: bool = False
 
 
@@ -165,16 +165,16 @@ class Procedure:
     role: Role | None
     span: Span
     decl: ir.ProcedureDecl | None = None
-    reads: Reads = field(default_factory=lambda: Reads())
+    reads: StateAccesses = field(default_factory=lambda: StateAccesses())
     depth: int = 0
     guard: Span | None = None
     syncs: bool = False
-    working: bool = False
+    is_in_progress: bool = False
     failed: bool = False
 
 
 @dataclass
-class Reads:
+class StateAccesses:
     """The first access of a body to each kind of state that some bodies must not access.
 
     `nodes`: state of a node other than `self`; `outside`: state outside of roles, except for a read of `shared` state;
@@ -192,18 +192,18 @@ class Reads:
     state: Access | None = None
 
     @property
-    def beyond_node(self) -> bool:
+    def has_nonlocal_access(self) -> bool:
         """Whether the body reads more than the fields of its node."""
         return any((self.nodes, self.outside, self.shared, self.sent, self.flying, self.links, self.ghost))
 
-    def mark(
+    def record_access(
         self, what: Literal["nodes", "outside", "shared", "sent", "flying", "links", "ghost", "state"], at: Span
     ) -> None:
         """Record an access, if it is the first of its kind."""
         if getattr(self, what) is None:
             setattr(self, what, Access(at, at))
 
-    def add(self, other: Reads, at: Span) -> None:
+    def add_callee_accesses(self, other: StateAccesses, at: Span) -> None:
         """Add the accesses of a definition or procedure that is used at `at`."""
         for part in fields(self):
             access: Access | None = getattr(other, part.name)
@@ -232,13 +232,13 @@ class EnumValue:
     span: Span
     others: tuple[EnumValue, ...] = ()
 
-    def of(self, *types: t.Type | None) -> EnumValue | None:
+    def case_in_types(self, *types: t.Type | None) -> EnumValue | None:
         """The case with this name in one of the types."""
         return next((case for case in (self, *self.others) if case.type in types), None)
 
-    def beside(self, known: Symbol | None) -> EnumValue | None:
+    def merge_with_namesake(self, known: Symbol | None) -> EnumValue | None:
         """The symbol for this case and an earlier one with its name, if that is a case of other enums."""
-        if isinstance(known, EnumValue) and known.of(self.type) is None:
+        if isinstance(known, EnumValue) and known.case_in_types(self.type) is None:
             return replace(known, others=(*known.others, self))
         return None
 
@@ -254,7 +254,7 @@ class TypeName:
 
 
 @frozen
-class Broken:
+class BrokenName:
     """A name whose declaration has an error. Its uses are not reported."""
 
     span: Span
@@ -262,9 +262,9 @@ class Broken:
 
 NodeType = t.Sort | t.Order
 """The type of a node that sends or receives."""
-Member = ir.VariableDecl | Definition | Procedure | Broken
+Member = ir.VariableDecl | Definition | Procedure | BrokenName
 ValidSymbol = TypeName | EnumValue | ir.ConstantDecl | ir.MessageDecl | ir.VariableDecl | Definition | Procedure
-Symbol = ValidSymbol | Broken
+Symbol = ValidSymbol | BrokenName
 
 MAX_HINTS = 50  # unknown names for which a similar name is searched, which takes time in large files
 MAX_DEPTH = 100  # nesting of operations and statements, including those of definitions and procedures in use
@@ -290,7 +290,7 @@ class Symbols:
     # the variables for the state of links, by sender and receiver, created on demand
     links: dict[tuple[NodeType, NodeType], tuple[ir.VariableDecl, ...]] = field(default_factory=dict)
     # kinds of messages that some formula mentions with `sent`
-    remembered: frozenset[str] = frozenset()
+    kinds_read_as_sent: frozenset[str] = frozenset()
     # kinds of messages for which one lie at a time is enough: only handlers see them, and nothing else sends a lie
     only_handled: frozenset[str] = frozenset()
     # kinds of messages that some role handles
@@ -298,7 +298,7 @@ class Symbols:
     # whether some formula reads a bag or the queues
     reads_transit: bool = False
     # names of variables and definitions, including those of roles
-    varying: frozenset[str] = frozenset()
+    variable_and_definition_names: frozenset[str] = frozenset()
     # names of the variables that roles can read
     shared: set[str] = field(default_factory=set)
     # the expressions of top-level definitions without parameters, which bounds of ranges can use if they are constant
@@ -306,38 +306,38 @@ class Symbols:
     # names of actions and properties, each with "an action" or "a property"
     not_values: Mapping[str, str] = field(default_factory=dict)
     # copies of definitions that read other variables, by name; None if the copy would equal the definition
-    derived: dict[str, ir.DefinitionDecl | None] = field(default_factory=dict)
+    definition_copies: dict[str, ir.DefinitionDecl | None] = field(default_factory=dict)
     # the uses of options that a condition has tested for `none`
-    tested: set[Span] = field(default_factory=set)
+    tested_option_spans: set[Span] = field(default_factory=set)
     uses: NameUses = field(default_factory=NameUses)
     _hints: int = 0
 
-    def is_node(self, name: s.Name) -> bool:
+    def is_single_node(self, name: s.Name) -> bool:
         """Whether this names the node of a single role. A sort stays a set in a base that does not make it single."""
         if not (isinstance(named := self.names.get(name.text), TypeName) and named.single):
             return False
-        return self.sees(name.span, as_single(name.text)) or not self.sees(name.span, name.text)
+        return self.sees(name.span, single_role_marker(name.text)) or not self.sees(name.span, name.text)
 
     def definition(self, qualified: str) -> ir.DefinitionDecl:
         """The definition that a typed expression calls."""
-        if (copy := self.derived.get(qualified)) is not None:
+        if (copy := self.definition_copies.get(qualified)) is not None:
             return copy
-        found = self._qualified(qualified)
+        found = self._lookup_qualified(qualified)
         assert isinstance(found, Definition) and found.decl is not None
         return found.decl
 
     @cached_property
-    def total(self) -> Callable[..., bool]:
-        """See `Totality.total`."""
-        return Totality(lambda name: self.definition(name).body, self.has_integers).total
+    def is_total(self) -> Callable[..., bool]:
+        """See `Totality.is_total`."""
+        return Totality(lambda name: self.definition(name).body, self.has_range).is_total
 
-    def has_integers(self, type_: t.Type) -> bool:
+    def has_range(self, type_: t.Type) -> bool:
         """Whether the type contains a range."""
         if isinstance(type_, t.Record):
-            return any(self.has_integers(field) for _, field in self.records[type_.name].fields)
-        return isinstance(type_, t.Range) or any(map(self.has_integers, t.component_types(type_)))
+            return any(self.has_range(field) for _, field in self.records[type_.name].fields)
+        return isinstance(type_, t.Range) or any(map(self.has_range, t.component_types(type_)))
 
-    def reads(self, expr: ir.Expr) -> set[str]:
+    def names_read(self, expr: ir.Expr) -> set[str]:
         """The variables and constants that an expression reads, directly or through definitions."""
         todo, called, found = [expr], set[str](), set[str]()
         while todo:
@@ -351,11 +351,11 @@ class Symbols:
 
     def procedure(self, qualified: str) -> ir.ProcedureDecl:
         """The declared procedure that a typed statement calls."""
-        found = self._qualified(qualified)
+        found = self._lookup_qualified(qualified)
         assert isinstance(found, Procedure) and found.decl is not None
         return found.decl
 
-    def _qualified(self, qualified: str) -> Symbol:
+    def _lookup_qualified(self, qualified: str) -> Symbol:
         role, _, name = qualified.rpartition(".")
         return self.roles[role].members[name] if role else self.names[name]
 
@@ -372,56 +372,56 @@ class Symbols:
         """The role of this type of nodes, or None if the type has no role."""
         return self.roles.get(node.name) if isinstance(node, t.Sort | t.Order) else None
 
-    def has_stopped(self, node: ir.Expr) -> ir.Expr | None:
+    def stopped_condition(self, node: ir.Expr) -> ir.Expr | None:
         """The condition that a node has stopped, or None if nodes of its type do not stop."""
         role = self.role_of(node.type)
-        stopped = role.stopped if role is not None else None
+        stopped = role.stopped_variable if role is not None else None
         return None if stopped is None else ir.At(type=t.Bool(), span=stopped.span, operand=stopped, key=node)
 
-    def is_byzantine(self, node: ir.Expr) -> ir.Expr | None:
+    def byzantine_condition(self, node: ir.Expr) -> ir.Expr | None:
         """The condition that a node is Byzantine, or None if no node of its type is."""
         role = self.role_of(node.type)
         if role is None or role.byzantine is None:
             return None
         binder, condition = role.byzantine
-        return freshened(substitute(condition, {binder.uid: node}))
+        return with_fresh_uids(substitute(condition, {binder.uid: node}))
 
-    def has_failed(self, node: ir.Expr) -> list[ir.Expr]:
+    def failure_conditions(self, node: ir.Expr) -> list[ir.Expr]:
         """The conditions under which a node does not follow the protocol: it has stopped, or is Byzantine."""
-        return [test for test in (self.has_stopped(node), self.is_byzantine(node)) if test is not None]
+        return [test for test in (self.stopped_condition(node), self.byzantine_condition(node)) if test is not None]
 
     def declare(self, word: s.Word, symbol: Symbol) -> bool:
         """Add a top-level name, and return whether it was added. A second declaration is reported and ignored."""
-        if self.reserved(word) or self._report_counter(word):
-            self.names.setdefault(word.text, Broken(word.span))
+        if self.report_if_reserved(word) or self._report_if_limit_name(word):
+            self.names.setdefault(word.text, BrokenName(word.span))
             return False
         if (old := self.names.get(word.text)) is not None:
-            self.duplicate(word, old.span)
+            self.report_duplicate(word, old.span)
             return False
         self.names[word.text] = symbol
         return True
 
-    def reserved(self, word: s.Word) -> bool:
+    def report_if_reserved(self, word: s.Word) -> bool:
         """Report a reserved name, and return whether it is one."""
         if word.text in RESERVED:
             message = f"`{word.text}` is reserved and cannot be declared"
             self.report.add("Q0204", message, word.span, "choose another name")
         return word.text in RESERVED
 
-    def _report_counter(self, word: s.Word) -> bool:
+    def _report_if_limit_name(self, word: s.Word) -> bool:
         """Report the name of a variable that instances add, and return whether it is one."""
         if word.text in COUNTERS:
             message = f"`{word.text}` is the name of a limit of instances and cannot be declared"
             self.report.add("Q0204", message, word.span, "choose another name")
         return word.text in COUNTERS
 
-    def duplicate(self, word: s.Word, first: Span) -> None:
+    def report_duplicate(self, word: s.Word, first: Span) -> None:
         note = ("the first declaration is here", first)
         apart = word.span.source is not first.source
         hint = "rename it, or write `replace` before it" if apart else "rename one of them"
         self.report.add("Q0202", f"`{word.text}` is declared twice", word.span, hint, note)
 
-    def unknown(
+    def fail_unknown_name(
         self,
         word: s.Word,
         what: str,
@@ -435,11 +435,11 @@ class Symbols:
         The hint is that of a habit, names a similar candidate, or is `otherwise`.
         """
         if word.text in self.broken:
-            raise Failed
+            raise ElaborationFailed
         allowed, message = Alternatives(tuple(candidates), what), f"unknown {what} `{word.text}`"
-        self.not_among(word, allowed, code, message, otherwise, habits=habits)
+        self.fail_with_suggestion(word, allowed, code, message, otherwise, habits=habits)
 
-    def not_among(
+    def fail_with_suggestion(
         self,
         word: s.Word,
         allowed: Alternatives,
@@ -459,33 +459,33 @@ class Symbols:
         hint = f"did you mean `{near}`?" if near else otherwise or None
         error = Diagnostic(code, message, word.span, hint, notes, fixes=replacing(span, near, safe=False))
         misspelt = near is not None and near.lower() == word.text.lower() and near not in RESERVED
-        self.report.diagnostics.append(error if misspelt else advised(error, habits, span))
-        raise Failed
+        self.report.diagnostics.append(error if misspelt else add_habit_advice(error, habits, span))
+        raise ElaborationFailed
 
     def lookup(self, word: s.Word | s.Name, role: Role | None = None) -> Symbol | None:
         """The member of the role with this name, or else the top-level symbol. Records the use."""
         if role is not None and word.text in role.members:
-            return self.member(word, role)
+            return self.lookup_member(word, role)
         symbol = self.names.get(word.text)
         if symbol is not None:
             self.uses.record(word)
         return symbol
 
     def resolve(self, word: s.Word | s.Name, role: Role | None = None) -> ValidSymbol | None:
-        """Like `lookup`, but raises Failed if the declaration has an error."""
-        if isinstance(symbol := self.lookup(word, role), Broken):
-            raise Failed
+        """Like `lookup`, but raises ElaborationFailed if the declaration has an error."""
+        if isinstance(symbol := self.lookup(word, role), BrokenName):
+            raise ElaborationFailed
         return symbol
 
-    def case(self, word: s.Word | s.Name, *types: t.Type | None) -> EnumValue | None:
+    def lookup_case(self, word: s.Word | s.Name, *types: t.Type | None) -> EnumValue | None:
         """The case with this name in one of the types. Records the use, with the enum if several have the name."""
         known = self.names.get(word.text)
-        if not isinstance(known, EnumValue) or (case := known.of(*types)) is None:
+        if not isinstance(known, EnumValue) or (case := known.case_in_types(*types)) is None:
             return None
         self.uses.record(word, owner=case.type.name if known.others else "")
         return case
 
-    def member(self, word: s.Word | s.Name, role: Role) -> Member | None:
+    def lookup_member(self, word: s.Word | s.Name, role: Role) -> Member | None:
         """The member of the role with this name. Records the use."""
         member = role.members.get(word.text)
         if member is not None:
@@ -497,11 +497,11 @@ class Symbols:
 
     def bind(self, word: s.Word, value: ir.Expr, scope: Scope, type_: t.Type | None = None) -> Scope:
         """The scope with a name that the spec binds. Records the name with its declared type, or that of the value."""
-        self.uses.local(word, word.span, type_ or value.type)
+        self.uses.record_local(word, word.span, type_ or value.type)
         return scope.bind(word.text, value, word.span)
 
 
-RESERVED = BINARY | PREFIX | CONDITIONAL | VALUES | TYPES | words("old let pick require send skip")
+RESERVED = BINARY | PREFIX | CONDITIONAL | VALUES | TYPES | word_set("old let pick require send skip")
 COUNTERS = ("crashes", "timeouts", "partitions")
 
 
@@ -514,7 +514,7 @@ class BoundName:
 
 
 @frozen
-class OpenDefinition:
+class RecursiveDefinition:
     """A definition with a measure, while its body is elaborated. `head` has the measure in place of the body."""
 
     definition: Definition
@@ -534,12 +534,12 @@ class Scope:
 
     role: Role | None = None
     names: dict[str, BoundName] = field(default_factory=dict)
-    reads: Reads = field(default_factory=Reads)
+    reads: StateAccesses = field(default_factory=StateAccesses)
     old: bool = False
     inside_old: bool = False
     taken: Callable[[s.Taken, Scope], ir.Expr] | None = None  # elaborates `taken`, where it is a formula
     copies: int = 1
-    recursive: OpenDefinition | None = None
+    recursive: RecursiveDefinition | None = None
     tested: frozenset[s.ExprTree] = frozenset()  # the options that have a value here
 
     def bind(self, name: str, expr: ir.Expr | None, span: Span) -> Scope:
@@ -554,5 +554,5 @@ class Scope:
         """The node `self` of a body in a role."""
         expr = self.names["self"].expr
         if expr is None:
-            raise Failed
+            raise ElaborationFailed
         return expr

@@ -13,7 +13,7 @@ from quorate.language import ir
 from quorate.language.elaborate.context import Symbols
 from quorate.language.syntax import tree as s
 from quorate.language.syntax.visible_names import ACTION_ANY
-from quorate.language.traverse import renamed_body
+from quorate.language.traverse import body_with_fresh_uids
 
 
 def is_after_any(symbols: Symbols, item: s.AfterItem) -> bool:
@@ -21,6 +21,10 @@ def is_after_any(symbols: Symbols, item: s.AfterItem) -> bool:
     return [word.text for word in item.target] == ["any"] and not symbols.sees(item.span, ACTION_ANY)
 
 
-def with_updates(action: ir.ActionDecl, updates: tuple[ir.Statement, ...]) -> ir.ActionDecl:
+def append_ghost_updates(action: ir.ActionDecl, updates: tuple[ir.Statement, ...]) -> ir.ActionDecl:
     """The action with these ghost updates after its own."""
-    return replace(action, ghost_updates=(*action.ghost_updates, *renamed_body(updates, {}))) if updates else action
+    return (
+        replace(action, ghost_updates=(*action.ghost_updates, *body_with_fresh_uids(updates, {})))
+        if updates
+        else action
+    )

@@ -1,4 +1,4 @@
-"""Elaboration of `forall x in D where P:` before an assignment or a `send`.
+"""Elaboration of `forall x in D where P:` before an assignment or a `elaborate_send`.
 
 All choices read the same state, and the statement evaluates nothing for a choice for which `P` is false.
 """
@@ -12,39 +12,44 @@ from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.elaborate import assignment_targets
 from quorate.language.elaborate.assignment_targets import AssignmentTarget
-from quorate.language.elaborate.context import Failed, Scope
-from quorate.language.elaborate.formulas.binders import Iteration, bind_all, iteration
-from quorate.language.elaborate.formulas.coercions import brief
+from quorate.language.elaborate.context import ElaborationFailed, Scope
+from quorate.language.elaborate.formulas.binders import Iteration, bind_all, bind_iteration
+from quorate.language.elaborate.formulas.coercions import short_text
 from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.formulas.iteration import has_order
 from quorate.language.elaborate.formulas.operators import as_set
-from quorate.language.elaborate.formulas.tested_options import assuming
+from quorate.language.elaborate.formulas.tested_options import scope_assuming
 from quorate.language.elaborate.system import messages
 from quorate.language.ir import build
 from quorate.language.syntax import tree as s
-from quorate.language.traverse import bottom_up, free, freshened, subterms
+from quorate.language.traverse import free_uids, rewrite_bottom_up, subterms, with_fresh_uids
 from quorate.source import Span
 
 # --- assignments ------------------------------------------------------------------------------------
 
 
-def assign(ex: Expressions, tree: s.ForallStatement, line: s.AssignStatement, scope: Scope, after: bool) -> ir.Assign:
+def elaborate_assignment(
+    ex: Expressions, tree: s.ForallStatement, line: s.AssignStatement, scope: Scope, after: bool
+) -> ir.Assign:
     """One assignment of maps. Each bound name is a key of the target, so no two choices assign the same place."""
     binders, inner = bind_all(ex, tree.bindings, scope)
-    chosen = assuming(inner, tree.where)
-    where, target = ex.report.both(
-        lambda: ex.optional(tree.where, inner), lambda: assignment_targets.resolve(ex, line.target, chosen, after)
+    chosen = scope_assuming(inner, tree.where)
+    where, target = ex.report.run_both(
+        lambda: ex.check_optional_boolean(tree.where, inner),
+        lambda: assignment_targets.resolve_target(ex, line.target, chosen, after),
     )
     value = ex.check(line.value, target.type, chosen)
     if len(binders) < sum(len(binding.names) for binding in tree.bindings):
-        raise Failed
-    keys = _keys(ex, binders, target, line.target)
+        raise ElaborationFailed
+    keys = _binders_by_target_step(ex, binders, target, line.target)
     last = max(keys)
     _, whole, key = target.steps[last]
     assert not isinstance(key, str)
-    value = assignment_targets.rebuilt(replace(target, steps=target.steps[last + 1 :]), value)
+    value = assignment_targets.updated_variable_value(replace(target, steps=target.steps[last + 1 :]), value)
     types = {binder.uid: build.key_type(target.steps[step][1]) for step, binder in keys.items()}
-    tests = [test for binder in binders for test in _inside(binder, types[binder.uid])] + ([where] if where else [])
+    tests = [test for binder in binders for test in _key_in_domain_conditions(binder, types[binder.uid])] + (
+        [where] if where else []
+    )
     if tests:
         value = ir.If(build.all_of(tests), value, build.at(whole, key), type=value.type, span=tree.span)
     for step in reversed(range(last + 1)):
@@ -52,19 +57,21 @@ def assign(ex: Expressions, tree: s.ForallStatement, line: s.AssignStatement, sc
             binder = replace(keys[step], type=types[keys[step].uid], domain=None)
             value = ir.MapOf(binder, value, type=target.steps[step][1].type, span=tree.span)
         else:
-            value = assignment_targets.rebuilt(replace(target, steps=target.steps[step : step + 1]), value)
+            value = assignment_targets.updated_variable_value(
+                replace(target, steps=target.steps[step : step + 1]), value
+            )
             later = [replace(b, type=types[b.uid], domain=None) for i, b in keys.items() if i > step]
-            value = _if_chosen(ex, later, tests, target.steps[step], value)
-    may_have_no_keys = any(ex.symbols.has_integers(type_) for type_ in types.values())
-    may_skip_a_domain = may_have_no_keys and not ex.symbols.total(*(binder.domain for binder in binders))
-    if may_skip_a_domain or any(_may_be_no_key(ex, binder, types[binder.uid]) for binder in binders):
+            value = _guard_partial_update(ex, later, tests, target.steps[step], value)
+    may_have_no_keys = any(ex.symbols.has_range(type_) for type_ in types.values())
+    may_skip_a_domain = may_have_no_keys and not ex.symbols.is_total(*(binder.domain for binder in binders))
+    if may_skip_a_domain or any(_may_be_outside_key_range(ex, binder, types[binder.uid]) for binder in binders):
         exists = build.compare(build.at(whole, key), "==", build.at(whole, key))  # undefined for a wrong key
         checked = ir.Quantified("forall", binders, where, exists, type=t.Bool(), span=tree.span)
         value = ir.If(checked, value, target.steps[0][1], type=value.type, span=tree.span)
-    return ir.Assign(target.variable.name, freshened(value), tree.span)
+    return ir.Assign(target.variable.name, with_fresh_uids(value), tree.span)
 
 
-def _if_chosen(
+def _guard_partial_update(
     ex: Expressions,
     later: Sequence[ir.Binder],
     tests: Sequence[ir.Expr],
@@ -78,25 +85,29 @@ def _if_chosen(
         is_total = not isinstance(whole, ir.Unwrap)
     else:
         is_total = (
-            isinstance(whole.type, t.Map) and not ex.symbols.has_integers(whole.type.key) and ex.symbols.total(key)
+            isinstance(whole.type, t.Map) and not ex.symbols.has_range(whole.type.key) and ex.symbols.is_total(key)
         )
     if is_total:
         return changed
-    chosen = build.quantified("exists", later, build.all_of(tests) if tests else build.truth(True, span))
+    chosen = build.quantified("exists", later, build.all_of(tests) if tests else build.boolean(True, span))
     same = whole.operand if isinstance(whole, ir.Unwrap) else whole
-    return ir.If(freshened(chosen), changed, freshened(same), type=changed.type, span=span)
+    return ir.If(with_fresh_uids(chosen), changed, with_fresh_uids(same), type=changed.type, span=span)
 
 
-def _keys(
+def _binders_by_target_step(
     ex: Expressions, binders: Sequence[ir.Binder], target: AssignmentTarget, written: s.ExprTree
 ) -> dict[int, ir.Binder]:
     """The bound names, by the first step of the target that uses each. It must be a key of a map there."""
     found = {}
     for binder in binders:
-        uses = (i for i, (_, _, key) in enumerate(target.steps) if not isinstance(key, str) and binder.uid in free(key))
+        uses = (
+            i for i, (_, _, key) in enumerate(target.steps) if not isinstance(key, str) and binder.uid in free_uids(key)
+        )
         step = next(uses, None)
         if step is None or not isinstance(target.steps[step][2], ir.Local):
-            message = f"`{binder.name}` is not a key in `{brief(written.span)}`, so its choices could assign one place"
+            message = (
+                f"`{binder.name}` is not a key in `{short_text(written.span)}`, so its choices could assign one place"
+            )
             hint = f"assign `{binder.name}.field` or `m[{binder.name}]`; to use one choice, write `pick`"
             ex.report.error("Q0408", message, written.span, hint)
         if not isinstance(target.steps[step][1].type, t.Map):
@@ -106,27 +117,28 @@ def _keys(
     return found
 
 
-def _inside(binder: ir.Binder, keys: t.Type) -> list[ir.Expr]:
+def _key_in_domain_conditions(binder: ir.Binder, keys: t.Type) -> list[ir.Expr]:
     """The condition that a key is a choice for the name, unless all are."""
     if binder.domain is None and binder.type == keys:
         return []
-    every = build.where(replace(binder, domain=None), build.truth(True, binder.span))
+    every = build.set_where(replace(binder, domain=None), build.boolean(True, binder.span))
     return [build.compare(build.use(binder), "in", binder.domain or every)]
 
 
-def _may_be_no_key(ex: Expressions, binder: ir.Binder, keys: t.Type) -> bool:
+def _may_be_outside_key_range(ex: Expressions, binder: ir.Binder, keys: t.Type) -> bool:
     """Whether a choice can have an integer outside of the range of the keys."""
-    return bool(_inside(binder, keys)) and ex.symbols.has_integers(keys)
+    return bool(_key_in_domain_conditions(binder, keys)) and ex.symbols.has_range(keys)
 
 
 # --- messages ---------------------------------------------------------------------------------------
 
 
-def send(ex: Expressions, tree: s.ForallStatement, line: s.SendStatement, scope: Scope) -> list[ir.Statement]:
-    """The statements of one `send`, each changed to take effect for all choices."""
-    names = iteration(ex, tree.bindings, scope)
-    where, statements = ex.report.both(
-        lambda: ex.optional(tree.where, names.scope), lambda: messages.send(ex, line, assuming(names.scope, tree.where))
+def elaborate_send(ex: Expressions, tree: s.ForallStatement, line: s.SendStatement, scope: Scope) -> list[ir.Statement]:
+    """The statements of one `elaborate_send`, each changed to take effect for all choices."""
+    names = bind_iteration(ex, tree.bindings, scope)
+    where, statements = ex.report.run_both(
+        lambda: ex.check_optional_boolean(tree.where, names.scope),
+        lambda: messages.elaborate_send(ex, line, scope_assuming(names.scope, tree.where)),
     )
     if scope.role is not None and (line.after_sync or line.message.text in scope.role.waits):
         hint = "to send to many nodes, write `send … to each n in …`"
@@ -134,12 +146,12 @@ def send(ex: Expressions, tree: s.ForallStatement, line: s.SendStatement, scope:
     found: list[ir.Statement] = []
     for statement in statements:
         assert isinstance(statement, ir.Assign)
-        value = _for_all(ex, names, *_where_first(ex, where, statement), line)
-        found.append(replace(statement, value=freshened(value), span=tree.span))
+        value = _network_value_after_all_choices(ex, names, *_evaluate_where_first(ex, where, statement), line)
+        found.append(replace(statement, value=with_fresh_uids(value), span=tree.span))
     return found
 
 
-def _where_first(ex: Expressions, where: ir.Expr | None, one: ir.Assign) -> tuple[ir.Expr | None, ir.Assign]:
+def _evaluate_where_first(ex: Expressions, where: ir.Expr | None, one: ir.Assign) -> tuple[ir.Expr | None, ir.Assign]:
     """The condition of a `forall`, and its change for one choice.
 
     A set of messages has one condition, after the domains of all its names. Where the order matters, the condition of
@@ -147,7 +159,7 @@ def _where_first(ex: Expressions, where: ir.Expr | None, one: ir.Assign) -> tupl
     """
     match one:
         case ir.Send(value=ir.Binary() as more, messages=ir.SetOf((receiver,)) as new) if (
-            where is not None and receiver.domain is not None and not ex.symbols.total(where, receiver.domain)
+            where is not None and receiver.domain is not None and not ex.symbols.is_total(where, receiver.domain)
         ):
             some = as_set(ex, receiver.domain)
             assert isinstance(some.type, t.Set)
@@ -158,11 +170,11 @@ def _where_first(ex: Expressions, where: ir.Expr | None, one: ir.Assign) -> tupl
             return where, one
 
 
-def _for_all(
+def _network_value_after_all_choices(
     ex: Expressions, names: Iteration, where: ir.Expr | None, one: ir.Assign, line: s.SendStatement
 ) -> ir.Expr:
     """The value of a set, a bag or the queues after the change for each choice."""
-    where, value = where and names.closed(ex, where), names.closed(ex, one.value)
+    where, value = where and names.substitute_items(ex, where), names.substitute_items(ex, one.value)
     match one, value:
         case ir.Send(), ir.Binary(right=ir.SetLiteral(items=(message,)) as new) as more:
             return replace(more, right=ir.SetOf(names.binders, where, message, type=new.type, span=new.span))
@@ -173,7 +185,7 @@ def _for_all(
         case _, ir.BagWith() | ir.BagWithAll():
             pass
         case _:
-            _check_order(ex, names, value, line)
+            _check_fifo_order(ex, names, value, line)
 
     before = ir.Read(one.variable, type=value.type, span=one.span)
 
@@ -186,7 +198,7 @@ def _for_all(
         if not binders:
             if isinstance(value, ir.BagWith | ir.BagWithAll):  # in rounds, the message can read the bag too
                 return replace(value, bag=start)
-            return bottom_up(value, lambda part: continued(part, start))
+            return rewrite_bottom_up(value, lambda part: continued(part, start))
         so_far = ir.Binder("messages", value.type, None, one.span)
         body, test = repeated(binders[1:], build.use(so_far)), None if binders[1:] else where
         return ir.Fold("forall", (binders[0], so_far), start, test, body, type=value.type, span=one.span)
@@ -194,7 +206,7 @@ def _for_all(
     return repeated(names.binders, before)
 
 
-def _check_order(ex: Expressions, names: Iteration, queues: ir.Expr, line: s.SendStatement) -> None:
+def _check_fifo_order(ex: Expressions, names: Iteration, queues: ir.Expr, line: s.SendStatement) -> None:
     """Report a name without an order whose choices can send on one channel."""
     message = next(part.message for part in subterms(queues) if isinstance(part, ir.Enqueue))
     assert isinstance(message, ir.Construct)

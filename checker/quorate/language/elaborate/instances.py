@@ -8,17 +8,17 @@ from typing import NoReturn, TypeAlias, assert_never, get_args
 
 from quorate.language import ir
 from quorate.language import types as t
-from quorate.language.analyses.unbounded import unbounded_in
-from quorate.language.elaborate.context import Broken, EnumValue, Failed, Scope, TypeName
+from quorate.language.analyses.unbounded import unbounded_types_in
+from quorate.language.elaborate.context import BrokenName, ElaborationFailed, EnumValue, Scope, TypeName
 from quorate.language.elaborate.formulas import members, unions
 from quorate.language.elaborate.formulas.arguments import Arguments
-from quorate.language.elaborate.formulas.coercions import brief
+from quorate.language.elaborate.formulas.coercions import short_text
 from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.formulas.name_resolution import fields_of
 from quorate.language.elaborate.properties import DEADLOCK
 from quorate.language.elaborate.type_trees import constant_integer
-from quorate.language.elaborate.views import view
-from quorate.language.element_names import position, prefixes
+from quorate.language.elaborate.views import elaborate_view
+from quorate.language.element_names import element_position, element_prefixes
 from quorate.language.name_uses import Alternatives
 from quorate.language.syntax import tree as s
 from quorate.language.traverse import subterms
@@ -37,14 +37,14 @@ def elaborate_instances(
         if not isinstance(item, s.InstanceItem):
             continue
         if item.name.text in found:
-            expressions.symbols.duplicate(item.name, found[item.name.text].span)
+            expressions.symbols.report_duplicate(item.name, found[item.name.text].span)
             continue
-        found[item.name.text] = _Instance(item, expressions, properties, of_step).run()
+        found[item.name.text] = _InstanceElaborator(item, expressions, properties, of_step).run()
     return tuple(found.values())
 
 
 @dataclass
-class _Lines:
+class _InstanceSettings:
     """The settings of one instance so far, and the position of the first line for each name."""
 
     sizes: dict[str, int] = field(default_factory=dict)
@@ -62,18 +62,18 @@ class _Lines:
     places: dict[str, Span] = field(default_factory=dict)
 
 
-class _Instance:
+class _InstanceElaborator:
     def __init__(
         self, item: s.InstanceItem, expressions: Expressions, properties: Claims, of_step: Callable[[], Scope]
     ) -> None:
         self.item, self.symbols, self.expressions, self.properties = item, expressions.symbols, expressions, properties
         self.report, self.of_step = expressions.report, of_step
-        self.lines = _Lines()
-        self.prefixes = prefixes(self.symbols.sort_names())
+        self.lines = _InstanceSettings()
+        self.prefixes = element_prefixes(self.symbols.sort_names())
 
     def run(self) -> ir.InstanceDecl:
         for line in self.item.lines:
-            with self.report.recovering():
+            with self.report.continue_after_failure():
                 self._enter_line(line)
         self._check_expectations()
         lines = self.lines
@@ -103,14 +103,14 @@ class _Instance:
                 match self.symbols.lookup(name):
                     case ir.ConstantDecl(type=t.Set(item)):
                         self._check_once(name)
-                        lines.constants[name.text] = self._of_size(line, item)
+                        lines.constants[name.text] = self._elaborate_of_size(line, item)
                     case ir.ConstantDecl(type=other):
-                        self._reject(span, other)
+                        self._fail_not_constant(span, other)
                     case _:
-                        lines.quorums[name.text] = self._of_size(line, self._quorum(name).of)
+                        lines.quorums[name.text] = self._elaborate_of_size(line, self._resolve_quorum_once(name).of)
             case s.QuorumListed():
-                self._enter_listed(line)
-            case s.Limit(span, name, value) if name.text not in LIMITS and self._is_unbounded(name):
+                self._enter_listed_sets(line)
+            case s.Limit(span, name, value) if name.text not in LIMITS and self._is_unbounded_type(name):
                 self._check_once(name)
                 lines.constants[name.text] = ir.Const(value, type=t.Int(), span=span)
             case s.Limit(_, name, value):
@@ -118,13 +118,13 @@ class _Instance:
                     hint = "use `crashes`, `timeouts`, `partitions`, `messages` or the name of an unbounded type"
                     if isinstance(self.symbols.names.get(name.text), ir.VariableDecl):
                         hint = f"write `constraint {line.span.text}`"
-                    self.symbols.not_among(
+                    self.symbols.fail_with_suggestion(
                         name, Alternatives(LIMITS), "Q0210", f"`{name.text}` is not a limit of an instance", hint
                     )
                 self._check_once(name)
                 lines.limits[name.text] = value
             case s.ExpectLine():
-                lines.expected.append(self._expect(line))
+                lines.expected.append(self._elaborate_expectation(line))
             case s.CheckLine(_, names):
                 lines.only = lines.only or []
                 if not names:
@@ -132,38 +132,38 @@ class _Instance:
                     lines.only += [*others, DEADLOCK]
                     lines.unnamed += 1
                 for word in names:
-                    with self.report.recovering():
-                        lines.only.append(self._checkable(word))
+                    with self.report.continue_after_failure():
+                        lines.only.append(self._resolve_checkable_property(word))
             case s.AllowDeadlock():
                 lines.allow_deadlock = True
             case s.AllowUncheckedErrors():
                 lines.allow_unchecked_errors = True
             case s.EngineLine(span, name):
                 self._check_once(s.Word(span, "engine"))
-                lines.engine = self._engine(name)
+                lines.engine = self._engine_name(name)
             case s.ConstraintLine(_, condition):
-                lines.constraints.append(self._constraint(condition))
+                lines.constraints.append(self._elaborate_constraint(condition))
             case s.ViewLine() | s.ViewWithoutLine():
                 self._check_once(s.Word(line.span, "view"), "is written")
-                lines.view = view(line, self.expressions)
+                lines.view = elaborate_view(line, self.expressions)
             case _:
                 assert_never(line)
 
-    def _engine(self, word: s.Word) -> ir.EngineName:
+    def _engine_name(self, word: s.Word) -> ir.EngineName:
         names: tuple[ir.EngineName, ...] = get_args(ir.EngineName)
         for name in names:
             if name == word.text:
                 return name
         hint = "use one of " + ", ".join(f"`{name}`" for name in names)
-        self.symbols.not_among(word, Alternatives(names), "Q0210", f"`{word.text}` is not an engine", hint)
+        self.symbols.fail_with_suggestion(word, Alternatives(names), "Q0210", f"`{word.text}` is not an engine", hint)
 
-    def _is_unbounded(self, name: s.Word) -> bool:
+    def _is_unbounded_type(self, name: s.Word) -> bool:
         symbol = self.symbols.resolve(name)
-        return isinstance(symbol, TypeName) and name.text in unbounded_in(symbol.type)
+        return isinstance(symbol, TypeName) and name.text in unbounded_types_in(symbol.type)
 
-    def _constraint(self, tree: s.ExprTree) -> ir.Expr:
+    def _elaborate_constraint(self, tree: s.ExprTree) -> ir.Expr:
         scope = self.of_step()
-        found = self.expressions.boolean(tree, scope)
+        found = self.expressions.check_boolean(tree, scope)
         if (ghost := scope.reads.ghost) is not None:
             hint = "use a `state` variable, or a field of a role"
             self.report.error("Q0404", "a constraint cannot depend on ghost state", ghost.at, hint, *ghost.notes)
@@ -192,16 +192,16 @@ class _Instance:
                     self.report.error("Q0440", message, value.span, Risky("delete this line"))
                 self.lines.sizes[name.text] = value.value
             case TypeName(t.Quorum(family), alias=False):
-                self._quorum(name)
+                self._resolve_quorum_once(name)
                 if not isinstance(value, s.Name) or value.text != "majority":
                     of = t.show(self.symbols.quorums[family].of)
-                    hint = f"write `majority`, `2 of {of}`, or sets such as `{{{self._example(of)}}}`"
+                    hint = f"write `majority`, `2 of {of}`, or sets such as `{{{self._example_elements(of)}}}`"
                     self.report.error("Q0212", f"`{value.span.text}` is not a family of quorums", value.span, hint)
                 self.lines.quorums[name.text] = ir.Majorities()
             case ir.ConstantDecl():
                 self._check_once(name)
-                self.lines.constants[name.text] = self._given(value, symbol.type)
-            case TypeName(type_) if name.text in unbounded_in(type_):
+                self.lines.constants[name.text] = self._constant_value(value, symbol.type)
+            case TypeName(type_) if name.text in unbounded_types_in(type_):
                 hint = f"write `{name.text} <= {value.span.text}`"
                 self.report.error("Q0210", f"`{name.text}` is an unbounded type, which needs `<=`", name.span, hint)
             case None if name.text in LIMITS:
@@ -211,128 +211,133 @@ class _Instance:
             case None:
                 names = self.symbols.names.items()
                 near = [n for n, known in names if isinstance(known, TypeName | ir.ConstantDecl)]
-                self.symbols.unknown(name, "sort, order, quorum or constant", near, "Q0210")
+                self.symbols.fail_unknown_name(name, "sort, order, quorum or constant", near, "Q0210")
             case _:
                 note = ("it is declared here", symbol.span)
                 hint = "an instance sets sizes of sorts and orders, quorums and constants"
                 self.report.error("Q0210", f"`{name.text}` cannot be set in an instance", name.span, hint, note)
 
-    def _quorum(self, word: s.Word) -> ir.QuorumDecl:
-        if isinstance(self.symbols.names.get(word.text), Broken):
-            raise Failed
+    def _resolve_quorum_once(self, word: s.Word) -> ir.QuorumDecl:
+        if isinstance(self.symbols.names.get(word.text), BrokenName):
+            raise ElaborationFailed
         if word.text not in self.symbols.quorums:
-            self.symbols.unknown(word, "quorum", list(self.symbols.quorums), "Q0210")
+            self.symbols.fail_unknown_name(word, "quorum", list(self.symbols.quorums), "Q0210")
         self._check_once(word)
         return self.symbols.quorums[word.text]
 
-    def _of_size(self, line: s.QuorumOfSize, item: t.Type) -> ir.OfSize:
+    def _elaborate_of_size(self, line: s.QuorumOfSize, item: t.Type) -> ir.OfSize:
         if line.of.text != t.show(item):
             message = f"`{line.name.text}` contains elements of `{t.show(item)}`, not of `{line.of.text}`"
             self.report.error("Q0212", message, line.of.span, f"write `{line.name.text} = … of {t.show(item)}`")
         self.symbols.lookup(line.of)
         return ir.OfSize(constant_integer(self.expressions, line.size, Scope(), f"the size of `{line.name.text}`"))
 
-    def _enter_listed(self, line: s.QuorumListed) -> None:
+    def _enter_listed_sets(self, line: s.QuorumListed) -> None:
         """Sets of elements: the quorums of a family, or the value of a constant."""
         name = line.name
         symbol = self.symbols.lookup(name)
         family = isinstance(symbol, TypeName) and isinstance(symbol.type, t.Quorum)
         if symbol is not None and not family and len(line.members) == 1:
-            items = tuple(_as_written(word) for word in line.members[0])
+            items = tuple(_element_as_tree(word) for word in line.members[0])
             braces = items[0].span.to(items[-1].span)
             self._enter_setting(s.Setting(line.span, name, s.SetDisplay(braces, items)))
             return
-        decl = self._quorum(name)
+        decl = self._resolve_quorum_once(name)
         sets: list[tuple[int, ...]] = []
         for words in line.members:
-            sets.append(tuple(dict.fromkeys(self._element(word.text, decl.of, word.span) for word in words)))
+            sets.append(tuple(dict.fromkeys(self._element_position(word.text, decl.of, word.span) for word in words)))
         self.lines.quorums[name.text] = ir.Listed(tuple(dict.fromkeys(sets)))
 
-    def _element(self, text: str, of: t.Type, span: Span) -> int:
+    def _element_position(self, text: str, of: t.Type, span: Span) -> int:
         """The position of the element with this name in its sort or order."""
         prefix = self.prefixes[of.name] if isinstance(of, t.Sort) else ""
-        place = position(text, prefix)
+        place = element_position(text, prefix)
         if place is None:
-            hint = f"the elements are {self._example(t.show(of))}, …"
+            hint = f"the elements are {self._example_elements(t.show(of))}, …"
             self.report.error("Q0212", f"`{text}` is not an element of `{t.show(of)}`", span, hint)
         if isinstance(of, t.Sort):
             self.symbols.uses.record(s.Word(span, text), "element", of.name, of)
         return place
 
-    def _example(self, sort: str) -> str:
+    def _example_elements(self, sort: str) -> str:
         prefix = self.prefixes.get(sort, "")
         return f"{prefix}0, {prefix}1"
 
-    def _given(self, tree: s.ExprTree, type_: t.Type) -> ir.Expr | ir.Entries:
+    def _constant_value(self, tree: s.ExprTree, type_: t.Type) -> ir.Expr | ir.Entries:
         """The value of a constant, which may be a map with a value for each key."""
         match tree, type_:
             case s.MapDisplay(span, entries), t.Map(key, value):
-                return ir.Entries(tuple((self._value(e.key, key), self._given(e.value, value)) for e in entries), span)
+                return ir.Entries(
+                    tuple((self._literal_value(e.key, key), self._constant_value(e.value, value)) for e in entries),
+                    span,
+                )
             case s.MapDisplay(span), _:
-                self._reject(span, type_)
+                self._fail_not_constant(span, type_)
             case _:
-                return self._value(tree, type_)
+                return self._literal_value(tree, type_)
 
-    def _value(self, tree: s.ExprTree, type_: t.Type) -> ir.Expr:
+    def _literal_value(self, tree: s.ExprTree, type_: t.Type) -> ir.Expr:
         """A literal, an enumerator, `none`, an element, or a record, set or sequence of these."""
         span = tree.span
         match tree, type_:
             case s.Name(text="none"), t.Option():
                 return ir.NoneValue(type=type_, span=span)
             case _, t.Option(item):
-                return ir.Lift(type=type_, span=span, operand=self._value(tree, item))
-            case _, t.Record() if (member := self._member(tree, type_)) != type_:
-                return self.expressions.converted(self._value(tree, member), type_)
+                return ir.Lift(type=type_, span=span, operand=self._literal_value(tree, item))
+            case _, t.Record() if (member := self._union_member_type(tree, type_)) != type_:
+                return self.expressions.convert_to_type(self._literal_value(tree, member), type_)
             case s.Name(_, text), t.Sort() if text not in self.symbols.names:
-                return ir.Const(type=type_, span=span, value=self._element(text, type_, span))
+                return ir.Const(type=type_, span=span, value=self._element_position(text, type_, span))
             case s.Number(_, value), t.Order():
                 return ir.Const(type=type_, span=span, value=value)
             case s.SetDisplay(_, items), t.Set(item):
-                values = tuple(self._value(i, item) for i in items)
+                values = tuple(self._literal_value(i, item) for i in items)
                 return ir.SetLiteral(type=type_, span=span, items=values)
             case s.SeqDisplay(_, items), t.Seq(_, item):
-                return ir.SeqLiteral(tuple(self._value(i, item) for i in items), type=type_, span=span)
-            case s.Apply(_, word, arguments), t.Record() if case := self.symbols.case(word, type_):
-                given = unions.arguments(self.expressions, case, word, arguments, span)
-                return unions.construct(self.expressions, case, [self._value(*each) for each in given], span)
-            case s.Apply(_, word, arguments), t.Record(name) if word.text == name and not unions.declared(
+                return ir.SeqLiteral(tuple(self._literal_value(i, item) for i in items), type=type_, span=span)
+            case s.Apply(_, word, arguments), t.Record() if case := self.symbols.lookup_case(word, type_):
+                given = unions.case_arguments(self.expressions, case, word, arguments, span)
+                return unions.construct_case(
+                    self.expressions, case, [self._literal_value(*each) for each in given], span
+                )
+            case s.Apply(_, word, arguments), t.Record(name) if word.text == name and not unions.union_declaration(
                 self.expressions, type_
             ):
                 self.symbols.uses.record(word)
                 fields = fields_of(self.expressions, type_)
-                arguments = Arguments(self.expressions, name, arguments, span).for_fields(fields)
-                parts = tuple(self._value(a, wanted) for a, (_, wanted) in zip(arguments, fields, strict=True))
+                arguments = Arguments(self.expressions, name, arguments, span).match_to_fields(fields)
+                parts = tuple(self._literal_value(a, wanted) for a, (_, wanted) in zip(arguments, fields, strict=True))
                 return ir.Construct(type=type_, span=span, fields=parts)
             case s.Name(_, text), t.Sort(sort) if text == sort:  # the node of a single role
                 pass
             case s.MapImage(), t.Map():
                 pass
             case _, t.Map() | t.Seq() | t.Quorum() | t.Sort() | t.Order():
-                self._reject(span, type_)
+                self._fail_not_constant(span, type_)
             case s.Name(_, text), _ if text not in self.symbols.names and text not in ("true", "false", "zero"):
-                self._reject(span, type_)
+                self._fail_not_constant(span, type_)
         scope = Scope()
         found = self.expressions.check(tree, type_, scope)
         if any(isinstance(e, ir.Read | ir.Call) for e in subterms(found)):
-            self._reject(span, type_)
+            self._fail_not_constant(span, type_)
         return found
 
-    def _member(self, tree: s.ExprTree, type_: t.Type) -> t.Type:
+    def _union_member_type(self, tree: s.ExprTree, type_: t.Type) -> t.Type:
         """The member of a union of types that a value is written for, or else the type itself."""
-        for member in members.of(self.symbols, type_).values():
+        for member in members.union_members(self.symbols, type_).values():
             match tree, member:
                 case s.Name(_, text), t.Sort(sort) if text not in self.symbols.names:
-                    if position(text, self.prefixes[sort]) is not None:
+                    if element_position(text, self.prefixes[sort]) is not None:
                         return member
                 case s.Apply(_, word), _ if isinstance(named := self.symbols.lookup(word), TypeName | EnumValue):
-                    if named.type == member or self.symbols.case(word, member):
+                    if named.type == member or self.symbols.lookup_case(word, member):
                         return member
-        return members.suggested(self.symbols, tree, type_) or type_
+        return members.wanted_member_type(self.symbols, tree, type_) or type_
 
-    def _reject(self, span: Span, type_: t.Type) -> NoReturn:
+    def _fail_not_constant(self, span: Span, type_: t.Type) -> NoReturn:
         match type_:
             case t.Sort(name):
-                hint = f"use an element of `{name}`: {self._example(name)}, …"
+                hint = f"use an element of `{name}`: {self._example_elements(name)}, …"
             case t.Order(name):
                 hint = f"use an element of `{name}`: 0, 1, …"
             case t.Int() | t.Range():
@@ -349,11 +354,13 @@ class _Instance:
                 hint = "delete the line: then all values that satisfy the assumptions are explored"
             case _:
                 hint = "write a literal, an element, or a record or set of these"
-        self.report.error("Q0212", f"`{brief(span)}` is not a constant value of type `{t.show(type_)}`", span, hint)
+        self.report.error(
+            "Q0212", f"`{short_text(span)}` is not a constant value of type `{t.show(type_)}`", span, hint
+        )
 
     # --- properties and expectations ----------------------------------------------------------------
 
-    def _checkable(self, word: s.Word) -> str:
+    def _resolve_checkable_property(self, word: s.Word) -> str:
         names = [p.name for p in self.properties if p.kind not in ("assume", "terminal")]
         if word.text in [*names, DEADLOCK]:
             self.symbols.uses.record(word, "property")
@@ -363,15 +370,15 @@ class _Instance:
             note = ("it is declared here", other.span)
             message = f"`{word.text}` is {'an' if other.kind == 'assume' else 'a'} `{other.kind}`, which is not checked"
             self.report.error("Q0207", message, word.span, "delete it from this line: it always applies", note)
-        self.symbols.unknown(word, "property", [*names, DEADLOCK], "Q0207")
+        self.symbols.fail_unknown_name(word, "property", [*names, DEADLOCK], "Q0207")
 
-    def _expect(self, line: s.ExpectLine) -> ir.Expected:
+    def _elaborate_expectation(self, line: s.ExpectLine) -> ir.Expected:
         match line.kind, line.name, line.number:
             case "states" | "states up to symmetry", None, int(number):
                 self._check_once(s.Word(line.span, "expect states"), "is written")
                 return ir.ExpectStates(number, line.span, up_to_symmetry=line.kind != "states")
             case "violated" | "hunted", s.Word(text=text) as word, steps:
-                self._checkable(word)
+                self._resolve_checkable_property(word)
                 if any(p.name == text and p.kind == "reachable" for p in self.properties):
                     message = f"`{text}` is a `reachable`, which cannot be violated"
                     self.report.error("Q0207", message, word.span, f"write `expect unreachable {text}`")
@@ -380,7 +387,7 @@ class _Instance:
             case "unreachable", s.Word(text=text) as word, None:
                 names = [p.name for p in self.properties if p.kind == "reachable"]
                 if text not in names:
-                    self.symbols.unknown(word, "`reachable` property", names, "Q0207")
+                    self.symbols.fail_unknown_name(word, "`reachable` property", names, "Q0207")
                 self.symbols.uses.record(word, "property")
                 self._check_once(word, "is expected to be unreachable")
                 return ir.ExpectUnreachable(text, line.span)
@@ -405,6 +412,6 @@ class _Instance:
                 self.report.add("Q0213", message, expected.span, Risky("delete `allow deadlock`"))
 
 
-def _as_written(word: s.Word) -> s.Name | s.Number:
+def _element_as_tree(word: s.Word) -> s.Name | s.Number:
     """The name of an element as an expression. Elements of an order are numbers."""
     return s.Number(word.span, int(word.text)) if word.text.isdecimal() else s.Name(word.span, word.text)

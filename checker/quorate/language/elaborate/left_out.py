@@ -5,11 +5,11 @@ from __future__ import annotations
 from dataclasses import replace
 
 from quorate.language import types as t
-from quorate.language.elaborate.context import Reads, Scope
+from quorate.language.elaborate.context import Scope, StateAccesses
 from quorate.language.elaborate.formulas import name_resolution
 from quorate.language.elaborate.formulas.binders import bind_all
 from quorate.language.elaborate.formulas.expressions import Expressions
-from quorate.language.elaborate.type_trees import type_of
+from quorate.language.elaborate.type_trees import elaborate_type
 from quorate.language.syntax import tree as s
 
 
@@ -19,7 +19,7 @@ def is_left_out(ex: Expressions, tree: s.StatementTree, scope: Scope) -> bool:
         case s.ForallStatement(_, bindings, _, s.AssignStatement() as line) if line.left_out:
             return is_left_out(ex, line, bind_all(ex, bindings, scope)[1])
         case s.AssignStatement(_, target, _, left_out) if left_out:
-            return _type_if_left_out(ex, target, replace(scope, reads=Reads()), dict(left_out)) is not None
+            return _type_if_left_out(ex, target, replace(scope, reads=StateAccesses()), dict(left_out)) is not None
         case _:
             return False
 
@@ -30,7 +30,7 @@ def _type_if_left_out(
     """The type of the target, if it is one of these variables or a part of one."""
 
     def declared(name: str) -> t.Type | None:
-        return type_of(ex, left_out[name]) if name in left_out else None
+        return elaborate_type(ex, left_out[name]) if name in left_out else None
 
     match target:
         case s.Name(_, text) if text not in scope.names:
@@ -41,7 +41,7 @@ def _type_if_left_out(
                     return item
         case s.Dot(_, operand, word):
             part = _type_if_left_out(ex, operand, scope, left_out)
-            whole = part or name_resolution.before_dot(ex, operand, word, scope).type
+            whole = part or name_resolution.elaborate_dot_operand(ex, operand, word, scope).type
             whole = whole.item if isinstance(whole, t.Option) else whole
             if (role := ex.symbols.role_of(whole)) is not None:
                 return declared(f"{role.name}.{word.text}")

@@ -9,18 +9,18 @@ from typing import Literal, TypeVar
 
 from quorate.language import ir
 from quorate.language import types as t
-from quorate.language.analyses.liveness import any_step, is_about_steps
-from quorate.language.elaborate.context import Failed, Reads, Scope, Symbols
+from quorate.language.analyses.liveness import is_about_steps, match_any_step
+from quorate.language.elaborate.context import ElaborationFailed, Scope, StateAccesses, Symbols
 from quorate.language.elaborate.formulas.arguments import Arguments
 from quorate.language.elaborate.formulas.binders import bind_all, item_type
 from quorate.language.elaborate.formulas.expressions import Expressions
-from quorate.language.elaborate.properties import about_liveness
-from quorate.language.elaborate.steps import Steps, full_name, parameter_scope
+from quorate.language.elaborate.properties import is_liveness_proof
+from quorate.language.elaborate.steps import Steps, parameter_scope, qualified_step_name
 from quorate.language.elaborate.system.step_patterns import StepPatterns
-from quorate.language.elaborate.topological_order import ordered, shown_cycle
+from quorate.language.elaborate.topological_order import format_cycle, sort_topologically
 from quorate.language.ir import build
 from quorate.language.syntax import tree as s
-from quorate.language.traverse import freshened
+from quorate.language.traverse import with_fresh_uids
 from quorate.source import Risky, Span
 
 _Line = TypeVar("_Line", ir.LeadsTo, ir.Recurrence)
@@ -49,14 +49,14 @@ class LivenessProperties:
     scopes: dict[str, Scope] = field(default_factory=dict)
     _taken: dict[Span, tuple[s.Taken, Scope, Sequence[ir.Expr]]] = field(default_factory=dict)  # by clause
 
-    def enter(self) -> None:
+    def enter_all(self) -> None:
         """Elaborate all formulas. Names of steps are resolved later, because formulas decide which steps there are."""
         for item in self.items:
             if isinstance(item, s.LivenessItem):
                 self._enter_property(item)
         for item in self.items:
-            if isinstance(item, s.ProofItem) and about_liveness(item, self.items):
-                with self.symbols.report.recovering():
+            if isinstance(item, s.ProofItem) and is_liveness_proof(item, self.items):
+                with self.symbols.report.continue_after_failure():
                     self._enter_proof(item)
         self._report_cycles()
 
@@ -69,22 +69,22 @@ class LivenessProperties:
         recurring: list[ir.Recurrence] = []
         slow: list[ir.SlowStep] = []
         for line in item.lines:
-            with self.symbols.report.recovering():
+            with self.symbols.report.continue_after_failure():
                 match line:
                     case s.TemporalClause():
-                        clause, scope = self._clause(line)
+                        clause, scope = self._elaborate_clause(line)
                         clauses.append(clause)
                         self.scopes[item.name.text] = scope
                     case s.AssumingLine(_, condition):
-                        assumed.append(self._formula(condition, Scope(old=True)))
+                        assumed.append(self._elaborate_formula(condition, Scope(old=True)))
                     case s.AssumingRecurringLine(_, tree):
                         # `eventually` has the conditions on its names in the goal
-                        once, _ = self._clause(replace(tree, operator="eventually"))
+                        once, _ = self._elaborate_clause(replace(tree, operator="eventually"))
                         recurring.append(ir.Recurrence(once.binders, once.goal, once.taken, once.span))
                     case s.AssumingNoLine(_, step):
-                        excluded.append(full_name(step))
+                        excluded.append(qualified_step_name(step))
                     case s.AssumingSlowLine():
-                        slow += self._slow_steps(line)
+                        slow += self._elaborate_slow_steps(line)
         if not any(isinstance(line, s.TemporalClause) for line in item.lines):
             message = f"`{item.name.text}` has only assumptions"
             hint = "add a line such as `P leads to Q` or `eventually Q`"
@@ -98,8 +98,8 @@ class LivenessProperties:
         of_steps = tuple(filter(is_about_steps, assumed))
         self.declared.append(replace(stated, assumed_of_steps=of_steps, recurring=tuple(recurring), slow=tuple(slow)))
 
-    def _slow_steps(self, line: s.AssumingSlowLine) -> list[ir.SlowStep]:
-        report, name = self.symbols.report, full_name(line.step)
+    def _elaborate_slow_steps(self, line: s.AssumingSlowLine) -> list[ir.SlowStep]:
+        report, name = self.symbols.report, qualified_step_name(line.step)
         for network in map(self.symbols.network_of, self.symbols.messages):
             if network.synchronous:
                 hint = "delete the line: a round already waits for its messages"
@@ -112,35 +112,38 @@ class LivenessProperties:
                 hint = "declare a step with `timeout`, or name an action: `assuming slow tick`"
                 report.error("Q0436", "the spec has no timeouts", line.step[0].span, hint)
         else:
-            actions = [self.steps.actions[self.steps.find(line.step, "assuming slow", self.steps.positions)]]
+            actions = [self.steps.actions[self.steps.resolve_step(line.step, "assuming slow", self.steps.positions)]]
             scope = parameter_scope(self.expressions, actions[0], line.names or (), line.span)
             if actions[0].kind not in ("action", "timeout", "on"):
                 hint = f"if it must end, write `assuming no {name}`"
                 report.error("Q0436", f"`{name}` is a fault, which cannot be slow", line.span, hint)
-        condition = None if line.condition is None else self._formula(line.condition, scope)
+        condition = None if line.condition is None else self._elaborate_formula(line.condition, scope)
         return [ir.SlowStep(action.qualified, condition, line.span) for action in actions]
 
-    def _clause(self, tree: s.TemporalClause) -> tuple[ir.LeadsTo, Scope]:
+    def _elaborate_clause(self, tree: s.TemporalClause) -> tuple[ir.LeadsTo, Scope]:
         """The clause, and the scope with its bound names. Conditions on these names become part of the formulas."""
         ex = self.expressions
         binders, scope = bind_all(ex, tree.bindings, Scope())
-        conditions = [ex.boolean(condition, scope) for condition in tree.conditions]
+        conditions = [ex.check_boolean(condition, scope) for condition in tree.conditions]
         if (state := scope.reads.state) is not None:
             hint = "use constants here, and write conditions on the state before `leads to`"
             message = "the choice of these names cannot depend on the state"
             self.symbols.report.add("Q0409", message, state.at, hint, *state.notes)
-        scope = replace(scope, reads=Reads())
-        premise, goal = self.symbols.report.both(
-            lambda: self._premise(tree, scope), lambda: self._goal(tree, scope, conditions)
+        scope = replace(scope, reads=StateAccesses())
+        premise, goal = self.symbols.report.run_both(
+            lambda: self._elaborate_premise(tree, scope), lambda: self._elaborate_goal(tree, scope, conditions)
         )
-        start = [self._formula(formula, scope) for formula in tree.initially]
+        start = [self._elaborate_formula(formula, scope) for formula in tree.initially]
         taken: tuple[ir.StepMatch, ...] = ()
         trigger: tuple[ir.StepMatch, ...] = ()
         if premise is not None and is_about_steps(premise):
-            trigger, premise = self._steps(premise, conditions), build.truth(True, premise.span)
+            trigger, premise = self._steps_satisfying(premise, conditions), build.boolean(True, premise.span)
         if is_about_steps(goal):
             of_all = tree.operator in _FORMS
-            taken, goal = self._steps(build.not_(goal) if of_all else goal, conditions), build.truth(of_all, goal.span)
+            taken, goal = (
+                self._steps_satisfying(build.not_(goal) if of_all else goal, conditions),
+                build.boolean(of_all, goal.span),
+            )
         if conditions and premise is not None:
             premise = build.all_of([*conditions, premise])
         elif conditions:
@@ -149,30 +152,30 @@ class LivenessProperties:
         clause = ir.LeadsTo(binders, premise, goal, tree.span, _FORMS.get(tree.operator, "eventually"), initially)
         return replace(clause, taken=taken, trigger=trigger), scope
 
-    def _steps(self, formula: ir.Expr, conditions: Sequence[ir.Expr]) -> tuple[ir.StepMatch, ...]:
-        return (any_step(build.all_of([*map(freshened, conditions), formula])),)
+    def _steps_satisfying(self, formula: ir.Expr, conditions: Sequence[ir.Expr]) -> tuple[ir.StepMatch, ...]:
+        return (match_any_step(build.all_of([*map(with_fresh_uids, conditions), formula])),)
 
-    def _goal(self, tree: s.TemporalClause, scope: Scope, conditions: Sequence[ir.Expr]) -> ir.Expr:
+    def _elaborate_goal(self, tree: s.TemporalClause, scope: Scope, conditions: Sequence[ir.Expr]) -> ir.Expr:
         if not isinstance(tree.goal, s.Taken):
-            return self._formula(tree.goal, replace(scope, old=True))
+            return self._elaborate_formula(tree.goal, replace(scope, old=True))
         if tree.operator in _FORMS:
             message, hint = f"`taken` cannot follow `{tree.operator}`", "write `always eventually taken …`"
             self.symbols.report.error("Q0424", message, tree.goal.span, hint)
         self._taken[tree.span] = tree.goal, scope, conditions
-        return build.truth(False, tree.goal.span)
+        return build.boolean(False, tree.goal.span)
 
-    def _premise(self, tree: s.TemporalClause, scope: Scope) -> ir.Expr | None:
+    def _elaborate_premise(self, tree: s.TemporalClause, scope: Scope) -> ir.Expr | None:
         if tree.premise is not None:
-            return self._formula(tree.premise, replace(scope, old=True))
-        return build.truth(True, tree.span) if tree.operator in ("always eventually", "eventually always") else None
+            return self._elaborate_formula(tree.premise, replace(scope, old=True))
+        return build.boolean(True, tree.span) if tree.operator in ("always eventually", "eventually always") else None
 
-    def _formula(self, tree: s.ExprTree, scope: Scope) -> ir.Expr:
-        own = replace(scope, reads=Reads())
-        found = self.expressions.boolean(tree, own)
-        self._report_ghosts(own)
+    def _elaborate_formula(self, tree: s.ExprTree, scope: Scope) -> ir.Expr:
+        own = replace(scope, reads=StateAccesses())
+        found = self.expressions.check_boolean(tree, own)
+        self._report_ghost_reads(own)
         return found
 
-    def _report_ghosts(self, scope: Scope) -> None:
+    def _report_ghost_reads(self, scope: Scope) -> None:
         if (ghost := scope.reads.ghost) is not None:
             hint = "use a `state` variable, or a field of a role; only lemmas can read ghost state"
             message = "a liveness property and its proof cannot depend on ghost state"
@@ -182,27 +185,27 @@ class LivenessProperties:
 
     def _enter_proof(self, item: s.ProofItem) -> None:
         name = item.name
-        decl = self._named(name)
+        decl = self._resolve_property(name)
         self._check_is_ranking(item, decl)
         if (first := next((r for r in self.rankings if r.name == name.text), None)) is not None:
             hint, note = "write all lines in one proof", ("the first one is here", first.span)
             self.symbols.report.error("Q0202", f"`{name.text}` has two proofs", name.span, hint, note)
         scope = self.scopes.get(name.text)
         if scope is None:
-            raise Failed
+            raise ElaborationFailed
         ranking = ir.Ranking(name.text, name.span, ())
         for line in item.ranking:
-            with self.symbols.report.recovering():
-                ranking = self._line(line, ranking, scope)
+            with self.symbols.report.continue_after_failure():
+                ranking = self._add_ranking_line(line, ranking, scope)
         self.rankings.append(ranking)
 
-    def _named(self, word: s.Word) -> ir.Liveness:
+    def _resolve_property(self, word: s.Word) -> ir.Liveness:
         known = {p.name: p for p in self.declared}
         if word.text not in known and word.text in self.symbols.not_values:
             hint = "invariants and lemmas are proved by induction: delete the proof, or name lemmas with `from`"
             self.symbols.report.error("Q0207", f"`{word.text}` is not a liveness property", word.span, hint)
         if word.text not in known:
-            self.symbols.unknown(word, "liveness property", known, "Q0207")
+            self.symbols.fail_unknown_name(word, "liveness property", known, "Q0207")
         self.symbols.uses.record(word, "property")
         return known[word.text]
 
@@ -224,70 +227,70 @@ class LivenessProperties:
             message = f"`{name.text}` has several clauses, so it cannot have a proof"
             report.error("Q0425", message, name.span, hint, note)
 
-    def _line(self, line: s.RankingLine, ranking: ir.Ranking, scope: Scope) -> ir.Ranking:
+    def _add_ranking_line(self, line: s.RankingLine, ranking: ir.Ranking, scope: Scope) -> ir.Ranking:
         """The proof with one more line."""
         match line:
             case s.DecreasesLine(span, trees):
                 self._check_once(span, "decreases", ranking.sets)
                 sets: list[ir.RankingSet] = []
                 for tree in trees:
-                    with self.symbols.report.recovering():
-                        sets.append(self._set(tree, scope))
+                    with self.symbols.report.continue_after_failure():
+                        sets.append(self._elaborate_ranking_set(tree, scope))
                 return replace(ranking, sets=tuple(sets))
             case s.WhileLine(span, condition):
                 self._check_once(span, "while", ranking.condition)
-                return replace(ranking, condition=self._formula(condition, scope))
+                return replace(ranking, condition=self._elaborate_formula(condition, scope))
             case s.LeastLine():
-                return replace(ranking, least=(*ranking.least, self._least(line, scope)))
+                return replace(ranking, least=(*ranking.least, self._elaborate_least(line, scope)))
             case s.ByStrongLine(span):
                 self._check_once(span, "by strong", ranking.strong)
-                return replace(ranking, strong=self._strong(line, scope))
+                return replace(ranking, strong=self._elaborate_by_strong(line, scope))
 
     def _check_once(self, span: Span, keyword: str, known: object) -> None:
         if known:
             message = f"this proof has two lines `{keyword}`"
             self.symbols.report.error("Q0202", message, span, "combine them in one line")
 
-    def _set(self, tree: s.ExprTree | s.Choices, scope: Scope) -> ir.RankingSet:
-        ex, own = self.expressions, replace(scope, reads=Reads())
+    def _elaborate_ranking_set(self, tree: s.ExprTree | s.Choices, scope: Scope) -> ir.RankingSet:
+        ex, own = self.expressions, replace(scope, reads=StateAccesses())
         match tree:
             case s.SetFilter(span, binding, condition):
                 bindings: tuple[s.Binding, ...] = (binding,)
             case s.Choices(span, bindings, condition):
                 pass
             case _:
-                found = ex.value(tree, own)
+                found = ex.infer_without_context(tree, own)
                 _reject_number(ex, found)
-                self._report_ghosts(own)
+                self._report_ghost_reads(own)
                 element = ir.Binder("x", item_type(ex, found), found, tree.span)
                 return ir.RankingSet((element,), None, tree.span)
         binders, inner = bind_all(ex, bindings, own)
-        where = ex.boolean(condition, inner)
-        self._report_ghosts(own)
+        where = ex.check_boolean(condition, inner)
+        self._report_ghost_reads(own)
         if len(binders) < len(bindings):
-            raise Failed
+            raise ElaborationFailed
         return ir.RankingSet(binders, where, span)
 
-    def _least(self, line: s.LeastLine, scope: Scope) -> ir.Least:
-        own = replace(scope, reads=Reads())
+    def _elaborate_least(self, line: s.LeastLine, scope: Scope) -> ir.Least:
+        own = replace(scope, reads=StateAccesses())
         if len(line.binding.names) != 2:
             hint = "name the least element and any other one: `least m, n in S by before(m, n)`"
             self.symbols.report.error("Q0307", "`least` binds two names", line.binding.span, hint)
         binders, inner = bind_all(self.expressions, (line.binding,), own)
         if len(binders) < 2:
-            raise Failed
-        order = self.expressions.boolean(line.order, inner)
-        self._report_ghosts(own)
+            raise ElaborationFailed
+        order = self.expressions.check_boolean(line.order, inner)
+        self._report_ghost_reads(own)
         return ir.Least(binders[0], binders[1], order, line.span)
 
-    def _strong(self, line: s.ByStrongLine, scope: Scope) -> ir.StrongStep:
-        own = replace(scope, reads=Reads())
-        action = self.steps.actions[self.steps.find(line.step, "by strong", self.steps.positions)]
-        source = self._named(line.source)
+    def _elaborate_by_strong(self, line: s.ByStrongLine, scope: Scope) -> ir.StrongStep:
+        own = replace(scope, reads=StateAccesses())
+        action = self.steps.actions[self.steps.resolve_step(line.step, "by strong", self.steps.positions)]
+        source = self._resolve_property(line.source)
         parameters = action.parameters
-        given = Arguments(self.expressions, action.qualified, line.arguments, line.span).for_parameters(parameters)
+        given = Arguments(self.expressions, action.qualified, line.arguments, line.span).match_to_parameters(parameters)
         pairs = [(a, p.type) for a, p in zip(given, parameters, strict=True)]
-        arguments = self.expressions.checks(pairs, own)
+        arguments = self.expressions.check_each(pairs, own)
         if (state := own.reads.state) is not None:
             message = "the step must be the same during the whole run, so its arguments cannot depend on the state"
             hint = "use constants, and the names that the property binds"
@@ -297,71 +300,71 @@ class LivenessProperties:
     def _report_cycles(self) -> None:
         sources = {r.name: [r.strong.source] if r.strong is not None else [] for r in self.rankings}
         spans = {r.name: r.span for r in self.rankings}
-        for cycle in ordered(sources)[1]:
-            hint = f"{shown_cycle(cycle, 'from')}: prove one of them with `decreases`"
+        for cycle in sort_topologically(sources)[1]:
+            hint = f"{format_cycle(cycle, 'from')}: prove one of them with `decreases`"
             self.symbols.report.add("Q0413", f"the proof of `{cycle[0]}` is circular", spans[cycle[0]], hint)
 
     # --- names of steps -----------------------------------------------------------------------------
 
-    def resolve(self, actions: Sequence[ir.ActionDecl]) -> tuple[ir.ActionDecl, ...]:
+    def resolve_step_names(self, actions: Sequence[ir.ActionDecl]) -> tuple[ir.ActionDecl, ...]:
         """The actions with the fairness that `fair` declarations give them. Reports unknown steps."""
         found = {action.qualified: action for action in actions}
         networks = ((name, self.symbols.network_of(name)) for name in self.symbols.messages)
         lost = {f"lose {name}" for name, its in networks if its.abstract or (its.fair and name in self.symbols.handled)}
         patterns = StepPatterns(self.expressions, self.steps, found)
         numbers = count()
-        groups = self._groups(found)
+        groups = self._step_groups(found)
         of_groups: list[tuple[list[str], ir.Fairness]] = []
         for item in self.items:
-            with self.symbols.report.recovering():
+            with self.symbols.report.continue_after_failure():
                 match item:
                     case s.FairChoiceItem():
-                        for name, fairness in patterns.fair_choice(item, next(numbers)):
-                            found[name] = self.steps.fairness.added(found[name], fairness)
-                    case s.FairItem(_, _, target) if (group := groups.get(full_name(target))) is not None:
-                        of_groups.append((group, self._fair_group(item, group)))
+                        for name, fairness in patterns.elaborate_fair_choice(item, next(numbers)):
+                            found[name] = self.steps.fairness.add_condition(found[name], fairness)
+                    case s.FairItem(_, _, target) if (group := groups.get(qualified_step_name(target))) is not None:
+                        of_groups.append((group, self._elaborate_group_fairness(item, group)))
                     case s.FairItem(_, _, target):
-                        if full_name(target) not in found:
-                            self.steps.unknown(target, "fair", [*found, *filter(groups.get, groups)])
-                        action = self._fair(item, self.steps.find(target, "fair", found))
+                        if qualified_step_name(target) not in found:
+                            self.steps.fail_unknown_step(target, "fair", [*found, *filter(groups.get, groups)])
+                        action = self._apply_fair_line(item, self.steps.resolve_step(target, "fair", found))
                         found[action.qualified] = action
                     case s.LivenessItem(_, _, lines):
                         for step in (line.step for line in lines if isinstance(line, s.AssumingNoLine)):
-                            if full_name(step) not in {*found, *lost}:
-                                self.steps.unknown(step, "assuming no", [*found])
-                            self.symbols.uses.step(step)
+                            if qualified_step_name(step) not in {*found, *lost}:
+                                self.steps.fail_unknown_step(step, "assuming no", [*found])
+                            self.symbols.uses.record_step_name(step)
         for group, fairness in sorted(of_groups, key=lambda each: each[1].strength == "weak"):  # the stronger line wins
-            found |= {name: self.steps.fairness.in_group(found[name], fairness) for name in group}
-        found = {name: self.steps.fairness.in_network(action) for name, action in found.items()}
+            found |= {name: self.steps.fairness.with_group_fairness(found[name], fairness) for name in group}
+        found = {name: self.steps.fairness.with_network_fairness(action) for name, action in found.items()}
         self._check_strong_steps(found)
         for i, property_ in enumerate(self.declared):
-            within = [a.qualified for a in actions if a.interrupts and a.family in property_.excluded]
-            with self.symbols.report.recovering():
-                clauses = tuple(self._with_steps(clause, patterns) for clause in property_.clauses)
-                recurring = tuple(self._with_steps(each, patterns) for each in property_.recurring)
+            within = [a.qualified for a in actions if a.interrupts and a.family_name in property_.excluded]
+            with self.symbols.report.continue_after_failure():
+                clauses = tuple(self._with_taken_steps(clause, patterns) for clause in property_.clauses)
+                recurring = tuple(self._with_taken_steps(each, patterns) for each in property_.recurring)
                 excluded = (*property_.excluded, *within)
                 self.declared[i] = replace(property_, clauses=clauses, excluded=excluded, recurring=recurring)
         return tuple(found.values())
 
-    def _with_steps(self, clause: _Line, patterns: StepPatterns) -> _Line:
+    def _with_taken_steps(self, clause: _Line, patterns: StepPatterns) -> _Line:
         return (
             replace(clause, taken=patterns.taken(*self._taken[clause.span])) if clause.span in self._taken else clause
         )
 
-    def _groups(self, actions: Mapping[str, ir.ActionDecl]) -> dict[str, list[str]]:
+    def _step_groups(self, actions: Mapping[str, ir.ActionDecl]) -> dict[str, list[str]]:
         """The steps that `handlers` and each role stand for after `fair`. A step of such a name takes precedence."""
         steps = [action for action in actions.values() if action.kind in ("action", "timeout", "on")]
         groups = {_HANDLERS: [action.qualified for action in steps if action.kind == "on"]}
         groups |= {role: [action.qualified for action in steps if action.role == role] for role in self.symbols.roles}
         return {name: group for name, group in groups.items() if name not in actions and name not in self.steps.failed}
 
-    def _fair_group(self, item: s.FairItem, group: Sequence[str]) -> ir.Fairness:
+    def _elaborate_group_fairness(self, item: s.FairItem, group: Sequence[str]) -> ir.Fairness:
         report, word = self.symbols.report, item.target[0]
         is_role = word.text in self.symbols.roles
         if is_role:
             self.symbols.uses.record(word)
         if not group and (self.steps.failed or self.symbols.broken):
-            raise Failed
+            raise ElaborationFailed
         if not group:
             message = f"`{word.text}` has no action, timeout or handler" if is_role else "the spec has no handlers"
             report.error("Q0423", message, word.span, Risky("delete the line"))
@@ -369,19 +372,19 @@ class LivenessProperties:
             message = f"`{word.text}` stands for many steps, so it cannot have parameters or `where`"
             hint = f"give such a step a line of its own, as in `fair {group[0]} where …`"
             report.error("Q0423", message, item.span, hint)
-        return self.steps.fairness.declared(item, Scope())
+        return self.steps.fairness.elaborate_declaration(item, Scope())
 
-    def _fair(self, item: s.FairItem, action: ir.ActionDecl) -> ir.ActionDecl:
+    def _apply_fair_line(self, item: s.FairItem, action: ir.ActionDecl) -> ir.ActionDecl:
         report, span = self.symbols.report, item.target[0].span.to(item.target[-1].span)
         self.steps.fairness.check_may_be_fair(action, span)
-        self.steps.fairness.check_only_once(action, span)
+        self.steps.fairness.check_not_already_fair(action, span)
         scope = parameter_scope(self.expressions, action, item.names, item.span)
         links = len(self.symbols.links)
-        fairness = self.steps.fairness.declared(item, scope)
+        fairness = self.steps.fairness.elaborate_declaration(item, scope)
         if len(self.symbols.links) > links:  # the steps that change the state of links are complete
             hint = "write `fair where …` as the first line of the step"
             report.error("Q0423", "the condition of this declaration cannot use `reaches`", span, hint)
-        return self.steps.fairness.added(action, fairness)
+        return self.steps.fairness.add_condition(action, fairness)
 
     def _check_strong_steps(self, actions: dict[str, ir.ActionDecl]) -> None:
         """Report proofs by the strong fairness of a step that is not strongly fair."""

@@ -23,14 +23,14 @@ class Properties:
     expressions: Expressions
     declared: list[ir.Property] = field(default_factory=list)
 
-    def enter(self, of_step: Callable[[], Scope]) -> None:
+    def enter_all(self, of_step: Callable[[], Scope]) -> None:
         seen: dict[str, s.Word] = {}
         for item in self.items:
             if isinstance(item, s.PropertyItem | s.LivenessItem) and item.name is not None:
                 self._check_name(item.name, seen)
             if isinstance(item, s.PropertyItem):
                 self._enter_property(item, of_step() if item.kind == "step" else Scope())
-            for name, condition in assertions.within(item):
+            for name, condition in assertions.named_assertions_in(item):
                 self._check_name(name, seen)
                 self.declared.append(assertions.lemma(name, condition))
 
@@ -40,19 +40,19 @@ class Properties:
             message = f"`{DEADLOCK}` is the name of a built-in property"
             self.symbols.report.add("Q0204", message, name.span, "rename it")
         elif name.text in seen:
-            self.symbols.duplicate(name, seen[name.text].span)
+            self.symbols.report_duplicate(name, seen[name.text].span)
         elif name.text in self.symbols.names:
-            self.symbols.duplicate(name, self.symbols.names[name.text].span)
+            self.symbols.report_duplicate(name, self.symbols.names[name.text].span)
         else:
-            self.symbols.reserved(name)
+            self.symbols.report_if_reserved(name)
         seen.setdefault(name.text, name)
 
     def _enter_property(self, item: s.PropertyItem, scope: Scope) -> None:
         report = self.symbols.report
         clauses: list[ir.Expr] = []
         for clause in item.clauses:
-            with report.recovering():
-                clauses.append(self.expressions.boolean(clause, scope))
+            with report.continue_after_failure():
+                clauses.append(self.expressions.check_boolean(clause, scope))
         state, ghost = scope.reads.state, scope.reads.ghost
         if item.kind == "assume" and state is not None:
             hint = "declare conditions on the state as an `invariant`"
@@ -60,13 +60,15 @@ class Properties:
         elif item.kind in ("terminal", "reachable") and ghost is not None:
             hint = "ghost state can be used only in invariants, lemmas and `step` properties"
             report.add("Q0404", f"`{item.kind}` cannot depend on ghost state", ghost.at, hint, *ghost.notes)
-        name, span = (self._unnamed(item.kind), item.span) if item.name is None else (item.name.text, item.name.span)
+        name, span = (
+            (self._default_name(item.kind), item.span) if item.name is None else (item.name.text, item.name.span)
+        )
         self.declared.append(ir.Property(name, span, item.kind, tuple(clauses), item.explicit))
 
-    def _unnamed(self, kind: str) -> str:
+    def _default_name(self, kind: str) -> str:
         """The name of a declaration without one: its keyword, unless a property has that name."""
         named = [item.name for item in self.items if isinstance(item, s.PropertyItem | s.LivenessItem)]
-        named += [name for item in self.items for name, _ in assertions.within(item)]
+        named += [name for item in self.items for name, _ in assertions.named_assertions_in(item)]
         return f"unnamed {kind}" if any(name is not None and name.text == kind for name in named) else kind
 
 
@@ -74,6 +76,6 @@ def liveness_names(items: tuple[s.Declaration, ...]) -> frozenset[str]:
     return frozenset(item.name.text for item in items if isinstance(item, s.LivenessItem))
 
 
-def about_liveness(proof: s.ProofItem, items: tuple[s.Declaration, ...]) -> bool:
+def is_liveness_proof(proof: s.ProofItem, items: tuple[s.Declaration, ...]) -> bool:
     """Whether the proof is one of a liveness property, by its lines or by the name of the property."""
     return bool(proof.ranking) or proof.name.text in liveness_names(items)

@@ -13,28 +13,28 @@ from quorate.language import ir
 from quorate.language.elaborate import assertions, assignment_targets, forall_statements
 from quorate.language.elaborate.context import (
     Definition,
-    Failed,
+    ElaborationFailed,
     NeedsType,
     Note,
     Procedure,
-    Reads,
     Role,
     Scope,
+    StateAccesses,
     Symbols,
 )
 from quorate.language.elaborate.formulas.arguments import Arguments
 from quorate.language.elaborate.formulas.binders import (
     bind_all,
+    bind_as_unknown,
+    bind_value_parameters,
+    binder_use,
     check_unshadowed,
-    local,
-    poisoned,
     self_binder,
-    value_parameters,
 )
 from quorate.language.elaborate.formulas.expressions import Expressions
-from quorate.language.elaborate.formulas.tested_options import after_statement, assuming
+from quorate.language.elaborate.formulas.tested_options import scope_after_statement, scope_assuming
 from quorate.language.elaborate.left_out import is_left_out
-from quorate.language.elaborate.role_hints import moving_out
+from quorate.language.elaborate.role_hints import move_out_of_role_hint
 from quorate.language.elaborate.system import messages
 from quorate.language.elaborate.system.disks import Disks
 from quorate.language.ir import build
@@ -66,7 +66,7 @@ class BodyKind:
     progress: BodyProgress = field(default_factory=BodyProgress)
 
 
-class Bodies:
+class BodyElaborator:
     """Elaborates the bodies of one file."""
 
     def __init__(self, symbols: Symbols, expressions: Expressions) -> None:
@@ -74,21 +74,25 @@ class Bodies:
         self.report = symbols.report
         self.expressions = expressions
 
-    def body(self, trees: tuple[s.StatementTree, ...], scope: Scope, kind: BodyKind) -> tuple[ir.Statement, ...]:
+    def elaborate_body(
+        self, trees: tuple[s.StatementTree, ...], scope: Scope, kind: BodyKind
+    ) -> tuple[ir.Statement, ...]:
         """The typed statements in order. Statements with an error are reported and left out."""
         statements: list[ir.Statement] = []
         self.expressions.depth += 1
         for tree in trees:
             try:
-                added, scope = self.statement(tree, scope, kind)
+                added, scope = self.elaborate_statement(tree, scope, kind)
                 statements.extend(added)
-            except Failed:
-                scope, self.report.abandoned = _after_failure(tree, scope), True
-            scope = after_statement(scope, tree)
+            except ElaborationFailed:
+                scope, self.report.abandoned = _scope_after_failure(tree, scope), True
+            scope = scope_after_statement(scope, tree)
         self.expressions.depth -= 1
         return tuple(statements)
 
-    def statement(self, tree: s.StatementTree, scope: Scope, kind: BodyKind) -> tuple[list[ir.Statement], Scope]:
+    def elaborate_statement(
+        self, tree: s.StatementTree, scope: Scope, kind: BodyKind
+    ) -> tuple[list[ir.Statement], Scope]:
         """The typed statements of one tree, and the scope after it."""
         if is_left_out(self.expressions, tree, scope):
             return [], scope
@@ -97,50 +101,54 @@ class Bodies:
                 hint = "move it to the first line of an `action`, `timeout` or `on`, before any `require`"
                 self.report.error("Q0423", "`fair` is not the first line of a step", span, hint)
             case s.RequireStatement(span, condition):
-                self._note_guard(span, kind, "require")
-                return [ir.Require(self.expressions.boolean(condition, scope), span)], scope
+                self._check_and_record_guard(span, kind, "require")
+                return [ir.Require(self.expressions.check_boolean(condition, scope), span)], scope
             case s.LetStatement(span, name, value):
-                return self._let(span, name, value, scope)
+                return self._elaborate_let(span, name, value, scope)
             case s.PickStatement():
-                return self._pick(tree, scope, kind)
+                return self._elaborate_pick(tree, scope, kind)
             case s.AssignStatement(span, target, value):
-                return [self._assign(span, target, value, scope, kind)], scope
+                return [self._elaborate_assignment(span, target, value, scope, kind)], scope
             case s.SendStatement(span):
                 self._check_may_send(span, kind)
-                return messages.at_once(self.symbols, messages.send(self.expressions, tree, scope)), scope
+                return messages.evaluate_messages_once(
+                    self.symbols, messages.elaborate_send(self.expressions, tree, scope)
+                ), scope
             case s.ForallStatement():
-                return self._forall(tree, scope, kind), scope
+                return self._elaborate_forall(tree, scope, kind), scope
             case s.SyncStatement(span):
                 if kind.after:
                     self.report.error(
                         "Q0412", "`sync` is not allowed in ghost updates", span, "move it into the action"
                     )
                 kind.progress.sync = kind.progress.sync or span
-                return [Disks(self.symbols).sync(tree, scope)], scope
+                return [Disks(self.symbols).elaborate_sync(tree, scope)], scope
             case s.IfStatement():
-                return [self._choice(tree, scope, kind)], scope
-            case s.CallStatement(span, s.Word(_, "assert"), (condition,)) if not self._sees_assert(span, scope):
-                return self.statement(s.AssertStatement(span, None, condition), scope, kind)
+                return [self._elaborate_if(tree, scope, kind)], scope
+            case s.CallStatement(span, s.Word(_, "assert"), (condition,)) if not self._is_assert_declared(span, scope):
+                return self.elaborate_statement(s.AssertStatement(span, None, condition), scope, kind)
             case s.CallStatement():
-                return [self._invoke(tree, scope, kind)], scope
+                return [self._elaborate_call(tree, scope, kind)], scope
             case s.SkipStatement():
                 return [], scope
             case s.AssertStatement(span, name, condition):
-                test = self.expressions.boolean(condition, scope)
+                test = self.expressions.check_boolean(condition, scope)
                 if kind.after and name is not None:
-                    return [assertions.update(name, test, span)], scope
-                return [assertions.check(name, test, span)], scope
+                    return [assertions.ghost_assignment(name, test, span)], scope
+                return [assertions.assertion_statement(name, test, span)], scope
             case s.ExtensionStatement():
-                return [*self._extension(tree, scope, kind)], scope
+                return [*self._elaborate_extension(tree, scope, kind)], scope
             case s.InheritedStatement(span):
                 if kind.inherited is None:
                     hint = "to add lines to a step of the base, start its declaration with `extend`"
                     self.report.error("Q0219", "`inherited` is allowed only below `extend`", span, hint)
-                return [*self.body(*kind.inherited, replace(kind, inherited=None))], scope
+                return [*self.elaborate_body(*kind.inherited, replace(kind, inherited=None))], scope
             case _:
                 assert_never(tree)
 
-    def _extension(self, tree: s.ExtensionStatement, scope: Scope, kind: BodyKind) -> tuple[ir.Statement, ...]:
+    def _elaborate_extension(
+        self, tree: s.ExtensionStatement, scope: Scope, kind: BodyKind
+    ) -> tuple[ir.Statement, ...]:
         """The statements of an extended step. The base and the extension do not see the names that the other binds."""
         owner = scope.role.name if scope.role is not None else ""
         if tree.kind != "on":
@@ -151,16 +159,16 @@ class Bodies:
         if tree.names:
             own = replace(scope, names={name: bound for name, bound in scope.names.items() if name == "self"})
             if len(tree.names) != len(kind.parameters):  # this, or the error in a parameter, is already reported
-                raise Failed
+                raise ElaborationFailed
             for word, binder in zip(tree.names, kind.parameters, strict=True):
-                with self.report.recovering():
+                with self.report.continue_after_failure():
                     check_unshadowed(self.expressions, word, own)
-                own = self.symbols.bind(word, local(binder, word.span), own, binder.type)
-        return self.body(tree.body, own, replace(kind, inherited=(tree.inherited, scope)))
+                own = self.symbols.bind(word, binder_use(binder, word.span), own, binder.type)
+        return self.elaborate_body(tree.body, own, replace(kind, inherited=(tree.inherited, scope)))
 
     # --- guards and choices -------------------------------------------------------------------------
 
-    def _note_guard(self, span: Span, kind: BodyKind, what: str, *notes: Note) -> None:
+    def _check_and_record_guard(self, span: Span, kind: BodyKind, what: str, *notes: Note) -> None:
         if kind.after:
             hint = "ghost updates cannot disable a step; move it into the action, or use `if`"
             self.report.error("Q0412", f"`{what}` is not allowed in ghost updates", span, hint)
@@ -170,73 +178,80 @@ class Bodies:
             self.report.error("Q0403", f"`{what}` must come before `sync`", span, hint, first, *notes)
         kind.progress.guard = kind.progress.guard or span
 
-    def _let(self, span: Span, name: s.Word, tree: s.ExprTree, scope: Scope) -> tuple[list[ir.Statement], Scope]:
-        _, value = self.report.both(
-            lambda: check_unshadowed(self.expressions, name, scope), lambda: self.expressions.value(tree, scope)
+    def _elaborate_let(
+        self, span: Span, name: s.Word, tree: s.ExprTree, scope: Scope
+    ) -> tuple[list[ir.Statement], Scope]:
+        _, value = self.report.run_both(
+            lambda: check_unshadowed(self.expressions, name, scope),
+            lambda: self.expressions.infer_without_context(tree, scope),
         )
         binder = ir.Binder(name.text, value.type, None, name.span)
         return [ir.Let(binder, value, span)], self.symbols.bind(name, build.use(binder), scope)
 
-    def _pick(self, tree: s.PickStatement, scope: Scope, kind: BodyKind) -> tuple[list[ir.Statement], Scope]:
-        self._note_guard(tree.span, kind, "pick")
+    def _elaborate_pick(self, tree: s.PickStatement, scope: Scope, kind: BodyKind) -> tuple[list[ir.Statement], Scope]:
+        self._check_and_record_guard(tree.span, kind, "pick")
         binders, inner = bind_all(self.expressions, (tree.binding,), scope)
         if not binders:
-            raise Failed
-        test = self.expressions.optional(tree.where, inner)
+            raise ElaborationFailed
+        test = self.expressions.check_optional_boolean(tree.where, inner)
         picks: list[ir.Statement] = [ir.Pick(b, None, tree.span) for b in binders[:-1]]
         return [*picks, ir.Pick(binders[-1], test, tree.span)], inner
 
-    def _choice(self, tree: s.IfStatement, scope: Scope, kind: BodyKind) -> ir.Choice:
+    def _elaborate_if(self, tree: s.IfStatement, scope: Scope, kind: BodyKind) -> ir.Choice:
         """An `if` statement. After it, the path contains the guards and syncs of all branches."""
         branches: list[tuple[ir.Expr, tuple[ir.Statement, ...]]] = []
         before, ends = kind.progress, list[BodyProgress]()
         for condition, body in tree.branches:
             ends.append(replace(before))
-            with self.report.recovering():
-                branches.append(self._branch(condition, body, scope, replace(kind, progress=ends[-1])))
-            scope = assuming(scope, condition, False)
+            with self.report.continue_after_failure():
+                branches.append(self._elaborate_branch(condition, body, scope, replace(kind, progress=ends[-1])))
+            scope = scope_assuming(scope, condition, False)
         ends.append(replace(before))
-        otherwise = self.body(tree.otherwise, scope, replace(kind, progress=ends[-1]))
+        otherwise = self.elaborate_body(tree.otherwise, scope, replace(kind, progress=ends[-1]))
         before.guard = next((end.guard for end in ends if end.guard), None)
         before.sync = next((end.sync for end in ends if end.sync), None)
         return ir.Choice(tuple(branches), otherwise, tree.span)
 
-    def _branch(
+    def _elaborate_branch(
         self, condition: s.ExprTree, body: tuple[s.StatementTree, ...], scope: Scope, kind: BodyKind
     ) -> tuple[ir.Expr, tuple[ir.Statement, ...]]:
-        return self.report.both(
-            lambda: self.expressions.boolean(condition, scope),
-            lambda: self.body(body, assuming(scope, condition), kind),
+        return self.report.run_both(
+            lambda: self.expressions.check_boolean(condition, scope),
+            lambda: self.elaborate_body(body, scope_assuming(scope, condition), kind),
         )
 
     # --- procedures ---------------------------------------------------------------------------------
 
-    def _sees_assert(self, place: Span, scope: Scope) -> bool:
+    def _is_assert_declared(self, place: Span, scope: Scope) -> bool:
         """Whether `assert(e)` is a call here, because the spec declares this name."""
         names = ["assert"] if scope.role is None else ["assert", f"{scope.role.name}.assert"]
         return any(self.symbols.sees(place, name) for name in names)
 
-    def _invoke(self, tree: s.CallStatement, scope: Scope, kind: BodyKind) -> ir.Invoke:
+    def _elaborate_call(self, tree: s.CallStatement, scope: Scope, kind: BodyKind) -> ir.Invoke:
         name, span = tree.name, tree.span
-        symbol = self._called(name, scope)
+        symbol = self._resolve_procedure(name, scope)
         if kind.after:
             hint = "write its assignments here, and declare common expressions with `define`"
             self.report.error("Q0412", "procedures cannot be called in ghost updates", span, hint)
-        decl = self.procedure(symbol, span)
+        decl = self.elaborate_procedure(symbol, span)
         if symbol.guard is not None:
-            self._note_guard(span, kind, f"{name.text}(…)", ("the procedure has a guard here", symbol.guard))
+            self._check_and_record_guard(
+                span, kind, f"{name.text}(…)", ("the procedure has a guard here", symbol.guard)
+            )
         if symbol.syncs:
             kind.progress.sync = kind.progress.sync or span
-        scope.reads.add(symbol.reads, span)
-        self.expressions.reach(span, symbol.depth)
+        scope.reads.add_callee_accesses(symbol.reads, span)
+        self.expressions.record_depth(span, symbol.depth)
         node = (scope.node,) if symbol.role is not None else ()
         parameters = decl.parameters[len(node) :]
         note = (f"`{name.text}` is declared here", symbol.span)
-        given = Arguments(self.expressions, name.text, tree.arguments, span, scope, (note,)).for_parameters(parameters)
+        given = Arguments(self.expressions, name.text, tree.arguments, span, scope, (note,)).match_to_parameters(
+            parameters
+        )
         pairs = [(a, p.type) for a, p in zip(given, parameters, strict=True)]
-        return ir.Invoke(decl.name, (*node, *self.expressions.checks(pairs, scope, note)), span)
+        return ir.Invoke(decl.name, (*node, *self.expressions.check_each(pairs, scope, note)), span)
 
-    def _called(self, name: s.Word, scope: Scope) -> Procedure:
+    def _resolve_procedure(self, name: s.Word, scope: Scope) -> Procedure:
         symbol = self.symbols.resolve(name, scope.role)
         match symbol:
             case Procedure():
@@ -252,7 +267,7 @@ class Bodies:
                 elif owner is not None:
                     hint = f"the procedure of this name can be called only in `role {owner.name}`"
                 foreign = () if owner or name.text in self.symbols.not_values else habits.STATEMENTS
-                self.symbols.unknown(name, "procedure", procedures, "Q0201", hint, foreign)
+                self.symbols.fail_unknown_name(name, "procedure", procedures, "Q0201", hint, foreign)
             case _:
                 hint = "only procedures can be called as statements"
                 if isinstance(symbol, Definition):
@@ -260,30 +275,30 @@ class Bodies:
                 note = ("it is declared here", symbol.span)
                 self.report.error("Q0304", f"`{name.text}` is not a procedure", name.span, hint, note)
 
-    def procedure(self, procedure: Procedure, use: Span) -> ir.ProcedureDecl:
+    def elaborate_procedure(self, procedure: Procedure, use: Span) -> ir.ProcedureDecl:
         """The elaborated procedure. Reports recursion at the call that closes the cycle."""
         if procedure.decl is not None:
             return procedure.decl
         if procedure.failed:
-            raise Failed
-        if procedure.working:
+            raise ElaborationFailed
+        if procedure.is_in_progress:
             note = ("the procedure is here", procedure.span)
             message = f"the procedure `{procedure.item.name.text}` calls itself"
             self.report.error("Q0406", message, use, "procedures cannot be recursive", note)
-        self.expressions.reach(use, 1)
-        with self.expressions.measured(procedure):
+        self.expressions.record_depth(use, 1)
+        with self.expressions.measure_depth(procedure):
             scope = Scope(role=procedure.role, reads=procedure.reads)
             node, scope = self_binder(procedure.role, scope)
-            parameters, scope = value_parameters(self.expressions, procedure.item.parameters, scope)
+            parameters, scope = bind_value_parameters(self.expressions, procedure.item.parameters, scope)
             kind = BodyKind(parameters=parameters)
-            body = self.body(procedure.item.body, scope, kind)
-            self.protocol_reads(procedure.reads, procedure.role)
+            body = self.elaborate_body(procedure.item.body, scope, kind)
+            self.check_step_accesses(procedure.reads, procedure.role)
             procedure.guard, procedure.syncs = kind.progress.guard, kind.progress.sync is not None
             parameters = (*node, *parameters)
             procedure.decl = ir.ProcedureDecl(procedure.qualified, procedure.span, parameters, body)
         return procedure.decl
 
-    def protocol_reads(self, reads: Reads, role: Role | None, action: s.ActionItem | None = None) -> None:
+    def check_step_accesses(self, reads: StateAccesses, role: Role | None, action: s.ActionItem | None = None) -> None:
         """Report accesses to state that steps must not read. `action` is the step, if it can leave its role."""
         if (ghost := reads.ghost) is not None:
             hint = "use a `state` variable, or a field of a role"
@@ -295,7 +310,11 @@ class Bodies:
             message = "a node cannot read another node's state or act for it"
             self.report.add("Q0401", message, nodes.at, hint, *nodes.notes)
         if (outside := reads.outside) is not None:
-            move = moving_out(self.symbols, role, action) if action else "use it only in actions outside of the role"
+            move = (
+                move_out_of_role_hint(self.symbols, role, action)
+                if action
+                else "use it only in actions outside of the role"
+            )
             hint = f"if the nodes share it, {move}; if each has its own, make it a field"
             message = "a node cannot use state outside of its role"
             if outside.origin.text in self.symbols.shared:
@@ -311,9 +330,9 @@ class Bodies:
             hint = "use a `timeout`, which can happen at any time, or move this action out of the role"
             self.report.add("Q0420", "a node cannot detect which nodes it reaches", links.at, hint, *links.notes)
 
-    def fault_reads(self, scope: Scope) -> None:
+    def check_fault_accesses(self, scope: Scope) -> None:
         """Report accesses to state that the condition of a fault, or a restart, must not read."""
-        self.protocol_reads(scope.reads, scope.role)
+        self.check_step_accesses(scope.reads, scope.role)
         if (sent := scope.reads.sent) is not None:
             hint = "store what the node has sent or received in a durable field"
             self.report.add("Q0402", "a fault or a restart cannot use `sent`", sent.at, hint, *sent.notes)
@@ -329,30 +348,34 @@ class Bodies:
             hint = "send the message in the action itself"
             self.report.error("Q0412", "`send` is not allowed in ghost updates", span, hint)
 
-    def _forall(self, tree: s.ForallStatement, scope: Scope, kind: BodyKind) -> list[ir.Statement]:
+    def _elaborate_forall(self, tree: s.ForallStatement, scope: Scope, kind: BodyKind) -> list[ir.Statement]:
         if isinstance(tree.statement, s.SendStatement):
             self._check_may_send(tree.span, kind)
-            return messages.at_once(self.symbols, forall_statements.send(self.expressions, tree, tree.statement, scope))
-        return [forall_statements.assign(self.expressions, tree, tree.statement, scope, kind.after)]
+            return messages.evaluate_messages_once(
+                self.symbols, forall_statements.elaborate_send(self.expressions, tree, tree.statement, scope)
+            )
+        return [forall_statements.elaborate_assignment(self.expressions, tree, tree.statement, scope, kind.after)]
 
-    def _assign(self, span: Span, target: s.ExprTree, tree: s.ExprTree, scope: Scope, kind: BodyKind) -> ir.Assign:
+    def _elaborate_assignment(
+        self, span: Span, target: s.ExprTree, tree: s.ExprTree, scope: Scope, kind: BodyKind
+    ) -> ir.Assign:
         ex = self.expressions
         try:
-            assigned = assignment_targets.resolve(ex, target, scope, kind.after)
-        except Failed:
-            with suppress(Failed, NeedsType):  # to report its errors as well
-                ex.infer(tree, replace(scope, reads=Reads()))
+            assigned = assignment_targets.resolve_target(ex, target, scope, kind.after)
+        except ElaborationFailed:
+            with suppress(ElaborationFailed, NeedsType):  # to report its errors as well
+                ex.infer(tree, replace(scope, reads=StateAccesses()))
             raise
         value = ex.check(tree, assigned.type, scope)
-        return ir.Assign(assigned.variable.name, assignment_targets.rebuilt(assigned, value), span)
+        return ir.Assign(assigned.variable.name, assignment_targets.updated_variable_value(assigned, value), span)
 
 
-def _after_failure(tree: s.StatementTree, scope: Scope) -> Scope:
+def _scope_after_failure(tree: s.StatementTree, scope: Scope) -> Scope:
     """The scope after a statement with an error, with its names bound to an unknown value."""
     match tree:
         case s.LetStatement(_, name, _):
-            return scope if name.text in scope.names else poisoned((name,), scope)
+            return scope if name.text in scope.names else bind_as_unknown((name,), scope)
         case s.PickStatement(_, binding, _):
-            return poisoned(tuple(word for word in binding.names if word.text not in scope.names), scope)
+            return bind_as_unknown(tuple(word for word in binding.names if word.text not in scope.names), scope)
         case _:
             return scope

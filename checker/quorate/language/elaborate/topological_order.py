@@ -5,18 +5,18 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 from graphlib import CycleError, TopologicalSorter
 
-MOST = 20  # cycles reported in one run
+MAX_CYCLES = 20  # cycles reported in one run
 
 
-def ordered(needs: Mapping[str, Collection[str]]) -> tuple[list[str], list[list[str]]]:
+def sort_topologically(needs: Mapping[str, Collection[str]]) -> tuple[list[str], list[list[str]]]:
     """The names in topological order, without those on cycles, and the cycles.
 
-    In a cycle, each name needs the next, and the last needs the first. The search ends after `MOST` cycles.
+    In a cycle, each name needs the next, and the last needs the first. The search ends after `MAX_CYCLES` cycles.
     """
     rest = {name: [other for other in others if other in needs] for name, others in needs.items()}
     places = {name: place for place, name in enumerate(needs)}
     cycles: list[list[str]] = []
-    while len(cycles) < MOST:
+    while len(cycles) < MAX_CYCLES:
         try:
             return [*TopologicalSorter(rest).static_order()], cycles
         except CycleError as error:
@@ -28,6 +28,6 @@ def ordered(needs: Mapping[str, Collection[str]]) -> tuple[list[str], list[list[
     return [], cycles
 
 
-def shown_cycle(cycle: list[str], verb: str) -> str:
+def format_cycle(cycle: list[str], verb: str) -> str:
     """A cycle as text for a message, such as "`a` needs `b` needs `a`"."""
     return f" {verb} ".join(f"`{name}`" for name in [*cycle, cycle[0]])

@@ -17,10 +17,10 @@ from quorate.source import Span
 BUILTIN_TYPES: dict[str, t.Type] = {"Bool": t.Bool(), "Int": t.Int()}
 
 
-def type_of(ex: Expressions, tree: s.TypeTree, scope: Scope | None = None) -> t.Type:
+def elaborate_type(ex: Expressions, tree: s.TypeTree, scope: Scope | None = None) -> t.Type:
     """The type that a type tree denotes. `scope` has the bound names, which the bounds of ranges cannot use."""
-    type_ = _resolve(ex, tree, scope or Scope())
-    _check_keys(ex.symbols, type_, tree.span)
+    type_ = _resolve_type(ex, tree, scope or Scope())
+    _check_map_key_types(ex.symbols, type_, tree.span)
     return type_
 
 
@@ -28,11 +28,11 @@ def unbounded_type(ex: Expressions, name: s.Word, tree: s.UnboundedType) -> t.Ra
     """The range that ends at the bound of this name. Without a least value, it starts at the negated bound."""
     high = ir.Read(name.text, type=t.Int(), span=name.span, origin=ir.Origin.BOUND)
     if tree.low is not None:
-        return t.Range(_bound(ex, tree.low, Scope()), high)
+        return t.Range(_elaborate_range_bound(ex, tree.low, Scope()), high)
     return t.Range(ir.Binary("-", ir.Const(0, type=t.Int(), span=tree.span), high, type=t.Int(), span=tree.span), high)
 
 
-def _declare(name: str, values: str = "0..", least: int = 0) -> str:
+def _unbounded_type_hint(name: str, values: str = "0..", least: int = 0) -> str:
     return f"declare `type {name} = {values}`, and add `{name} <= {least + 3}` to each instance"
 
 
@@ -51,35 +51,39 @@ def named_type(symbols: Symbols, word: s.Word) -> t.Type:
             form, _ = _ARITY[word.text]
             symbols.report.error("Q0205", f"`{word.text}` needs type arguments", word.span, f"write `{form}`")
         case None if word.text.lower() in ("nat", "natural", "uint", "unsigned") and word.text not in symbols.broken:
-            hint = f"write a range, such as `0..3`, or {_declare(word.text)}; "
+            hint = f"write a range, such as `0..3`, or {_unbounded_type_hint(word.text)}; "
             hint += "for a constant `N`, write `Int` and add the line `assume N >= 0`"
             symbols.report.error("Q0205", f"unknown type `{word.text}`", word.span, hint)
         case None:
             types = [name for name, known in symbols.names.items() if isinstance(known, TypeName)]
-            symbols.unknown(word, "type", [*types, *BUILTIN_TYPES, *_ARITY], "Q0205", any_type, habits.TYPES)
+            symbols.fail_unknown_name(word, "type", [*types, *BUILTIN_TYPES, *_ARITY], "Q0205", any_type, habits.TYPES)
         case _:
             note = ("it is declared here", symbol.span)
             symbols.report.error("Q0205", f"`{word.text}` is not a type", word.span, any_type, note)
 
 
-def _resolve(ex: Expressions, tree: s.TypeTree, scope: Scope) -> t.Type:
+def _resolve_type(ex: Expressions, tree: s.TypeTree, scope: Scope) -> t.Type:
     """The type that a type tree denotes. Reports invalid types."""
     match tree:
         case s.NamedType(span, name):
             return named_type(ex.symbols, s.Word(span, name))
         case s.OptionType(span, item):
-            inner = _resolve(ex, item, scope)
+            inner = _resolve_type(ex, item, scope)
             if isinstance(inner, t.Option):
                 ex.report.error("Q0311", "an option cannot contain another option", span, "write one `?`")
             return t.Option(inner)
         case s.RangeType(_, low, high):
-            return t.Range(*ex.report.both(lambda: _bound(ex, low, scope), lambda: _bound(ex, high, scope)))
+            return t.Range(
+                *ex.report.run_both(
+                    lambda: _elaborate_range_bound(ex, low, scope), lambda: _elaborate_range_bound(ex, high, scope)
+                )
+            )
         case s.UnboundedType(span, first):
             least = first.value if isinstance(first, s.Number) else 0
-            hint = f"write `Count` here, {_declare('Count', span.text, least)}"
+            hint = f"write `Count` here, {_unbounded_type_hint('Count', span.text, least)}"
             ex.report.error("Q0323", f"the unbounded type `{span.text}` needs a name of its own", span, hint)
         case s.GenericType(span, name, arguments):
-            return _generic(ex, span, name, arguments, scope)
+            return _resolve_generic_type(ex, span, name, arguments, scope)
         case _:
             assert_never(tree)
 
@@ -87,30 +91,36 @@ def _resolve(ex: Expressions, tree: s.TypeTree, scope: Scope) -> t.Type:
 _ARITY = {"Map": ("Map[K, V]", 2), "Set": ("Set[T]", 1), "Seq": ("Seq[I, T]", 2)}
 
 
-def _generic(ex: Expressions, span: Span, name: str, trees: tuple[s.TypeTree, ...], scope: Scope) -> t.Type:
+def _resolve_generic_type(
+    ex: Expressions, span: Span, name: str, trees: tuple[s.TypeTree, ...], scope: Scope
+) -> t.Type:
     symbols, report = ex.symbols, ex.report
     if name not in _ARITY:
         if name in symbols.names:
             report.error("Q0205", f"`{name}` does not take type arguments", span, f"write `{name}`")
-        symbols.unknown(s.Word(span, name), "type with parameters", list(_ARITY), "Q0205", habits=habits.TYPES)
+        symbols.fail_unknown_name(
+            s.Word(span, name), "type with parameters", list(_ARITY), "Q0205", habits=habits.TYPES
+        )
     form, count = _ARITY[name]
     if len(trees) != count:
-        queue = f"for any length, write `Seq[Length, {trees[-1].span.text}]`, {_declare('Length')}"
+        queue = f"for any length, write `Seq[Length, {trees[-1].span.text}]`, {_unbounded_type_hint('Length')}"
         message = f"`{form}` takes {count} type argument{'s' * (count > 1)}, got {len(trees)}"
         report.error("Q0303", message, span, queue if name == "Seq" else None)
     if name == "Set":
-        return t.Set(_resolve(ex, trees[0], scope))
-    first, second = report.both(lambda: _resolve(ex, trees[0], scope), lambda: _resolve(ex, trees[1], scope))
+        return t.Set(_resolve_type(ex, trees[0], scope))
+    first, second = report.run_both(
+        lambda: _resolve_type(ex, trees[0], scope), lambda: _resolve_type(ex, trees[1], scope)
+    )
     if name == "Map":
         return t.Map(first, second)
-    if not _numbers(symbols, first):
+    if not _is_valid_index_type(symbols, first):
         hint = "use an order declared `from zero`, a range `0..n`, or a `type Length = 0..`"
         message = f"`{t.show(first)}` cannot be the index type of a sequence"
         report.error("Q0311", message, trees[0].span, hint)
     return t.Seq(first, second)
 
 
-def _numbers(symbols: Symbols, index: t.Type) -> bool:
+def _is_valid_index_type(symbols: Symbols, index: t.Type) -> bool:
     match index:
         case t.Order(name):
             return symbols.orders[name].from_zero
@@ -120,7 +130,7 @@ def _numbers(symbols: Symbols, index: t.Type) -> bool:
             return False
 
 
-def _check_keys(symbols: Symbols, type_: t.Type, span: Span) -> None:
+def _check_map_key_types(symbols: Symbols, type_: t.Type, span: Span) -> None:
     """Report maps whose keys contain unbounded integers or messages. The fields of records cannot have these."""
     for key in (part.key for part in t.types_in(type_) if isinstance(part, t.Map)):
         if any(isinstance(part, t.Int | t.Message) for part in t.types_in(key)):
@@ -133,7 +143,7 @@ def check_storable(report: Diagnostics, type_: t.Type, span: Span, what: str) ->
     for part in t.types_in(type_):
         if isinstance(part, t.Int):
             hint = (
-                f"write a range, such as `0..N`, instead of `Int`. Or write `Count`, {_declare('Count')}; "
+                f"write a range, such as `0..N`, instead of `Int`. Or write `Count`, {_unbounded_type_hint('Count')}; "
                 "`type Count = ..` also has negative numbers"
             )
             report.error("Q0309", f"{what} cannot hold an `Int`", span, hint)
@@ -145,7 +155,7 @@ def check_storable(report: Diagnostics, type_: t.Type, span: Span, what: str) ->
 # --- constant integers ------------------------------------------------------------------------------
 
 
-def _bound(ex: Expressions, tree: s.ExprTree, scope: Scope) -> ir.Expr:
+def _elaborate_range_bound(ex: Expressions, tree: s.ExprTree, scope: Scope) -> ir.Expr:
     return constant_integer(ex, tree, scope, "a bound of a range")
 
 
@@ -154,8 +164,8 @@ def constant_integer(ex: Expressions, tree: s.ExprTree, scope: Scope, what: str)
     for part in (each for each in s.walk(tree) if isinstance(each, s.Name)):
         if part.text in ex.symbols.abbreviations:
             ex.symbols.uses.record(part)
-    tree = expanded(ex.symbols, tree, scope.names)
-    match _variable_part(ex, tree, scope):
+    tree = expand_abbreviations(ex.symbols, tree, scope.names)
+    match _first_nonconstant_part(ex, tree, scope):
         case None:
             return ex.check(tree, t.Int(), Scope())
         case s.Name(span, text):
@@ -168,41 +178,43 @@ def constant_integer(ex: Expressions, tree: s.ExprTree, scope: Scope, what: str)
 
 def is_constant(ex: Expressions, tree: s.ExprTree, scope: Scope) -> bool:
     """Whether the expression can be a bound of a type. An element of an order cannot."""
-    tree = expanded(ex.symbols, tree, scope.names)
+    tree = expand_abbreviations(ex.symbols, tree, scope.names)
     constant = ex.symbols.names.get(tree.text) if isinstance(tree, s.Name) else None
     is_element = isinstance(constant, ir.ConstantDecl) and isinstance(constant.type, t.Order)
-    return not is_element and _variable_part(ex, tree, scope) is None
+    return not is_element and _first_nonconstant_part(ex, tree, scope) is None
 
 
-def expanded(symbols: Symbols, tree: s.ExprTree, bound: Container[str] = (), depth: int = 4) -> s.ExprTree:
+def expand_abbreviations(symbols: Symbols, tree: s.ExprTree, bound: Container[str] = (), depth: int = 4) -> s.ExprTree:
     """The arithmetic with the expression of each `define` in place of its name. Types are needed before definitions."""
     match tree:
         case s.Name(span, text) if text in symbols.abbreviations and text not in bound and depth > 0:
-            body = expanded(symbols, symbols.abbreviations[text], (), depth - 1)
+            body = expand_abbreviations(symbols, symbols.abbreviations[text], (), depth - 1)
             return body if isinstance(body, s.Name) else replace(body, span=span)
         case s.Unary():
-            return replace(tree, operand=expanded(symbols, tree.operand, bound, depth))
+            return replace(tree, operand=expand_abbreviations(symbols, tree.operand, bound, depth))
         case s.BinaryOperation(left=left, right=right):
             return replace(
-                tree, left=expanded(symbols, left, bound, depth), right=expanded(symbols, right, bound, depth)
+                tree,
+                left=expand_abbreviations(symbols, left, bound, depth),
+                right=expand_abbreviations(symbols, right, bound, depth),
             )
         case _:
             return tree
 
 
-def _variable_part(ex: Expressions, tree: s.ExprTree, scope: Scope) -> s.ExprTree | None:
+def _first_nonconstant_part(ex: Expressions, tree: s.ExprTree, scope: Scope) -> s.ExprTree | None:
     """The first part that a constant integer cannot have."""
     match tree:
         case s.Number():
             return None
-        case s.Name(_, text) if text not in scope.names and text not in ex.symbols.varying:
+        case s.Name(_, text) if text not in scope.names and text not in ex.symbols.variable_and_definition_names:
             return None
         case s.Unary(_, "-", operand):
-            return _variable_part(ex, operand, scope)
+            return _first_nonconstant_part(ex, operand, scope)
         case s.BinaryOperation(_, "+" | "-" | "*" | "/" | "%", left, right):
-            return _variable_part(ex, left, scope) or _variable_part(ex, right, scope)
+            return _first_nonconstant_part(ex, left, scope) or _first_nonconstant_part(ex, right, scope)
         case s.Apply(_, s.Word(text="size"), (s.Name(text=name),)) if (
-            name not in ex.symbols.varying and name not in scope.names
+            name not in ex.symbols.variable_and_definition_names and name not in scope.names
         ):
             return None
         case _:

@@ -9,31 +9,31 @@ from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.formulas.members import INDEXED, NUMBERS, SETS
-from quorate.language.elaborate.type_trees import check_storable, type_of
-from quorate.language.element_names import position, prefixes
+from quorate.language.elaborate.type_trees import check_storable, elaborate_type
+from quorate.language.element_names import element_position, element_prefixes
 from quorate.language.syntax import tree as s
 
-_ALIKE = (NUMBERS | t.Bool, SETS, INDEXED)  # among the values of a verdict, `true` equals 1
+_INDISTINGUISHABLE_KINDS = (NUMBERS | t.Bool, SETS, INDEXED)  # among the values of a verdict, `true` equals 1
 
 
 def enter_union(ex: Expressions, item: s.TypeItem, enum: t.Enum, unions: Container[t.Type]) -> None:
     """Add the record of a union, and the `enum` of its cases. `unions` are all those of the spec."""
     name, members = item.name, dict[str, t.Type]()
     for tree in item.members:
-        type_ = type_of(ex, tree)
+        type_ = elaborate_type(ex, tree)
         check_storable(ex.report, type_, tree.span, f"the union `{name.text}`")
         if isinstance(type_, t.Option):
             hint = f"delete the `?`, and write `{name.text}?` where the value can be none"
             ex.report.error("Q0321", "an option cannot be a member of a union", tree.span, hint)
         if type_ in unions:
             ex.report.error("Q0321", "a union cannot be a member of a union", tree.span, "list its members here")
-        if _case(type_) == t.CASE:
+        if _case_name(type_) == t.CASE:
             ex.report.error("Q0204", f"`{t.CASE}` is reserved in a union", tree.span, "rename this type")
         for other in members.values():
-            if other == type_ or any(isinstance(other, k) and isinstance(type_, k) for k in _ALIKE):
+            if other == type_ or any(isinstance(other, k) and isinstance(type_, k) for k in _INDISTINGUISHABLE_KINDS):
                 message = f"values of `{t.show(other)}` and `{t.show(type_)}` cannot be told apart"
                 ex.report.error("Q0321", message, tree.span, "put one of them in a record, or use an enum with fields")
-        members[_case(type_)] = type_
+        members[_case_name(type_)] = type_
     _report_equal_names(ex, item, members.values())
     fields: dict[str, t.Type] = {t.CASE: enum, **{case: t.Option(type_) for case, type_ in members.items()}}
     cases = tuple((member,) for member in members.items())
@@ -49,12 +49,12 @@ def _report_equal_names(ex: Expressions, item: s.TypeItem, members: Collection[t
         if count > 1:
             message = f"`{value}` is a value of several members of `{item.name.text}`"
             ex.report.error("Q0321", message, item.name.span, "rename it in one of the enums")
-        for sort, prefix in prefixes(ex.symbols.sort_names()).items():
-            if sort in names and position(value, prefix) is not None:
+        for sort, prefix in element_prefixes(ex.symbols.sort_names()).items():
+            if sort in names and element_position(value, prefix) is not None:
                 message = f"`{value}` is also the name of an element of `{sort}`"
                 ex.report.error("Q0321", message, item.name.span, "rename this value of the enum")
 
 
-def _case(member: t.Type) -> str:
+def _case_name(member: t.Type) -> str:
     """The declared name of the type, or else `Bool`, `Int`, `Set`, `Seq` or `Map`."""
-    return t.show(t.erased(member)).partition("[")[0]
+    return t.show(t.erase_ranges(member)).partition("[")[0]

@@ -13,7 +13,7 @@ from quorate.language import types as t
 from quorate.source import Span
 
 
-def truth(value: bool, span: Span) -> ir.Expr:
+def boolean(value: bool, span: Span) -> ir.Expr:
     return ir.Const(type=t.Bool(), span=span, value=value)
 
 
@@ -22,7 +22,7 @@ def not_(operand: ir.Expr) -> ir.Expr:
     return ir.Not(type=t.Bool(), span=operand.span, operand=operand)
 
 
-def negated(formula: ir.Expr) -> ir.Expr:
+def negate(formula: ir.Expr) -> ir.Expr:
     """The negation, without a double one."""
     return formula.operand if isinstance(formula, ir.Not) else not_(formula)
 
@@ -47,7 +47,7 @@ def use(binder: ir.Binder) -> ir.Local:
 
 
 def read(variable: ir.VariableDecl) -> ir.Read:
-    return ir.Read(variable.name, type=t.erased(variable.type), span=variable.span)
+    return ir.Read(variable.name, type=t.erase_ranges(variable.type), span=variable.span)
 
 
 def quantified(kind: Literal["forall", "exists"], binders: Sequence[ir.Binder], body: ir.Expr) -> ir.Expr:
@@ -59,7 +59,7 @@ def old(expr: ir.Expr) -> ir.Expr:
     return ir.Old(expr, type=expr.type, span=expr.span)
 
 
-def unwrapped(option: ir.Expr) -> ir.Expr:
+def unwrap(option: ir.Expr) -> ir.Expr:
     """The value of an option."""
     assert isinstance(option.type, t.Option)
     return ir.Unwrap(option, type=option.type.item, span=option.span)
@@ -86,7 +86,7 @@ def assign_at(variable: ir.Read, node: ir.Expr, value: ir.Expr) -> ir.Statement:
     return ir.Assign(variable.name, with_at(variable, node, value), variable.span)
 
 
-def negate_once(flag: ir.VariableDecl) -> ir.Statement:
+def toggle_flag_once(flag: ir.VariableDecl) -> ir.Statement:
     """The statement that makes a truth value differ from that before the step, however often it runs."""
     return ir.Assign(flag.name, not_(old(read(flag))), flag.span)
 
@@ -95,7 +95,7 @@ def map_of(binder: ir.Binder, body: ir.Expr) -> ir.Expr:
     return ir.MapOf(type=t.Map(binder.type, body.type), span=binder.span, binder=binder, body=body)
 
 
-def where(binder: ir.Binder, condition: ir.Expr) -> ir.Expr:
+def set_where(binder: ir.Binder, condition: ir.Expr) -> ir.Expr:
     """The set of the elements that satisfy the condition."""
     return ir.SetOf(type=t.Set(binder.type), span=binder.span, binders=(binder,), where=condition, item=use(binder))
 
@@ -131,11 +131,11 @@ def let(name: str, value: ir.Expr, body: Callable[[ir.Expr], ir.Expr]) -> ir.Exp
     return ir.LetIn(binder, value, inside, type=inside.type, span=inside.span)
 
 
-def after(earlier: Sequence[ir.Expr], value: ir.Expr) -> ir.Expr:
+def evaluate_after(earlier: Sequence[ir.Expr], value: ir.Expr) -> ir.Expr:
     """The value, once the `earlier` expressions are evaluated. It matters if one of them can fail."""
-    return let("unused", earlier[0], lambda _: after(earlier[1:], value)) if earlier else value
+    return let("unused", earlier[0], lambda _: evaluate_after(earlier[1:], value)) if earlier else value
 
 
-def evaluated(expr: ir.Expr) -> ir.Expr:
+def evaluate_then_true(expr: ir.Expr) -> ir.Expr:
     """A condition that evaluates the expression, and is true if it has a value."""
-    return after([expr], truth(True, expr.span))
+    return evaluate_after([expr], boolean(True, expr.span))

@@ -154,7 +154,7 @@ class VariableDecl(Declared, HasOrigin):
         return self.name if self.role is None else self.name.removeprefix(f"{self.role}.")
 
     @property
-    def is_of_system(self) -> bool:
+    def is_system_state(self) -> bool:
         """Whether a step that changes this variable *changes the state*, as `taken` and constraints need it."""
         return self.kind not in ("ghost", "limit") and self.origin not in (Origin.FAULTS_END, Origin.SLOWING)
 
@@ -163,7 +163,7 @@ class VariableDecl(Declared, HasOrigin):
         return self.kind in get_args(MessagesKind)
 
     @property
-    def of_network(self) -> bool:
+    def is_network_state(self) -> bool:
         return self.kind in get_args(NetworkKind)
 
 
@@ -239,17 +239,17 @@ class ActionDecl(Declared, HasOrigin):
     """The step that a crash or stop interrupts."""
 
     @property
-    def handles(self) -> bool:
+    def is_handler(self) -> bool:
         """Whether the step is a handler, or a crash within one."""
         return (self.interrupts or self.kind) == "on"
 
     @property
-    def receives(self) -> bool:
+    def takes_message(self) -> bool:
         """Whether the step takes the message in its last parameter from the network."""
-        return self.handles or self.kind == "lose"
+        return self.is_handler or self.kind == "lose"
 
     @property
-    def releases(self) -> bool:
+    def sends_queued_message(self) -> bool:
         """Whether the step sends the message in its last parameter, which has waited for a sync."""
         return self.kind == "action" and self.message is not None
 
@@ -275,7 +275,7 @@ class ActionDecl(Declared, HasOrigin):
         return self.parameters if choice is None else tuple(self.parameters[i] for i in choice.parameters)
 
     @property
-    def family(self) -> str:
+    def family_name(self) -> str:
         """The name by which a spec refers to the action: `Acceptor.crash` includes the crashes within steps."""
         return f"{self.role}.{self.kind}" if self.interrupts else self.qualified
 
@@ -339,7 +339,7 @@ class StepMatch:
     where: Expr
     condition: Expr | None = None
 
-    def is_of(self, action: ActionDecl) -> bool:
+    def applies_to(self, action: ActionDecl) -> bool:
         return self.action in (None, action.qualified)
 
 
@@ -737,11 +737,11 @@ class Spec(Declared):
         return (*self.properties, *self.liveness)
 
     @property
-    def provable(self) -> tuple[Property | Liveness, ...]:
+    def provable_claims(self) -> tuple[Property | Liveness, ...]:
         """The properties that a proof is about."""
         return tuple(p for p in self.claims if p.kind in ("invariant", "lemma", "step", "liveness"))
 
-    def leaving_out(self, names: Collection[str]) -> Spec:
+    def without_liveness_properties(self, names: Collection[str]) -> Spec:
         """The spec without the liveness properties of these names, which have no ranking."""
         return replace(self, liveness=tuple(p for p in self.liveness if p.name not in names)) if names else self
 

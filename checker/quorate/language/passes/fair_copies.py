@@ -5,8 +5,8 @@ from __future__ import annotations
 from dataclasses import replace
 
 from quorate.language import ir
-from quorate.language.analyses.liveness import any_step
-from quorate.language.passes.constraints import constraints_of
+from quorate.language.analyses.liveness import match_any_step
+from quorate.language.passes.constraints import constraint_statements
 from quorate.language.passes.step_tests import StepTests
 
 
@@ -34,8 +34,8 @@ def without_outcomes(spec: ir.Spec) -> ir.Spec:
     def restricted(action: ir.ActionDecl) -> ir.ActionDecl:
         if action.fairness is None or action.fairness.outcome is None:
             return action
-        part = StepTests(spec, [any_step(action.fairness.outcome)]).restricted(action)
-        cuts = constraints_of(action)
+        part = StepTests(spec, [match_any_step(action.fairness.outcome)]).restrict_action(action)
+        cuts = constraint_statements(action)
         body = (*(statement for statement in part.body if statement not in cuts), *cuts)
         return replace(part, body=body, fairness=replace(action.fairness, outcome=None))
 

@@ -22,11 +22,11 @@ from quorate.language import types as t
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
 from quorate.language.ir import build
-from quorate.language.passes.lies import repeatable
-from quorate.language.passes.links import Links, Transit, is_fair_set, links_of
+from quorate.language.passes.lies import without_new_lie_guard
+from quorate.language.passes.links import LinkVariable, TransitRewriter, is_fair_set, link_variables_by_sent_set
 from quorate.language.passes.round_ends import needs_round_ends
-from quorate.language.passes.step_tests import if_changed
-from quorate.language.traverse import everything, map_body, reached
+from quorate.language.passes.step_tests import append_if_state_changed
+from quorate.language.traverse import map_body, walk_parts, walk_with_callees
 
 ALLOWED = Allowlist(
     "the model of fair-lossy links",
@@ -37,9 +37,13 @@ ALLOWED = Allowlist(
 USES_LINK = "uses a link"
 
 
-def has_more_steps(spec: ir.Spec) -> bool:
+def fair_runs_have_extra_steps(spec: ir.Spec) -> bool:
     """Whether the fair runs of the spec have steps that the spec itself does not have."""
-    return needs_losses(spec) or needs_round_ends(spec) or any(_may_be_idle(spec, action) for action in spec.actions)
+    return (
+        needs_losses(spec)
+        or needs_round_ends(spec)
+        or any(_is_handler_that_may_stutter(spec, action) for action in spec.actions)
+    )
 
 
 def needs_losses(spec: ir.Spec) -> bool:
@@ -47,18 +51,18 @@ def needs_losses(spec: ir.Spec) -> bool:
     return bool(spec.liveness) and any(map(is_fair_set, spec.networks))
 
 
-def _may_be_idle(spec: ir.Spec, action: ir.ActionDecl) -> bool:
+def _is_handler_that_may_stutter(spec: ir.Spec, action: ir.ActionDecl) -> bool:
     """Whether the action is a handler of fair-lossy links that can leave its message in transit, or send it again."""
     if not spec.liveness or action.kind != "on" or not (network := spec.network_of(action.message)).fair:
         return False
-    built = (part.type for part in reached(spec, action.body) if isinstance(part, ir.Construct))
+    built = (part.type for part in walk_with_callees(spec, action.body) if isinstance(part, ir.Construct))
     return network.kind == "set" or t.Message(str(action.message)) in built
 
 
 def with_link_flag(spec: ir.Spec, action: ir.ActionDecl) -> tuple[ir.Spec, ir.ActionDecl]:
     """The spec and the action with a ghost variable `USES_LINK`, which a step sets if it receives or sends a message on
     the links that `with_losses` adds. Such a step can change what is in transit, even if the message is not new."""
-    kinds = {each.message for each in spec.actions if each.handles and is_fair_set(spec.network_of(each.message))}
+    kinds = {each.message for each in spec.actions if each.is_handler and is_fair_set(spec.network_of(each.message))}
     stores = {v.name for v in spec.variables if v.message in kinds}
     flag = ir.VariableDecl(USES_LINK, action.span, t.Bool(), None, "ghost")
 
@@ -68,25 +72,29 @@ def with_link_flag(spec: ir.Spec, action: ir.ActionDecl) -> tuple[ir.Spec, ir.Ac
             yield ir.Assign(USES_LINK, build.any_of([build.read(flag), some]), old.span)
         yield old
 
-    body = map_body((repeatable(action) if action.message in kinds else action).body, flagged)
-    if action.handles and action.message in kinds:
-        body = (*body, ir.Assign(USES_LINK, build.truth(True, action.span), action.span))
+    body = map_body((without_new_lie_guard(action) if action.message in kinds else action).body, flagged)
+    if action.is_handler and action.message in kinds:
+        body = (*body, ir.Assign(USES_LINK, build.boolean(True, action.span), action.span))
     procedures = tuple(replace(each, body=map_body(each.body, flagged)) for each in spec.procedures)
     return replace(spec, variables=(*spec.variables, flag), procedures=procedures), replace(action, body=body)
 
 
-def with_arrivals(spec: ir.Spec) -> ir.Spec:
+def with_arrival_observer(spec: ir.Spec) -> ir.Spec:
     """The spec in which each step of a handler changes the state, so that it counts as taken."""
-    if not any(_may_be_idle(spec, action) for action in spec.actions):
+    if not any(_is_handler_that_may_stutter(spec, action) for action in spec.actions):
         return spec
-    false = build.truth(False, spec.span)
+    false = build.boolean(False, spec.span)
     observer = ir.VariableDecl("idle arrivals", spec.span, t.Bool(), false, "observer", origin=ir.Origin.ARRIVALS)
 
     def observed(action: ir.ActionDecl) -> ir.ActionDecl:
         negate = ir.Assign(observer.name, build.not_(build.read(observer)), action.span)
-        return replace(action, body=(*if_changed(spec, action, (negate,)), negate))  # twice after another change
+        return replace(
+            action, body=(*append_if_state_changed(spec, action, (negate,)), negate)
+        )  # twice after another change
 
-    actions = tuple(observed(action) if _may_be_idle(spec, action) else action for action in spec.actions)
+    actions = tuple(
+        observed(action) if _is_handler_that_may_stutter(spec, action) else action for action in spec.actions
+    )
     return replace(spec, variables=(*spec.variables, observer), actions=actions)
 
 
@@ -94,15 +102,18 @@ def with_losses(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:
     """The spec with sets of the messages in transit. All sent ones are kept only if they are read or limited."""
     if not needs_losses(spec):
         return spec
-    links, counted = links_of(spec), not {"messages", "timeouts"}.isdisjoint(dict(decl.limits))
-    bare = Transit(links, ()).added_to(spec)
-    read = {part.name for part in everything((bare, decl.constraints)) if isinstance(part, ir.Read)}
-    transit = Transit(links, {name for name in links if counted or name in read})
-    spec, losses = transit.added_to(spec), [*map(_loss, transit.all)]
+    links, counted = link_variables_by_sent_set(spec), not {"messages", "timeouts"}.isdisjoint(dict(decl.limits))
+    bare = TransitRewriter(links, ()).rewrite_spec(spec)
+    read = {part.name for part in walk_parts((bare, decl.constraints)) if isinstance(part, ir.Read)}
+    transit = TransitRewriter(links, {name for name in links if counted or name in read})
+    spec, losses = transit.rewrite_spec(spec), [*map(_loss_action, transit.all_links)]
     return replace(
         spec,
-        actions=(*(_taking(action, transit.into(action)) for action in spec.actions), *losses),
-        liveness=tuple(_excluding(property_, losses) for property_ in spec.liveness),
+        actions=(
+            *(_with_message_removal(action, transit.links_into_handler(action)) for action in spec.actions),
+            *losses,
+        ),
+        liveness=tuple(_exclude_role_losses(property_, losses) for property_ in spec.liveness),
     )
 
 
@@ -122,31 +133,35 @@ def with_last_duplicates(spec: ir.Spec) -> ir.Spec:
     return replace(spec, actions=(*spec.actions, *copies))
 
 
-def _taking(action: ir.ActionDecl, links: Links | None) -> ir.ActionDecl:
+def _with_message_removal(action: ir.ActionDecl, links: LinkVariable | None) -> ir.ActionDecl:
     """The action that takes its message from these links, or leaves a duplicate."""
     if links is None:
         return action
     guards = tuple(itertools.takewhile(lambda statement: isinstance(statement, ir.Require), action.body))
     stays = ir.Binder("is duplicated", t.Bool(), None, action.span, origin=ir.Origin.DUPLICATED)
-    taken = ir.Choice(((build.not_(build.use(stays)), (_take(links, *action.parameters),)),), (), action.span)
+    taken = ir.Choice(
+        ((build.not_(build.use(stays)), (_remove_message_statement(links, *action.parameters),)),), (), action.span
+    )
     return replace(action, body=(*guards, ir.Pick(stays, None, action.span), taken, *action.body[len(guards) :]))
 
 
-def _loss(links: Links) -> ir.ActionDecl:
+def _loss_action(links: LinkVariable) -> ir.ActionDecl:
     """The step that loses a message. One without a receiver is lost for one node, so this is a step of its role."""
     span, kind = links.variable.span, str(links.variable.message)
     node = links.node and replace(links.node, uid=ir.new_uid())
-    lost = ir.Binder("m", t.Message(kind), links.to(node), span)
+    lost = ir.Binder("m", t.Message(kind), links.messages_to(node), span)
     parameters = (lost,) if node is None else (node, lost)
-    return ir.ActionDecl("lose", span, "lose", links.role, parameters, (_take(links, node, lost),), kind)
+    return ir.ActionDecl(
+        "lose", span, "lose", links.role, parameters, (_remove_message_statement(links, node, lost),), kind
+    )
 
 
-def _take(links: Links, node: ir.Binder | None, message: ir.Binder) -> ir.Statement:
+def _remove_message_statement(links: LinkVariable, node: ir.Binder | None, message: ir.Binder) -> ir.Statement:
     one = build.set_of(t.Set(message.type), (build.use(message),), links.variable.span)
-    return links.assign(node, build.set_operation("minus", links.to(node), one))
+    return links.assign_statement(node, build.set_operation("minus", links.messages_to(node), one))
 
 
-def _excluding(property_: ir.Liveness, losses: Iterable[ir.ActionDecl]) -> ir.Liveness:
+def _exclude_role_losses(property_: ir.Liveness, losses: Iterable[ir.ActionDecl]) -> ir.Liveness:
     """The property in which `assuming no lose M` also excludes the losses for the nodes of each role."""
     more = (loss.qualified for loss in losses if loss.role is not None and loss.label in property_.excluded)
     return replace(property_, excluded=(*property_.excluded, *more))

@@ -11,19 +11,19 @@ from typing import assert_never
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.analyses.expressions import Analysis
-from quorate.language.analyses.failures import Ranges, definedness_test
-from quorate.language.analyses.liveness import formulas, watched_steps
-from quorate.language.analyses.ranges import inhabited
+from quorate.language.analyses.failures import RangeAnalysis, definedness_test
+from quorate.language.analyses.liveness import liveness_formulas, monitored_steps
+from quorate.language.analyses.ranges import nonempty_type_conditions
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
 from quorate.language.traverse import (
+    assigned_variables,
     expressions,
-    free,
+    free_uids,
     map_body,
     map_branches,
     statements,
-    without_unused_names,
-    written,
+    without_unused_lets,
 )
 
 
@@ -57,14 +57,16 @@ def without_history(
     if why_history_is_kept(spec, constraints):
         return spec
     names = frozenset(v.name for v in spec.variables if _is_history(spec, v))
-    history = _History(spec, names, constraints, errors, fair_runs)
-    return _without_variables(spec, history, history.names - history.needed())
+    history = _HistoryDependencies(spec, names, constraints, errors, fair_runs)
+    return _without_variables(spec, history, history.names - history.needed_variables())
 
 
-def influential(spec: ir.Spec, names: frozenset[str], watched: tuple[ir.Expr, ...]) -> frozenset[str]:
-    """Those of these variables on which a step, an error, a property, a `watched` value or any other variable may
+def influential_variables(spec: ir.Spec, names: frozenset[str], monitored: tuple[ir.Expr, ...]) -> frozenset[str]:
+    """Those of these variables on which a step, an error, a property, a `monitored` value or any other variable may
     depend after the initial state."""
-    return _History(replace(spec, initially=()), names, watched, HistoryErrors.ALL, fair_runs=False).needed()
+    return _HistoryDependencies(
+        replace(spec, initially=()), names, monitored, HistoryErrors.ALL, fair_runs=False
+    ).needed_variables()
 
 
 def why_history_is_kept(spec: ir.Spec, constraints: tuple[ir.Expr, ...]) -> str | None:
@@ -77,7 +79,7 @@ def without_assertions(spec: ir.Spec, but: Collection[str] = ()) -> ir.Spec:
     dropped = frozenset(p.asserted for p in spec.properties if p.asserted and p.name not in but)
     if not dropped:
         return spec
-    total = Analysis(spec).total
+    total = Analysis(spec).is_total
 
     def kept(update: ir.Statement) -> list[ir.Statement]:
         return [] if isinstance(update, ir.Assign) and update.variable in dropped else [update]
@@ -86,7 +88,7 @@ def without_assertions(spec: ir.Spec, but: Collection[str] = ()) -> ir.Spec:
         rest = map_body(action.ghost_updates, kept)
         if rest == action.ghost_updates:
             return action
-        return replace(action, ghost_updates=without_unused_names(rest, lambda value: not total(value)))
+        return replace(action, ghost_updates=without_unused_lets(rest, lambda value: not total(value)))
 
     return replace(
         spec,
@@ -96,30 +98,34 @@ def without_assertions(spec: ir.Spec, but: Collection[str] = ()) -> ir.Spec:
     )
 
 
-def _without_variables(spec: ir.Spec, history: _History, dropped: frozenset[str]) -> ir.Spec:
+def _without_variables(spec: ir.Spec, history: _HistoryDependencies, dropped: frozenset[str]) -> ir.Spec:
     if not dropped:
         return spec
     analysis = Analysis(spec)
 
     def without(action: ir.ActionDecl) -> ir.ActionDecl:
         checked = history.errors is not HistoryErrors.OF_SENDS
-        updates = history.without(action.ghost_updates, dropped, checked)
-        updates = without_unused_names(updates, lambda value: history.stays(value, checked))
-        return replace(action, body=history.without(action.body, dropped, True), ghost_updates=updates)
+        updates = history.remove_variables_from_body(action.ghost_updates, dropped, checked)
+        updates = without_unused_lets(updates, lambda value: history.must_evaluate(value, checked))
+        return replace(
+            action, body=history.remove_variables_from_body(action.body, dropped, True), ghost_updates=updates
+        )
 
     open_ = [v for v in spec.variables if v.name in dropped and v.initial is None]
-    possible = (formula for v in open_ for formula in inhabited(v.type, spec, v.span))
+    possible = (formula for v in open_ for formula in nonempty_type_conditions(v.type, spec, v.span))
     return replace(
         spec,
         variables=tuple(v for v in spec.variables if v.name not in dropped),
         initially=(*spec.initially, *possible),  # without a value for a variable, there is no initial state
         actions=tuple(map(without, spec.actions)),
-        procedures=tuple(replace(p, body=history.without(p.body, dropped, True)) for p in spec.procedures),
+        procedures=tuple(
+            replace(p, body=history.remove_variables_from_body(p.body, dropped, True)) for p in spec.procedures
+        ),
         definitions=tuple(d for d in spec.definitions if not analysis.definition_reads(d.name) & dropped),
     )
 
 
-class _History:
+class _HistoryDependencies:
     """History variables (ghost state and sets of sent messages) and their dependencies.
 
     `sources` maps each history variable to the variables from which it is computed, and `locals` does so for names
@@ -143,50 +149,52 @@ class _History:
         self.read: set[str] = set()
         self._spec, self._analysis = spec, Analysis(spec)
         self._types = {v.name: v.type for v in spec.variables}
-        self._copies = _copies(spec)
+        self._redundant_sets = _sent_sets_also_in_transit(spec)
         for variable in (v for v in spec.variables if v.name in self.names and errors is HistoryErrors.ALL):
-            if not self._is_safe(variable):
+            if not self._is_declaration_error_free(variable):
                 self.read.add(variable.name)
         for property_ in spec.properties:
             for clause in property_.clauses:
-                self.read |= self._reads(clause)
-        for formula in (*formulas(spec), *spec.initially, *constraints):
-            self.read |= self._reads(formula)
-        watched = [step for property_ in spec.liveness for step in watched_steps(property_)]
+                self.read |= self._variables_read(clause)
+        for formula in (*liveness_formulas(spec), *spec.initially, *constraints):
+            self.read |= self._variables_read(formula)
+        watched = [step for property_ in spec.liveness for step in monitored_steps(property_)]
         for action in spec.actions:
-            if any(step.is_of(action) for step in watched) or (fair_runs and action.fairness is not None):
+            if any(step.applies_to(action) for step in watched) or (fair_runs and action.fairness is not None):
                 # it counts only if it changes something, which may be just the sent messages
-                self.read |= written(spec, action) - self._copies
-            self.read.update(*(self._reads(each.domain) for each in action.parameters if each.domain is not None))
-            self._collect(action.body, frozenset(), True)
-            self._collect(action.ghost_updates, frozenset(), errors is HistoryErrors.ALL)
+                self.read |= assigned_variables(spec, action) - self._redundant_sets
+            self.read.update(
+                *(self._variables_read(each.domain) for each in action.parameters if each.domain is not None)
+            )
+            self._collect_dependencies(action.body, frozenset(), True)
+            self._collect_dependencies(action.ghost_updates, frozenset(), errors is HistoryErrors.ALL)
         for procedure in spec.procedures:
-            self._collect(procedure.body, frozenset(), True)
+            self._collect_dependencies(procedure.body, frozenset(), True)
 
     @cached_property
-    def _ranges(self) -> Ranges:
-        return Ranges(self._spec)
+    def _ranges(self) -> RangeAnalysis:
+        return RangeAnalysis(self._spec)
 
     @cached_property
-    def _initial_ranges(self) -> Ranges:
-        return Ranges(self._spec, initially=True)
+    def _initial_ranges(self) -> RangeAnalysis:
+        return RangeAnalysis(self._spec, initially=True)
 
-    def _is_safe(self, variable: ir.VariableDecl) -> bool:
+    def _is_declaration_error_free(self, variable: ir.VariableDecl) -> bool:
         """Whether the bounds in the type are certainly defined, and the initial value is defined and in range."""
         ranges = (part for part in t.types_in(variable.type, self._spec) if isinstance(part, t.Range))
-        if not all(self._analysis.total(bound) for part in ranges for bound in (part.low, part.high)):
+        if not all(self._analysis.is_total(bound) for part in ranges for bound in (part.low, part.high)):
             return False
         match variable.initial, variable.type:
             case None, _:
                 return True
             case ir.SeqLiteral(items=()), t.Seq(t.Range(zero) as positions):  # its length must be a position
-                return self._initial_ranges.fits(zero, positions)
+                return self._initial_ranges.is_in_range(zero, positions)
             case ir.SeqLiteral(items=()), _:
                 return True
             case initial, type_:
-                return self._analysis.total(initial) and self._initial_ranges.fits(initial, type_)
+                return self._analysis.is_total(initial) and self._initial_ranges.is_in_range(initial, type_)
 
-    def needed(self) -> frozenset[str]:
+    def needed_variables(self) -> frozenset[str]:
         """The history variables on which other parts of the spec depend, directly or indirectly."""
         needed = set[str]()
         todo = [name for name in self.read if name in self.names]
@@ -197,53 +205,54 @@ class _History:
                 todo += self.sources[name] & self.names
         return frozenset(needed)
 
-    def _reads(self, expr: ir.Expr) -> frozenset[str]:
-        bound = (self.locals.get(uid, frozenset()) for uid in free(expr))
-        return self._analysis.reads(expr).union(*bound)
+    def _variables_read(self, expr: ir.Expr) -> frozenset[str]:
+        bound = (self.locals.get(uid, frozenset()) for uid in free_uids(expr))
+        return self._analysis.variables_read(expr).union(*bound)
 
-    def _collect(self, body: Iterable[ir.Statement], conditions: frozenset[str], checked: bool) -> None:
+    def _collect_dependencies(self, body: Iterable[ir.Statement], conditions: frozenset[str], checked: bool) -> None:
         """Add the dependencies of a body. `conditions` has the variables in the conditions of enclosing branches."""
         for statement in body:
             match statement:
                 case ir.Assign(variable, value):
                     target = self.sources[variable] if variable in self.names else self.read
-                    target |= self._reads(value) | conditions
-                    if checked and variable in self.names - self._copies:
-                        self._evaluate(definedness_test(self._analysis, value), conditions)
-                        if self._keeps_ranges and not self._ranges.fits(value, self._types[variable]):
+                    target |= self._variables_read(value) | conditions
+                    if checked and variable in self.names - self._redundant_sets:
+                        self._keep_reads_if_partial(definedness_test(self._analysis, value), conditions)
+                        if self._keeps_ranges and not self._ranges.is_in_range(value, self._types[variable]):
                             self.read.add(variable)
                 case ir.Choice(branches, otherwise):
-                    tests = conditions.union(*(self._reads(test) for test, _ in branches))
+                    tests = conditions.union(*(self._variables_read(test) for test, _ in branches))
                     for test, inner in branches:
-                        self._evaluate(test if checked else None, tests)
-                        self._collect(inner, tests, checked)
-                    self._collect(otherwise, tests, checked)
+                        self._keep_reads_if_partial(test if checked else None, tests)
+                        self._collect_dependencies(inner, tests, checked)
+                    self._collect_dependencies(otherwise, tests, checked)
                 case ir.Require() | ir.Within() | ir.Pick() | ir.Invoke():
-                    self.read |= conditions.union(*map(self._reads, expressions(statement)))
+                    self.read |= conditions.union(*map(self._variables_read, expressions(statement)))
                 case ir.Let(binder, value):
-                    self.locals[binder.uid] = self._reads(value)
+                    self.locals[binder.uid] = self._variables_read(value)
                     is_claim = ir.is_assertion(value) and self.errors is not HistoryErrors.OF_SENDS
-                    self._evaluate(value if checked or is_claim else None, conditions)
+                    self._keep_reads_if_partial(value if checked or is_claim else None, conditions)
                 case _:
                     assert_never(statement)
 
-    def _evaluate(self, expr: ir.Expr | None, conditions: frozenset[str]) -> None:
+    def _keep_reads_if_partial(self, expr: ir.Expr | None, conditions: frozenset[str]) -> None:
         """Keep what it takes to evaluate an expression, if it can fail."""
-        if expr is not None and not self._analysis.total(expr):
-            self.read |= self._reads(expr) | conditions
+        if expr is not None and not self._analysis.is_total(expr):
+            self.read |= self._variables_read(expr) | conditions
 
-    def stays(self, value: ir.Expr, checked: bool) -> bool:
+    def must_evaluate(self, value: ir.Expr, checked: bool) -> bool:
         """Whether a value is evaluated even if nothing uses it."""
-        return not self._analysis.total(value) if checked else ir.is_assertion(value)
+        return not self._analysis.is_total(value) if checked else ir.is_assertion(value)
 
-    def _is_idle(self, choice: ir.Choice, checked: bool) -> bool:
+    def _has_no_effect(self, choice: ir.Choice, checked: bool) -> bool:
         """Whether the branches only bind names, and nothing in them can fail."""
         return all(
-            isinstance(part, ir.Choice | ir.Let) and not any(self.stays(each, checked) for each in expressions(part))
+            isinstance(part, ir.Choice | ir.Let)
+            and not any(self.must_evaluate(each, checked) for each in expressions(part))
             for part in statements((choice,))
         )
 
-    def without(
+    def remove_variables_from_body(
         self, body: tuple[ir.Statement, ...], dropped: frozenset[str], checked: bool
     ) -> tuple[ir.Statement, ...]:
         """The body without assignments to dropped variables, names that depend on them, and empty choices."""
@@ -251,22 +260,28 @@ class _History:
         for statement in body:
             match statement:
                 case ir.Assign(variable, value, span) if variable in dropped:
-                    test = definedness_test(self._analysis, value) if checked and variable not in self._copies else None
-                    if test is not None and not self._reads(test) & dropped:
+                    test = (
+                        definedness_test(self._analysis, value)
+                        if checked and variable not in self._redundant_sets
+                        else None
+                    )
+                    if test is not None and not self._variables_read(test) & dropped:
                         kept.append(ir.Let(ir.Binder("defined", t.Bool(), None, span), test, span))
                 case ir.Let(binder, _) if self.locals[binder.uid] & dropped:
                     pass
                 case ir.Choice(branches):
-                    tests = frozenset[str]().union(*(self._reads(test) for test, _ in branches))
-                    choice = map_branches(statement, lambda part: self.without(part, dropped, checked))
-                    if not tests & dropped and (choice == statement or not self._is_idle(choice, checked)):
+                    tests = frozenset[str]().union(*(self._variables_read(test) for test, _ in branches))
+                    choice = map_branches(
+                        statement, lambda part: self.remove_variables_from_body(part, dropped, checked)
+                    )
+                    if not tests & dropped and (choice == statement or not self._has_no_effect(choice, checked)):
                         kept.append(choice)
                 case _:
                     kept.append(statement)
         return tuple(kept)
 
 
-def _copies(spec: ir.Spec) -> frozenset[str]:
+def _sent_sets_also_in_transit(spec: ir.Spec) -> frozenset[str]:
     """The sets of sent messages of kinds that are also in transit. A `send` evaluates its message for that first."""
     stores = (v.type for v in spec.variables if v.kind in ("flying", "channels"))
     carried = {part.name for store in stores for part in t.types_in(store) if isinstance(part, t.Message)}

@@ -10,17 +10,17 @@ from quorate.bounds import Limit
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.ir import build
-from quorate.language.passes.step_tests import if_changed
-from quorate.language.traverse import reached, subterms
+from quorate.language.passes.step_tests import append_if_state_changed
+from quorate.language.traverse import subterms, walk_with_callees
 from quorate.source import Span
 
-LIMITED = {"crashes": ("crash", "stop"), "timeouts": ("timeout",), "partitions": ("partition",)}
+ACTION_KINDS_BY_LIMIT = {"crashes": ("crash", "stop"), "timeouts": ("timeout",), "partitions": ("partition",)}
 """For each limit of an instance on steps, the kinds of actions that it counts."""
 
 
 def counts_action(limit: str, action: ir.ActionDecl) -> bool:
     """Whether a limit counts the steps of an action. A crash within a timeout counts as both."""
-    return action.kind in LIMITED[limit] or action.interrupts in LIMITED[limit]
+    return action.kind in ACTION_KINDS_BY_LIMIT[limit] or action.interrupts in ACTION_KINDS_BY_LIMIT[limit]
 
 
 def with_limits(spec: ir.Spec, decl: ir.InstanceDecl, *, changes_only: bool = False) -> ir.Spec:
@@ -30,11 +30,11 @@ def with_limits(spec: ir.Spec, decl: ir.InstanceDecl, *, changes_only: bool = Fa
     Nor does it to one that only repeats messages on fair-lossy links, which may as well have stayed in transit.
     """
     limits = dict(decl.limits)
-    for name, kinds in LIMITED.items():
+    for name, kinds in ACTION_KINDS_BY_LIMIT.items():
         if name in limits:
-            spec = _counted(spec, name, kinds, limits[name], changes_only)
+            spec = _with_step_counter(spec, name, kinds, limits[name], changes_only)
     if "messages" in limits:
-        spec = _few_messages(spec, limits["messages"], changes_only)
+        spec = _with_message_limit(spec, limits["messages"], changes_only)
     return spec
 
 
@@ -42,12 +42,12 @@ def _integer(value: int, span: Span) -> ir.Expr:
     return ir.Const(type=t.Int(), span=span, value=value)
 
 
-def _counted(spec: ir.Spec, name: str, kinds: tuple[str, ...], most: int, changes_only: bool) -> ir.Spec:
-    """The spec with a counter of steps of these kinds, which cannot exceed `most`."""
+def _with_step_counter(spec: ir.Spec, name: str, kinds: tuple[str, ...], max_steps: int, changes_only: bool) -> ir.Spec:
+    """The spec with a counter of steps of these kinds, which cannot exceed `max_steps`."""
     if not any(a.kind in kinds for a in spec.actions):
         return spec
     span = spec.span
-    type_ = t.Range(_integer(0, span), _integer(most, span))
+    type_ = t.Range(_integer(0, span), _integer(max_steps, span))
     counter = ir.VariableDecl(name, span, type_, _integer(0, span), "limit")
     on_links = {v.name for v in spec.variables if v in spec.link_variables or v.origin is ir.Origin.ARRIVALS}
 
@@ -55,47 +55,47 @@ def _counted(spec: ir.Spec, name: str, kinds: tuple[str, ...], most: int, change
         if not counts_action(name, action):
             return action
         now = ir.Read(type=t.Int(), span=action.span, name=name)
-        few = build.compare(now, "<", _integer(most, action.span))
+        few = build.compare(now, "<", _integer(max_steps, action.span))
         more = ir.Binary(type=t.Int(), span=action.span, operator="+", left=now, right=_integer(1, action.span))
-        bound = ir.Within(few, Limit(name, most), action.span)
+        bound = ir.Within(few, Limit(name, max_steps), action.span)
         count = (bound, ir.Assign(name, more, action.span))
         if changes_only and action.fairness is not None:
-            return replace(action, body=if_changed(spec, action, count, ignored=on_links))
+            return replace(action, body=append_if_state_changed(spec, action, count, ignored=on_links))
         return replace(action, body=(*action.body, *count))
 
     return replace(spec, variables=(*spec.variables, counter), actions=tuple(map(counting, spec.actions)))
 
 
-def _few_messages(spec: ir.Spec, most: int, changes_only: bool) -> ir.Spec:
-    """The spec without steps that lead to more than `most` messages.
+def _with_message_limit(spec: ir.Spec, max_messages: int, changes_only: bool) -> ir.Spec:
+    """The spec without steps that lead to more than `max_messages` messages.
 
     Counts messages that are in transit or wait for a sync, or messages sent if the network does not distinguish them.
     Those of a restart count only after the old connections have broken, because the real restart comes after that.
     """
-    counted = _counted_messages(spec)
+    counted = _counted_message_variables(spec)
     names = {v.name for v in counted}
     # Only initial messages can exceed the limit in a state from which a step changes nothing.
     may_exceed = any(may_start_with_messages(spec, v) for v in counted)
 
     def bounded(action: ir.ActionDecl) -> ir.ActionDecl:
         total = message_count(spec, action.span)
-        adds = action.origin is ir.Origin.BREAK_CONNECTIONS or names & _adds(action.body, spec)
+        adds = action.origin is ir.Origin.BREAK_CONNECTIONS or names & _variables_gaining_messages(action.body, spec)
         if total is None or not adds:
             return action
-        few = build.compare(total, "<=", _integer(most, action.span))
-        bound = ir.Within(few, Limit("messages", most), action.span)
+        few = build.compare(total, "<=", _integer(max_messages, action.span))
+        bound = ir.Within(few, Limit("messages", max_messages), action.span)
         if changes_only and may_exceed and action.fairness is not None:
-            return replace(action, body=if_changed(spec, action, (bound,)))
+            return replace(action, body=append_if_state_changed(spec, action, (bound,)))
         return replace(action, body=(*action.body, bound))
 
     return replace(spec, actions=tuple(map(bounded, spec.actions)))
 
 
 def may_start_with_messages(spec: ir.Spec, store: ir.VariableDecl) -> bool:
-    return store.initial is None or ir.Construct in map(type, reached(spec, store.initial))
+    return store.initial is None or ir.Construct in map(type, walk_with_callees(spec, store.initial))
 
 
-def _counted_messages(spec: ir.Spec) -> list[ir.VariableDecl]:
+def _counted_message_variables(spec: ir.Spec) -> list[ir.VariableDecl]:
     def is_counted(variable: ir.VariableDecl) -> bool:
         if variable.message is None:
             return variable.holds_messages
@@ -113,21 +113,21 @@ def _counted_messages(spec: ir.Spec) -> list[ir.VariableDecl]:
 
 def message_count(spec: ir.Spec, span: Span) -> ir.Expr | None:
     """The number that `messages <= n` limits. None if the spec has no messages."""
-    counts = [_count(variable, span) for variable in _counted_messages(spec)]
+    counts = [_size_expression(variable, span) for variable in _counted_message_variables(spec)]
     return reduce(lambda a, b: ir.Binary("+", a, b, type=t.Int(), span=span), counts) if counts else None
 
 
-def _count(variable: ir.VariableDecl, span: Span) -> ir.Expr:
+def _size_expression(variable: ir.VariableDecl, span: Span) -> ir.Expr:
     read = ir.Read(type=variable.type, span=span, name=variable.name)
     if isinstance(variable.type, t.Set):
         return ir.Size(type=t.Int(), span=span, operand=read)
     return ir.QueueLength(type=t.Int(), span=span, operand=read)
 
 
-def _adds(body: Iterable[ir.Statement], spec: ir.Spec) -> set[str]:
+def _variables_gaining_messages(body: Iterable[ir.Statement], spec: ir.Spec) -> set[str]:
     """The network variables to which the body may add messages."""
     found: set[str] = set()
-    for statement in reached(spec, [*body]):
+    for statement in walk_with_callees(spec, [*body]):
         match statement:
             case ir.Send(variable):
                 found.add(variable)

@@ -8,7 +8,7 @@ from dataclasses import replace
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.analyses.expressions import conjuncts
-from quorate.language.analyses.unbounded import unbounded_in
+from quorate.language.analyses.unbounded import unbounded_types_in
 from quorate.language.ir import build
 from quorate.language.traverse import Body, map_body
 
@@ -20,13 +20,15 @@ def with_plain_map_changes(spec: ir.Spec) -> ir.Spec:
         body = map_body(action.body, lambda statement: _with_lets(spec, statement))
         if body == action.body:
             return action
-        return replace(action, body=(*(x for each in action.parameters for x in _by_case(spec, each, body)), *body))
+        return replace(
+            action, body=(*(x for each in action.parameters for x in _case_split_statements(spec, each, body)), *body)
+        )
 
     return replace(spec, actions=tuple(map(plain, spec.actions)))
 
 
 def has_unbounded_keys(spec: ir.Spec, value: ir.Expr) -> bool:
-    return isinstance(value.type, t.Map) and bool(unbounded_in(value.type.key, spec))
+    return isinstance(value.type, t.Map) and bool(unbounded_types_in(value.type.key, spec))
 
 
 def _with_lets(spec: ir.Spec, statement: ir.Statement) -> Body:
@@ -45,9 +47,9 @@ def _with_lets(spec: ir.Spec, statement: ir.Statement) -> Body:
     return *lets, statement
 
 
-def _by_case(spec: ir.Spec, parameter: ir.Binder, body: Body) -> Iterator[ir.Statement]:
+def _case_split_statements(spec: ir.Spec, parameter: ir.Binder, body: Body) -> Iterator[ir.Statement]:
     """A statement that does nothing in a branch for each case, unless a guard already demands one."""
-    if not (union := t.union(spec, parameter.type)):
+    if not (union := t.union_decl(spec, parameter.type)):
         return
     span, enum = parameter.span, union.fields[0][1]
     case = ir.FieldOf(build.use(parameter), t.CASE, type=enum, span=span)

@@ -11,16 +11,16 @@ from dataclasses import replace
 
 from quorate.language import ir
 from quorate.language import types as t
-from quorate.language.analyses.liveness import any_step, watched_steps
+from quorate.language.analyses.liveness import match_any_step, monitored_steps
 from quorate.language.analyses.order_bounds import passed_orders
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
 from quorate.language.ir import build
 from quorate.language.passes.fair_loss import with_last_duplicates
-from quorate.language.passes.recurrences import as_fairness
+from quorate.language.passes.recurrences import recurrences_as_fairness
 from quorate.language.passes.slow_steps import with_slow_steps
 from quorate.language.passes.step_tests import StepTests
-from quorate.language.traverse import reached, substitute
+from quorate.language.traverse import substitute, walk_with_callees
 
 ALLOWED = Allowlist(
     "the check of `taken` and `initially`",
@@ -41,13 +41,15 @@ def has_observed_assumptions(property_: ir.Liveness) -> bool:
     return bool(property_.assumed_of_steps or property_.recurring)
 
 
-def is_observed(property_: ir.Liveness) -> bool:
+def property_needs_observers(property_: ir.Liveness) -> bool:
     return has_observed_assumptions(property_) or any(map(needs_observers, property_.clauses))
 
 
-def obstacle(spec: ir.Spec, decl: ir.InstanceDecl) -> str | None:
+def observers_obstacle(spec: ir.Spec, decl: ir.InstanceDecl) -> str | None:
     """The first construct for which there are no observers."""
-    for part in reached(spec, [step.where for property_ in spec.liveness for step in watched_steps(property_)]):
+    for part in walk_with_callees(
+        spec, [step.where for property_ in spec.liveness for step in monitored_steps(property_)]
+    ):
         if isinstance(part, ir.Recursive | ir.Closure) and passed_orders(spec, part):
             return "an argument of `taken` repeats an operation that can pass the end of an order"
     return ALLOWED.obstacle(spec, decl)
@@ -63,14 +65,14 @@ def split_liveness(spec: ir.Spec) -> Iterator[ir.Spec]:
     if shared := tuple(property_ for property_ in plain if not has_observed_assumptions(property_)):
         yield replace(spec, liveness=shared)
     for property_ in filter(has_observed_assumptions, plain):
-        yield as_fairness(_alone(spec, property_))
+        yield recurrences_as_fairness(_with_only_property(spec, property_))
     for property_ in spec.liveness:
         for clause in filter(needs_observers, property_.clauses):
-            yield _of_clause(property_, *_with_chosen_names(spec, clause))
+            yield _spec_for_clause(property_, *_with_chosen_names(spec, clause))
 
 
-def _of_clause(property_: ir.Liveness, spec: ir.Spec, clause: ir.LeadsTo) -> ir.Spec:
-    false, repeated = build.truth(False, clause.span), None
+def _spec_for_clause(property_: ir.Liveness, spec: ir.Spec, clause: ir.LeadsTo) -> ir.Spec:
+    false, repeated = build.boolean(False, clause.span), None
     if clause.form == "always":
         spec, clause = _without_fairness(spec, clause)
     elif clause.form == "eventually always" and clause.taken:  # no run may take these steps infinitely often
@@ -80,18 +82,21 @@ def _of_clause(property_: ir.Liveness, spec: ir.Spec, clause: ir.LeadsTo) -> ir.
         spec, clause = _with_last_step(spec, clause)
     elif clause.taken:
         spec, clause = _with_toggle(spec, clause)
-    return as_fairness(_alone(spec, replace(property_, clauses=(clause,))), repeated)
+    return recurrences_as_fairness(_with_only_property(spec, replace(property_, clauses=(clause,))), repeated)
 
 
-def _alone(spec: ir.Spec, property_: ir.Liveness) -> ir.Spec:
+def _with_only_property(spec: ir.Spec, property_: ir.Liveness) -> ir.Spec:
     """The spec with only this property, whose `assumed_of_steps` become an assumption about states.
 
     Each step that violates them negates a variable, which starts with any value. A run has finitely many such steps
     exactly if, for one of these values, the variable is true from some point on.
     """
     if property_.assumed_of_steps:
-        steps, flag = [any_step(build.not_(each)) for each in property_.assumed_of_steps], _flag("steps assumed", spec)
-        spec = _watching(spec, flag, StepTests(spec, steps).toggling, starts_false=False)
+        steps, flag = (
+            [match_any_step(build.not_(each)) for each in property_.assumed_of_steps],
+            _read_flag("steps assumed", spec),
+        )
+        spec = _add_observer(spec, flag, StepTests(spec, steps).toggle_flag_on_match, starts_false=False)
         property_ = replace(property_, assumed=(*property_.assumed, flag), assumed_of_steps=())
     return replace(spec, liveness=(property_,), rankings=())
 
@@ -99,7 +104,7 @@ def _alone(spec: ir.Spec, property_: ir.Liveness) -> ir.Spec:
 def _with_chosen_names(spec: ir.Spec, clause: ir.LeadsTo) -> tuple[ir.Spec, ir.LeadsTo]:
     """The spec and clause with a constant observer for each bound name, whose type must have all its values."""
     names: dict[int, ir.Expr] = {
-        b.uid: ir.Read(CHOSEN + b.name, type=t.erased(b.type), span=b.span) for b in clause.binders
+        b.uid: ir.Read(CHOSEN + b.name, type=t.erase_ranges(b.type), span=b.span) for b in clause.binders
     }
     origin = ir.Origin.CHOSEN
     chosen = (ir.VariableDecl(CHOSEN + b.name, b.span, b.type, None, "observer", origin=origin) for b in clause.binders)
@@ -119,11 +124,11 @@ def _with_chosen_names(spec: ir.Spec, clause: ir.LeadsTo) -> tuple[ir.Spec, ir.L
     return spec, replace(simple, taken=fixed(clause.taken), trigger=fixed(clause.trigger))
 
 
-def _flag(name: str, spec: ir.Spec) -> ir.Read:
+def _read_flag(name: str, spec: ir.Spec) -> ir.Read:
     return ir.Read(name, type=t.Bool(), span=spec.span)
 
 
-def _watching(
+def _add_observer(
     spec: ir.Spec,
     flag: ir.Read,
     writing: Callable[[ir.ActionDecl, ir.Read], ir.ActionDecl],
@@ -132,7 +137,7 @@ def _watching(
     origin: ir.Origin | None = None,
 ) -> ir.Spec:
     """The spec with one more observer, and with actions that write it."""
-    initial = build.truth(False, flag.span) if starts_false else None
+    initial = build.boolean(False, flag.span) if starts_false else None
     variable = ir.VariableDecl(flag.name, flag.span, t.Bool(), initial, "observer", origin=origin)
     return replace(spec, variables=(*spec.variables, variable), actions=tuple(writing(a, flag) for a in spec.actions))
 
@@ -141,26 +146,28 @@ def _without_fairness(spec: ir.Spec, clause: ir.LeadsTo) -> tuple[ir.Spec, ir.Le
     """The spec and clause for `always`. Each run can stop, so a violation needs no fair run within the bounds."""
     missed = build.not_(clause.goal)
     if clause.taken:
-        missed = _flag(_TOGGLE, spec)
-        spec = _watching(spec, missed, StepTests(spec, clause.taken).toggling, origin=ir.Origin.TOGGLE)
+        missed = _read_flag(_TOGGLE, spec)
+        spec = _add_observer(spec, missed, StepTests(spec, clause.taken).toggle_flag_on_match, origin=ir.Origin.TOGGLE)
     unfair = tuple(replace(action, fairness=None) for action in spec.actions)
-    return replace(spec, actions=unfair), ir.LeadsTo((), missed, build.truth(False, clause.span), clause.span, "always")
+    return replace(spec, actions=unfair), ir.LeadsTo(
+        (), missed, build.boolean(False, clause.span), clause.span, "always"
+    )
 
 
 def _with_last_step(spec: ir.Spec, clause: ir.LeadsTo) -> tuple[ir.Spec, ir.LeadsTo]:
     """The spec and clause with variables for whether the last step was the trigger, and whether it was the goal."""
-    triggered, goal = _flag("trigger taken", spec), clause.goal
-    spec = _watching(spec, triggered, StepTests(spec, clause.trigger).recording)
+    triggered, goal = _read_flag("trigger taken", spec), clause.goal
+    spec = _add_observer(spec, triggered, StepTests(spec, clause.trigger).record_match_in_flag)
     if clause.taken:
-        goal = _flag("goal taken", spec)
-        spec = _watching(spec, goal, StepTests(spec, clause.taken).recording)
+        goal = _read_flag("goal taken", spec)
+        spec = _add_observer(spec, goal, StepTests(spec, clause.taken).record_match_in_flag)
     return spec, ir.LeadsTo((), build.all_of([triggered, *filter(None, [clause.premise])]), goal, clause.span)
 
 
 def _with_toggle(spec: ir.Spec, clause: ir.LeadsTo) -> tuple[ir.Spec, ir.LeadsTo]:
     """The spec in which each step of the goal negates a variable, and the clause that this variable changes."""
-    span, toggle = clause.span, _flag(_TOGGLE, spec)
-    observed = _watching(spec, toggle, StepTests(spec, clause.taken).toggling, origin=ir.Origin.TOGGLE)
+    span, toggle = clause.span, _read_flag(_TOGGLE, spec)
+    observed = _add_observer(spec, toggle, StepTests(spec, clause.taken).toggle_flag_on_match, origin=ir.Origin.TOGGLE)
     if clause.premise is None:
         return observed, replace(clause, goal=build.any_of([clause.goal, toggle]), taken=())
     before = ir.Binder("before", t.Bool(), None, span)

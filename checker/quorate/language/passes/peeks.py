@@ -13,41 +13,47 @@ from dataclasses import replace
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.analyses.expressions import Analysis
-from quorate.language.traverse import map_body, reached
+from quorate.language.traverse import map_body, walk_with_callees
 
 
-def peeked(spec: ir.Spec, action: ir.ActionDecl) -> frozenset[str]:
+def transit_variables_read(spec: ir.Spec, action: ir.ActionDecl) -> frozenset[str]:
     """The bags and queues that a step reads with `flying`, `copies`, `ahead` or `positions`."""
-    return frozenset(peek.store.name for peek in _peeks(spec, action) if isinstance(peek.store, ir.Read))
+    return frozenset(peek.store.name for peek in _transit_reads(spec, action) if isinstance(peek.store, ir.Read))
 
 
-def _peeks(spec: ir.Spec, action: ir.ActionDecl) -> Iterator[ir.InTransit]:
+def _transit_reads(spec: ir.Spec, action: ir.ActionDecl) -> Iterator[ir.InTransit]:
     if action.role is None:
-        yield from (part for part in reached(spec, (action.parameters, action.body)) if isinstance(part, ir.InTransit))
+        yield from (
+            part for part in walk_with_callees(spec, (action.parameters, action.body)) if isinstance(part, ir.InTransit)
+        )
 
 
-def peeks_at_repeated_lies(spec: ir.Spec, kind: str) -> Iterator[ir.InTransit]:
+def reads_noticing_repeated_lies(spec: ir.Spec, kind: str) -> Iterator[ir.InTransit]:
     """The reads of a kind of lies by which a step may notice that no two equal ones are in transit.
 
     In a bag, the second lie can be sent as soon as the first is gone. A step that only needs some message to be in
     transit is then enabled as before, and the moment between them enables no further step. In a queue, the second lie
     would get behind other messages.
     """
-    rest = spec if spec.network_of(kind).kind == "fifo" else with_sent_for_flying(spec)
-    return (peek for action in rest.actions for peek in _peeks(rest, action) if peek.type == t.Bag(t.Message(kind)))
+    rest = spec if spec.network_of(kind).kind == "fifo" else replace_transit_reads_by_sent(spec)
+    return (
+        peek for action in rest.actions for peek in _transit_reads(rest, action) if peek.type == t.Bag(t.Message(kind))
+    )
 
 
-def with_sent_for_flying(spec: ir.Spec) -> ir.Spec:
+def replace_transit_reads_by_sent(spec: ir.Spec) -> ir.Spec:
     """The spec whose steps read `sent` wherever this allows all steps that `flying` allows."""
-    if not any(peeked(spec, action) for action in spec.actions):
+    if not any(transit_variables_read(spec, action) for action in spec.actions):
         return spec
-    weaker = _Weakening(spec)
-    actions = (replace(a, parameters=weaker.binders(a.parameters), body=weaker.body(a.body)) for a in spec.actions)
-    procedures = (replace(p, body=weaker.body(p.body)) for p in spec.procedures)
+    weaker = _GuardWeakener(spec)
+    actions = (
+        replace(a, parameters=weaker.binders(a.parameters), body=weaker.weaken_body(a.body)) for a in spec.actions
+    )
+    procedures = (replace(p, body=weaker.weaken_body(p.body)) for p in spec.procedures)
     return replace(spec, actions=tuple(actions), procedures=tuple(procedures))
 
 
-class _Weakening:
+class _GuardWeakener:
     """Makes guards weaker and domains larger.
 
     A disjunction and a loop must be total, because the change decides which of their parts are evaluated.
@@ -56,42 +62,44 @@ class _Weakening:
     def __init__(self, spec: ir.Spec) -> None:
         self.analysis = Analysis(spec)
 
-    def body(self, body: tuple[ir.Statement, ...]) -> tuple[ir.Statement, ...]:
-        return map_body(body, lambda statement: [self._statement(statement)])
+    def weaken_body(self, body: tuple[ir.Statement, ...]) -> tuple[ir.Statement, ...]:
+        return map_body(body, lambda statement: [self._weaken_statement(statement)])
 
     def binders(self, binders: tuple[ir.Binder, ...]) -> tuple[ir.Binder, ...]:
-        return tuple(replace(each, domain=each.domain and self._weaker(each.domain)) for each in binders)
+        return tuple(replace(each, domain=each.domain and self._weaken_expression(each.domain)) for each in binders)
 
-    def _statement(self, statement: ir.Statement) -> ir.Statement:
+    def _weaken_statement(self, statement: ir.Statement) -> ir.Statement:
         match statement:
             case ir.Require(condition):
-                return replace(statement, condition=self._weaker(condition))
-            case ir.Pick(binder, where) if where is None or self.analysis.total(where):
-                return replace(statement, binder=self.binders((binder,))[0], where=where and self._weaker(where))
+                return replace(statement, condition=self._weaken_expression(condition))
+            case ir.Pick(binder, where) if where is None or self.analysis.is_total(where):
+                return replace(
+                    statement, binder=self.binders((binder,))[0], where=where and self._weaken_expression(where)
+                )
             case _:
                 return statement
 
-    def _weaker(self, expr: ir.Expr) -> ir.Expr:
+    def _weaken_expression(self, expr: ir.Expr) -> ir.Expr:
         """A consequence of a formula, or a superset of a set."""
-        if not any(isinstance(part, ir.InTransit) for part in reached(self.analysis.spec, expr)):
+        if not any(isinstance(part, ir.InTransit) for part in walk_with_callees(self.analysis.spec, expr)):
             return expr
         match expr:
             case ir.BagItems(ir.InTransit(_, fields), type=t.Set(t.Message(kind))) if not any(fields):
                 return ir.Read(f"sent {kind}", type=expr.type, span=expr.span)
             case ir.And(items):
-                return replace(expr, items=tuple(map(self._weaker, items)))
+                return replace(expr, items=tuple(map(self._weaken_expression, items)))
             case ir.Binary("in" | "=>", _, right):
-                return replace(expr, right=self._weaker(right))
-            case _ if not self.analysis.total(expr):
+                return replace(expr, right=self._weaken_expression(right))
+            case _ if not self.analysis.is_total(expr):
                 return expr
             case ir.Or(items):
-                return replace(expr, items=tuple(map(self._weaker, items)))
+                return replace(expr, items=tuple(map(self._weaken_expression, items)))
             case ir.Quantified("exists", binders, where, body):
-                where = where and self._weaker(where)
-                return replace(expr, binders=self.binders(binders), where=where, body=self._weaker(body))
+                where = where and self._weaken_expression(where)
+                return replace(expr, binders=self.binders(binders), where=where, body=self._weaken_expression(body))
             case ir.Quantified("forall", _, _, body):
-                return replace(expr, body=self._weaker(body))
+                return replace(expr, body=self._weaken_expression(body))
             case ir.Call():
-                return self._weaker(self.analysis.inlined(expr))
+                return self._weaken_expression(self.analysis.inline_calls(expr))
             case _:
                 return expr

@@ -11,7 +11,7 @@ from dataclasses import replace
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.ir import build
-from quorate.language.traverse import freshened
+from quorate.language.traverse import with_fresh_uids
 
 FAULTS_END = "faults of the round end"
 """The name of the step, which saved runs contain."""
@@ -37,14 +37,16 @@ def with_round_ends(spec: ir.Spec) -> ir.Spec:
     next_round = next(action for action in spec.actions if action.origin is ir.Origin.NEXT_ROUND)
     span = next_round.span
     all_moved = (
-        replace(guard, condition=freshened(guard.condition))
+        replace(guard, condition=with_fresh_uids(guard.condition))
         for guard in next_round.body
         if isinstance(guard, ir.Require) and guard.origin is ir.Origin.ALL_MOVED
     )
     resets = (statement for statement in next_round.body if isinstance(statement, ir.Assign))
-    types = {variable.name: t.erased(variable.type) for variable in spec.variables}
+    types = {variable.name: t.erase_ranges(variable.type) for variable in spec.variables}
     differences = [
-        build.compare(ir.Read(reset.variable, type=types[reset.variable], span=span), "!=", freshened(reset.value))
+        build.compare(
+            ir.Read(reset.variable, type=types[reset.variable], span=span), "!=", with_fresh_uids(reset.value)
+        )
         for reset in resets
     ]
     has_begun = ir.Require(build.any_of(differences), span)
@@ -52,16 +54,16 @@ def with_round_ends(spec: ir.Spec) -> ir.Spec:
 
     def adapted(action: ir.ActionDecl) -> ir.ActionDecl:
         if action is next_round:
-            return replace(action, body=(*action.body, ir.Assign(_ENDED, build.truth(False, span), span)))
+            return replace(action, body=(*action.body, ir.Assign(_ENDED, build.boolean(False, span), span)))
         return replace(action, body=(not_ended, *action.body)) if action.kind in _REPEATABLE else action
 
     body: tuple[ir.Statement, ...] = (
         not_ended,
         *all_moved,
         has_begun,
-        ir.Assign(_ENDED, build.truth(True, span), span),
+        ir.Assign(_ENDED, build.boolean(True, span), span),
     )
     fair = ir.Fairness("weak", None, span)
     end = ir.ActionDecl(FAULTS_END, span, "action", None, (), body, fairness=fair, origin=ir.Origin.FAULTS_END)
-    ended = ir.VariableDecl(_ENDED, span, t.Bool(), build.truth(False, span), "state", origin=ir.Origin.FAULTS_END)
+    ended = ir.VariableDecl(_ENDED, span, t.Bool(), build.boolean(False, span), "state", origin=ir.Origin.FAULTS_END)
     return replace(spec, variables=(*spec.variables, ended), actions=(*map(adapted, spec.actions), end))

@@ -7,11 +7,11 @@ from dataclasses import replace
 
 from quorate.bounds import Constraint
 from quorate.language import ir
-from quorate.language.analyses.changes import changes
+from quorate.language.analyses.changes import state_change_condition
 from quorate.language.analyses.expressions import Analysis
-from quorate.language.analyses.order_bounds import false_past_the_end, passed_orders
+from quorate.language.analyses.order_bounds import guard_against_order_ends, passed_orders
 from quorate.language.ir import build
-from quorate.language.traverse import freshened, written
+from quorate.language.traverse import assigned_variables, with_fresh_uids
 
 
 class StepTests:
@@ -21,57 +21,62 @@ class StepTests:
         self._spec, self._steps = spec, steps
         self._analysis = Analysis(spec)
 
-    def concern(self, action: ir.ActionDecl) -> bool:
+    def applies_to(self, action: ir.ActionDecl) -> bool:
         """Whether a step of the action can be one of the steps."""
-        return any(step.is_of(action) for step in self._steps)
+        return any(step.applies_to(action) for step in self._steps)
 
-    def restricted(self, action: ir.ActionDecl) -> ir.ActionDecl:
+    def restrict_action(self, action: ir.ActionDecl) -> ir.ActionDecl:
         """The action with only these steps."""
-        guard = ir.Require(self._matches(action), action.span)
-        moves = ir.Require(self._changes(action), action.span)
-        return replace(action, body=(*action.body, moves, *self._defined(action), guard))
+        guard = ir.Require(self._match_condition(action), action.span)
+        moves = ir.Require(self._state_change_condition(action), action.span)
+        return replace(action, body=(*action.body, moves, *self._definedness_statements(action), guard))
 
-    def recording(self, action: ir.ActionDecl, flag: ir.Read) -> ir.ActionDecl:
+    def record_match_in_flag(self, action: ir.ActionDecl, flag: ir.Read) -> ir.ActionDecl:
         """The action that stores whether its step is one of these."""
-        return self._assigning(action, flag, self._matches(action))
+        return self._assign_flag_if_changed(action, flag, self._match_condition(action))
 
-    def toggling(self, action: ir.ActionDecl, flag: ir.Read) -> ir.ActionDecl:
+    def toggle_flag_on_match(self, action: ir.ActionDecl, flag: ir.Read) -> ir.ActionDecl:
         """The action that negates the flag in each of these steps."""
-        if not self.concern(action):
+        if not self.applies_to(action):
             return action
-        return self._assigning(action, flag, build.compare(flag, "!=", self._matches(action)))
+        return self._assign_flag_if_changed(action, flag, build.compare(flag, "!=", self._match_condition(action)))
 
-    def _assigning(self, action: ir.ActionDecl, flag: ir.Read, value: ir.Expr) -> ir.ActionDecl:
-        then = (*self._defined(action), ir.Assign(flag.name, value, flag.span))
-        return replace(action, body=(*action.body, ir.Choice(((self._changes(action), then),), (), flag.span)))
+    def _assign_flag_if_changed(self, action: ir.ActionDecl, flag: ir.Read, value: ir.Expr) -> ir.ActionDecl:
+        then = (*self._definedness_statements(action), ir.Assign(flag.name, value, flag.span))
+        return replace(
+            action, body=(*action.body, ir.Choice(((self._state_change_condition(action), then),), (), flag.span))
+        )
 
-    def _changes(self, action: ir.ActionDecl) -> ir.Expr:
-        return changes(self._spec, written(self._spec, action), action.span)
+    def _state_change_condition(self, action: ir.ActionDecl) -> ir.Expr:
+        return state_change_condition(self._spec, assigned_variables(self._spec, action), action.span)
 
-    def _matches(self, action: ir.ActionDecl) -> ir.Expr:
+    def _match_condition(self, action: ir.ActionDecl) -> ir.Expr:
         """The condition that a step matches. With an argument past the end of an order, it is false."""
         cases = [
-            build.all_of([false_past_the_end(step.where, self._analysis), *filter(None, [step.condition])])
+            build.all_of([guard_against_order_ends(step.where, self._analysis), *filter(None, [step.condition])])
             for step in self._steps
-            if step.is_of(action)
+            if step.applies_to(action)
         ]
-        return freshened(build.any_of(cases or [build.truth(False, action.span)]))
+        return with_fresh_uids(build.any_of(cases or [build.boolean(False, action.span)]))
 
-    def _defined(self, action: ir.ActionDecl) -> tuple[ir.Statement, ...]:
+    def _definedness_statements(self, action: ir.ActionDecl) -> tuple[ir.Statement, ...]:
         """A bound that is always true and evaluates the condition first, if that can pass the end of an order.
         The condition must then be undefined, as in a property, and not disable the step."""
-        if not passed_orders(self._spec, [step.condition for step in self._steps if step.is_of(action)]):
+        if not passed_orders(self._spec, [step.condition for step in self._steps if step.applies_to(action)]):
             return ()
         return (
             ir.Within(
-                build.evaluated(self._matches(action)), Constraint("true"), action.span, origin=ir.Origin.EVALUATION
+                build.evaluate_then_true(self._match_condition(action)),
+                Constraint("true"),
+                action.span,
+                origin=ir.Origin.EVALUATION,
             ),
         )
 
 
-def if_changed(
+def append_if_state_changed(
     spec: ir.Spec, action: ir.ActionDecl, then: tuple[ir.Statement, ...], ignored: Iterable[str] = ()
 ) -> tuple[ir.Statement, ...]:
     """The body of the action, followed by more statements if it has changed a variable that is not ignored."""
-    changed = changes(spec, written(spec, action).difference(ignored), action.span)
+    changed = state_change_condition(spec, assigned_variables(spec, action).difference(ignored), action.span)
     return (*action.body, ir.Choice(((changed, then),), (), action.span))

@@ -19,40 +19,46 @@ from quorate.language import types as t
 from quorate.language.analyses.defaults import has_default
 from quorate.language.analyses.endless import node_orders
 from quorate.language.analyses.expressions import Analysis, conjuncts
-from quorate.language.analyses.failures import Ranges
-from quorate.language.analyses.order_bounds import false_past_the_end
-from quorate.language.analyses.preconditions import Preconditions, given
-from quorate.language.analyses.ranges import is_some
-from quorate.language.analyses.unbounded import bounds_in, can_disable, given_bounds, unbounded_in, unbounded_types
+from quorate.language.analyses.failures import RangeAnalysis
+from quorate.language.analyses.order_bounds import guard_against_order_ends
+from quorate.language.analyses.preconditions import Preconditions, assume_premise
+from quorate.language.analyses.ranges import has_value_formula
+from quorate.language.analyses.unbounded import (
+    can_disable,
+    instance_type_bounds,
+    type_bounds_read,
+    unbounded_types,
+    unbounded_types_in,
+)
 from quorate.language.canonical import canonical_form
 from quorate.language.ir import build
 from quorate.language.passes.map_changes import has_unbounded_keys, with_plain_map_changes
 from quorate.language.traverse import (
     Body,
+    body_with_fresh_uids,
     children,
-    everything,
     expressions,
-    free,
-    freshened,
+    free_uids,
     map_body,
     map_branches,
-    reached,
     rebuild,
-    renamed_body,
     statements,
     subterms,
+    walk_parts,
+    walk_with_callees,
+    with_fresh_uids,
 )
 from quorate.source import Diagnostic, SpecError
 
 _Conditions: TypeAlias = tuple[ir.Expr, ...]
 
-_MOST_CONDITIONS = 256  # each `if` around an update can double them
+_MAX_CONDITIONS = 256  # each `if` around an update can double them
 
 
 def with_bounds(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:
     """The spec whose steps are cut at the bounds of an instance. `instantiate` reports a missing one."""
-    for limit in given_bounds(spec, decl):
-        spec = _Cuts(spec, limit.name, limit).applied()
+    for limit in instance_type_bounds(spec, decl):
+        spec = _BoundTestInserter(spec, limit.name, limit).add_tests_to_spec()
     return spec
 
 
@@ -69,132 +75,157 @@ def without_guessed_cuts(spec: ir.Spec) -> ir.Spec:
     return replace(spec, actions=actions, procedures=procedures)
 
 
-def cut_by_ghosts(spec: ir.Spec) -> list[ir.ActionDecl]:
+def actions_cut_by_ghost_updates(spec: ir.Spec) -> list[ir.ActionDecl]:
     """The actions whose ghost updates can exceed a bound."""
-    rooms = [_Room(spec, name) for name in unbounded_types(spec)]
-    return [a for a in spec.actions if any(room.to_run(each) for room in rooms for each in statements(a.ghost_updates))]
+    capacities = [_CapacityConditions(spec, name) for name in unbounded_types(spec)]
+    return [
+        a
+        for a in spec.actions
+        if any(capacity.statement_conditions(each) for capacity in capacities for each in statements(a.ghost_updates))
+    ]
 
 
-def cutting_ghosts(spec: ir.Spec) -> list[ir.Read]:
+def ghosts_that_may_exceed_bounds(spec: ir.Spec) -> list[ir.Read]:
     """The ghost variables in updates that can exceed a bound. Without them, an instance would have more runs."""
-    updates = (each for action in cut_by_ghosts(spec) for each in statements(action.ghost_updates))
+    updates = (each for action in actions_cut_by_ghost_updates(spec) for each in statements(action.ghost_updates))
     names = {each.variable for each in updates if isinstance(each, ir.Assign)}
     return [build.read(v) for v in spec.variables if v.name in names]
 
 
-def cutting_outputs(spec: ir.Spec) -> list[ir.Read]:
+def outputs_that_may_exceed_bounds(spec: ir.Spec) -> list[ir.Read]:
     """The sets of sent messages that no handler receives, and whose fields can exceed a bound."""
-    rooms = [_Room(spec, name) for name in unbounded_types(spec)]
-    sends = (each for each in everything((spec.actions, spec.procedures) if rooms else ()) if isinstance(each, ir.Send))
-    names = {each.variable for each in sends if any(room.to_run(each) for room in rooms)}
-    handled = {action.message for action in spec.actions if action.handles}
+    capacities = [_CapacityConditions(spec, name) for name in unbounded_types(spec)]
+    sends = (
+        each for each in walk_parts((spec.actions, spec.procedures) if capacities else ()) if isinstance(each, ir.Send)
+    )
+    names = {each.variable for each in sends if any(capacity.statement_conditions(each) for capacity in capacities)}
+    handled = {action.message for action in spec.actions if action.is_handler}
     outputs = (v for v in spec.variables if v.name in names and v.message not in handled)
     return [build.read(v) for v in outputs]
 
 
-def without_ghost_cuts(spec: ir.Spec) -> ir.Spec:
+def reject_ghost_cuts(spec: ir.Spec) -> ir.Spec:
     """The spec, unless a ghost update can exceed a bound. Raises SpecError then: the cut would hide fair loops."""
-    for ghost in cutting_ghosts(spec) if spec.liveness else ():
+    for ghost in ghosts_that_may_exceed_bounds(spec) if spec.liveness else ():
         message = f"liveness depends on `{ghost.name}`, whose `after` block can exceed the bound of an unbounded type"
         hint = "give the ghost its initial value in its declaration, and read it only in safety properties"
         raise SpecError([Diagnostic("Q0323", message, ghost.span, hint)])
     return spec
 
 
-def with_any_bounds(spec: ir.Spec) -> ir.Spec:
+def with_symbolic_bounds(spec: ir.Spec) -> ir.Spec:
     """The spec for a proof: its steps stay within the bounds, which are large enough for the initial values."""
     spec = with_plain_map_changes(spec) if spec.source.is_for_proof else spec
     for name in unbounded_types(spec):  # these come first, because the other assumptions evaluate initial values
-        spec = _assuming(spec, f"keys in {name}", _Room(spec, name).for_initial_keys())
+        spec = _with_assumption(spec, f"keys in {name}", _CapacityConditions(spec, name).initial_key_conditions())
     for name in unbounded_types(spec):
-        cuts = _Cuts(spec, name, None)
-        spec = _assuming(cuts.applied(), f"bound of {name}", cuts.room.at_start(for_proof=True))
+        cuts = _BoundTestInserter(spec, name, None)
+        spec = _with_assumption(
+            cuts.add_tests_to_spec(), f"bound of {name}", cuts.capacity.initial_conditions(for_proof=True)
+        )
     return _with_equal_bounds(spec) if spec.source.is_for_proof else spec
 
 
 def _with_equal_bounds(spec: ir.Spec) -> ir.Spec:
-    """So a quantifier over one type reaches the values that are stored in another."""
+    """Assume that all bounds are equal, so that a quantifier over one type reaches the values stored in another."""
     names = unbounded_types(spec)
 
     def equalised(decl: ir.InstanceDecl) -> ir.InstanceDecl:
-        most = ir.Const(max((each.most for each in given_bounds(spec, decl)), default=0), type=t.Int(), span=decl.span)
+        most = ir.Const(
+            max((each.most for each in instance_type_bounds(spec, decl)), default=0), type=t.Int(), span=decl.span
+        )
         return replace(decl, constants=tuple((name, most if name in names else own) for name, own in decl.constants))
 
     bounds = [ir.Read(name, type=t.Int(), span=spec.span, origin=ir.Origin.BOUND) for name in names]
     spec = replace(spec, instances=tuple(map(equalised, spec.instances)))
-    return _assuming(spec, "equal bounds", (build.compare(a, "==", b) for a, b in pairwise(bounds)))
+    return _with_assumption(spec, "equal bounds", (build.compare(a, "==", b) for a, b in pairwise(bounds)))
 
 
-def with_room(spec: ir.Spec) -> ir.Spec:
-    """The spec as it is loaded. It assumes that each bound has room for the least value and for the constants."""
+def assume_sufficient_bounds(spec: ir.Spec) -> ir.Spec:
+    """The spec as it is loaded.
+
+    It assumes that each bound is large enough for the least value and for the constants.
+    """
     for name in unbounded_types(spec):
-        spec = _assuming(spec, f"bound of {name}", _Room(spec, name).at_start(for_proof=False))
+        spec = _with_assumption(
+            spec, f"bound of {name}", _CapacityConditions(spec, name).initial_conditions(for_proof=False)
+        )
     return spec
 
 
-def _assuming(spec: ir.Spec, name: str, clauses: Iterable[ir.Expr]) -> ir.Spec:
+def _with_assumption(spec: ir.Spec, name: str, clauses: Iterable[ir.Expr]) -> ir.Spec:
     added = ir.Property(name, spec.span, "assume", tuple(dict.fromkeys(clauses)), origin=ir.Origin.BOUND)
     others = (each for each in spec.properties if each.name != name)
     return replace(spec, properties=(*others, added)) if added.clauses else spec
 
 
-class _Messages(Preconditions):
+class _MessageCapacity(Preconditions):
     """The conditions of the messages that an expression adds to a bag or a queue."""
 
     def __init__(self, analysis: Analysis, to_store: Callable[[ir.Expr, t.Type], _Conditions]) -> None:
         super().__init__(analysis)
         self._to_store = to_store
 
-    def needs(self, operation: ir.Expr) -> _Conditions:
+    def root_conditions(self, operation: ir.Expr) -> _Conditions:
         match operation:
             case ir.BagWith(_, new) | ir.BagWithAll(_, new) | ir.Enqueue(_, new):
                 return self._to_store(new, new.type)
             case _:
                 return ()
 
-    def unhandled(self, expr: ir.Expr) -> _Conditions:
+    def fallback_conditions(self, expr: ir.Expr) -> _Conditions:
         raise AssertionError(f"a `send` cannot be a part of `{expr.span.text}`")
 
 
-class _Room:
+class _CapacityConditions:
     """The conditions under which the bound of one type is large enough for the values that are stored."""
 
     def __init__(self, spec: ir.Spec, name: str) -> None:
-        self.spec, self.name, self.ranges, self.analysis = spec, name, Ranges(spec), Analysis(spec)
-        self._messages = _Messages(self.analysis, self.to_store)
+        self.spec, self.name, self.ranges, self.analysis = spec, name, RangeAnalysis(spec), Analysis(spec)
+        self._messages = _MessageCapacity(self.analysis, self.storage_conditions)
 
-    def at_start(self, *, for_proof: bool) -> Iterator[ir.Expr]:
+    def initial_conditions(self, *, for_proof: bool) -> Iterator[ir.Expr]:
         """The conditions on constants: the type has a value, and initial values fit.
 
         An instance needs fewer: its bound is not negative, and a literal that does not fit is reported.
         """
-        for part in everything(replace(self.spec, instances=())):
+        for part in walk_parts(replace(self.spec, instances=())):
             match part:
-                case t.Range(low, high) if self.name in bounds_in(high):
+                case t.Range(low, high) if self.name in type_bounds_read(high):
                     if for_proof or not has_default(part, ()):
                         yield build.compare(low, "<=", high)
                 case ir.VariableDecl(type=type_, initial=ir.Node() as value):
-                    is_constant = not self.analysis.reads(value)
+                    is_constant = not self.analysis.variables_read(value)
                     if for_proof or (is_constant and any(isinstance(x, ir.Read | ir.Call) for x in subterms(value))):
-                        yield from (freshened(c) for c in self.to_store(value, type_) if not self.analysis.reads(c))
+                        yield from (
+                            with_fresh_uids(c)
+                            for c in self.storage_conditions(value, type_)
+                            if not self.analysis.variables_read(c)
+                        )
 
-    def for_initial_keys(self) -> Iterator[ir.Expr]:
-        """The conditions on constants under which the maps in initial values have room for their keys."""
+    def initial_key_conditions(self) -> Iterator[ir.Expr]:
+        """The conditions on constants under which the maps in initial values have all their keys within the bound."""
         for value in filter(None, (each.initial for each in self.spec.variables)):
-            yield from (freshened(each) for each in self._to_change_maps(value) if not self.analysis.reads(each))
+            yield from (
+                with_fresh_uids(each)
+                for each in self._changed_key_conditions(value)
+                if not self.analysis.variables_read(each)
+            )
 
-    def to_run(self, statement: ir.Statement) -> _Conditions:
+    def statement_conditions(self, statement: ir.Statement) -> _Conditions:
         """The conditions of a statement, without those of the statements in it."""
         values = expressions(statement) if isinstance(statement, ir.Assign | ir.Let) else ()
-        keys = tuple(x for each in values if has_unbounded_keys(self.spec, each) for x in self._to_change_maps(each))
+        keys = tuple(
+            x for each in values if has_unbounded_keys(self.spec, each) for x in self._changed_key_conditions(each)
+        )
         if not isinstance(statement, ir.Assign):
             return keys
         type_ = next(v.type for v in self.spec.variables if v.name == statement.variable)
-        return *keys, *self._messages.conditions(statement.value), *self.to_store(statement.value, type_)
+        return *keys, *self._messages.conditions(statement.value), *self.storage_conditions(statement.value, type_)
 
-    def _to_change_maps(self, value: ir.Expr) -> Iterator[ir.Expr]:
+    def _changed_key_conditions(self, value: ir.Expr) -> Iterator[ir.Expr]:
         """The conditions of the keys at which it may change a map. For a key without any, a step can be undefined."""
-        parts = [*subterms(self.analysis.inlined(value))]
+        parts = [*subterms(self.analysis.inline_calls(value))]
         changes = (each for each in parts if isinstance(each, ir.WithAt))
         keys = {
             canonical_form(x.key): (x.key, x.operand.type.key) for x in changes if isinstance(x.operand.type, t.Map)
@@ -204,113 +235,138 @@ class _Room:
                 case ir.MapOf(ir.Binder(sparse=True, type=item), ir.If(ir.Binary("in", _, among))):
                     keys[canonical_form(among)] = among, t.Set(item)
         for key, type_ in keys.values():
-            if free(key) <= free(value) and self.analysis.total(key):
-                yield from self.to_store(key, type_)
+            if free_uids(key) <= free_uids(value) and self.analysis.is_total(key):
+                yield from self.storage_conditions(key, type_)
 
-    def to_update(self, updates: Body, later: _Conditions = ()) -> _Conditions:
+    def ghost_update_conditions(self, updates: Body, later: _Conditions = ()) -> _Conditions:
         """The conditions of ghost updates, and the `later` ones, in terms of the state before the updates."""
         for update in reversed(updates):
-            if len(later) > _MOST_CONDITIONS:
+            if len(later) > _MAX_CONDITIONS:
                 message = f"these ghost updates can exceed the bound of `{self.name}` in too many ways"
                 raise SpecError([Diagnostic("Q0417", message, update.span, "assign each ghost variable only once")])
             if later:
-                self.analysis.expansion.require(build.all_of(later))
+                self.analysis.expansion.check_expandable(build.all_of(later))
             match update:
                 case ir.Assign(name, value):
-                    later = tuple(_assigned(self.analysis.inlined(each), name, value) for each in later)
+                    later = tuple(_substitute_variable(self.analysis.inline_calls(each), name, value) for each in later)
                 case ir.Let(binder, value):
                     named = partial(ir.LetIn, binder, value, type=t.Bool(), span=update.span)
-                    later = tuple(named(each) if binder.uid in free(each) else each for each in later)
+                    later = tuple(named(each) if binder.uid in free_uids(each) else each for each in later)
                 case ir.Choice(branches, otherwise):
-                    changed = {part.variable for part in everything(update) if isinstance(part, ir.Assign)}
-                    own = tuple(each for each in later if self.analysis.reads(each) & changed)
-                    found = self.to_update(otherwise, own)
+                    changed = {part.variable for part in walk_parts(update) if isinstance(part, ir.Assign)}
+                    own = tuple(each for each in later if self.analysis.variables_read(each) & changed)
+                    found = self.ghost_update_conditions(otherwise, own)
                     for test, block in reversed(branches):
-                        found = (*given(test, self.to_update(block, own)), *given(build.not_(test), found))
-                    later = (*found, *(each for each in later if not self.analysis.reads(each) & changed))
-            later = (*self.to_run(update), *later)
+                        found = (
+                            *assume_premise(test, self.ghost_update_conditions(block, own)),
+                            *assume_premise(build.not_(test), found),
+                        )
+                    later = (*found, *(each for each in later if not self.analysis.variables_read(each) & changed))
+            later = (*self.statement_conditions(update), *later)
         return later
 
-    def to_store(self, value: ir.Expr, type_: t.Type) -> _Conditions:
+    def storage_conditions(self, value: ir.Expr, type_: t.Type) -> _Conditions:
         """The conditions for the numbers and lengths in a value that do not come from a place of the same type."""
-        if self.name not in unbounded_in(type_, self.spec) or self.ranges.fits(value, type_):
+        if self.name not in unbounded_types_in(type_, self.spec) or self.ranges.is_in_range(value, type_):
             return ()
-        own = self.inside(_length(value), type_.index) if isinstance(type_, t.Seq) else self.inside(value, type_)
+        own = (
+            self.compare_with_bound(_length_expression(value), type_.index)
+            if isinstance(type_, t.Seq)
+            else self.compare_with_bound(value, type_)
+        )
         match value, type_:
-            case ir.WithAt(whole, _, new), t.Map(_, item) | t.Seq(_, item) if self.ranges.fits(whole, type_):
-                return self.to_store(new, item)
+            case ir.WithAt(whole, _, new), t.Map(_, item) | t.Seq(_, item) if self.ranges.is_in_range(whole, type_):
+                return self.storage_conditions(new, item)
             case ir.Append(whole, new), t.Seq(_, item):
-                return *own, *self.to_store(whole, type_), *self.to_store(new, item)
-            case ir.Prefix(whole) | ir.Suffix(whole), _ if self.ranges.fits(whole, type_):
+                return *own, *self.storage_conditions(whole, type_), *self.storage_conditions(new, item)
+            case ir.Prefix(whole) | ir.Suffix(whole), _ if self.ranges.is_in_range(whole, type_):
                 return ()
             case ir.Binary("union", left, right) | ir.Concat(left, right), _:
-                return *own, *self.to_store(left, type_), *self.to_store(right, type_)
+                return *own, *self.storage_conditions(left, type_), *self.storage_conditions(right, type_)
             case ir.SetLiteral(items) | ir.SeqLiteral(items), t.Set(item) | t.Seq(_, item):
-                return *own, *(condition for each in items for condition in self.to_store(each, item))
+                return *own, *(condition for each in items for condition in self.storage_conditions(each, item))
             case _:
-                return *own, *self._of_parts(value, type_, self.to_store)
+                return *own, *self._conditions_of_parts(value, type_, self.storage_conditions)
 
-    def away_from_bound(self, value: ir.Expr, type_: t.Type) -> _Conditions:
+    def below_bound_conditions(self, value: ir.Expr, type_: t.Type) -> _Conditions:
         """The conditions that no number or length in a value has reached the bound."""
-        own = self.inside(_length(value), type_.index, "<") if isinstance(type_, t.Seq) else ()
-        return *own, *self.inside(value, type_, "<"), *self._of_parts(value, type_, self.away_from_bound)
+        own = self.compare_with_bound(_length_expression(value), type_.index, "<") if isinstance(type_, t.Seq) else ()
+        return (
+            *own,
+            *self.compare_with_bound(value, type_, "<"),
+            *self._conditions_of_parts(value, type_, self.below_bound_conditions),
+        )
 
-    def inside(self, number: ir.Expr, type_: t.Type, operator: Literal["<", "<="] = "<=") -> _Conditions:
+    def compare_with_bound(self, number: ir.Expr, type_: t.Type, operator: Literal["<", "<="] = "<=") -> _Conditions:
         """The comparisons of a number with those ends of a range that are the bound."""
         if not isinstance(type_, t.Range):
             return ()
         ends = (type_.low, type_.low, number), (type_.high, number, type_.high)
-        return tuple(build.compare(left, operator, right) for end, left, right in ends if self.name in bounds_in(end))
+        return tuple(
+            build.compare(left, operator, right) for end, left, right in ends if self.name in type_bounds_read(end)
+        )
 
-    def _of_parts(self, value: ir.Expr, type_: t.Type, of: Callable[[ir.Expr, t.Type], _Conditions]) -> _Conditions:
+    def _conditions_of_parts(
+        self, value: ir.Expr, type_: t.Type, of: Callable[[ir.Expr, t.Type], _Conditions]
+    ) -> _Conditions:
         span = value.span
         match type_:
             case t.Option(item):
-                return given(is_some(value), of(ir.Unwrap(value, type=t.erased(item), span=span), item))
+                return assume_premise(
+                    has_value_formula(value), of(ir.Unwrap(value, type=t.erase_ranges(item), span=span), item)
+                )
             case t.Record() | t.Message():
-                parts = ((ir.FieldOf(value, f, type=t.erased(x), span=span), x) for f, x in t.fields(self.spec, type_))
-                return tuple(condition for part, x in parts for condition in of(self.analysis.simplified(part), x))
+                parts = (
+                    (ir.FieldOf(value, f, type=t.erase_ranges(x), span=span), x) for f, x in t.fields(self.spec, type_)
+                )
+                return tuple(condition for part, x in parts for condition in of(self.analysis.simplify_root(part), x))
             case t.Set(item):
-                each = ir.Binder("x", t.erased(item), value, span)
+                each = ir.Binder("x", t.erase_ranges(item), value, span)
                 return tuple(build.quantified("forall", (each,), c) for c in of(build.use(each), item))
             case t.Map(key, item) | t.Seq(key, item):
                 each = ir.Binder("x", key, None, span)
-                place = replace(build.use(each), type=t.erased(key))
-                found = of(ir.At(value, place, type=t.erased(item), span=span), item)
+                place = replace(build.use(each), type=t.erase_ranges(key))
+                found = of(ir.At(value, place, type=t.erase_ranges(item), span=span), item)
                 if isinstance(type_, t.Seq):
                     is_first = build.compare(ir.Const(0, type=place.type, span=span), "<", place)
-                    found = given(build.all_of([is_first, build.compare(place, "<=", _length(value))]), found)
+                    found = assume_premise(
+                        build.all_of([is_first, build.compare(place, "<=", _length_expression(value))]), found
+                    )
                 return tuple(build.quantified("forall", (each,), condition) for condition in found)
             case _:
-                return ()  # `_Messages` has those that enter a bag or a queue
+                return ()  # `_MessageCapacity` has those that enter a bag or a queue
 
 
-def _length(sequence: ir.Expr) -> ir.Expr:
+def _length_expression(sequence: ir.Expr) -> ir.Expr:
     """The length of a sequence, if possible without building it."""
     assert isinstance(sequence.type, t.Seq)
-    type_, span = t.erased(sequence.type.index), sequence.span
+    type_, span = t.erase_ranges(sequence.type.index), sequence.span
     match sequence:
         case ir.Append(whole):
-            return ir.Binary("+", _length(whole), ir.Const(1, type=type_, span=span), type=type_, span=span)
+            return ir.Binary("+", _length_expression(whole), ir.Const(1, type=type_, span=span), type=type_, span=span)
         case ir.Concat(left, right):
-            return ir.Binary("+", _length(left), _length(right), type=type_, span=span)
+            return ir.Binary("+", _length_expression(left), _length_expression(right), type=type_, span=span)
         case ir.SeqLiteral(items):
             return ir.Const(len(items), type=type_, span=span)
         case _:
             return ir.Length(sequence, type=type_, span=span)
 
 
-def _assigned(expr: ir.Expr, variable: str, value: ir.Expr) -> ir.Expr:
+def _substitute_variable(expr: ir.Expr, variable: str, value: ir.Expr) -> ir.Expr:
     if isinstance(expr, ir.Read) and expr.name == variable:
         return value
-    return expr if isinstance(expr, ir.Old) else rebuild(expr, [_assigned(x, variable, value) for x in children(expr)])
+    return (
+        expr
+        if isinstance(expr, ir.Old)
+        else rebuild(expr, [_substitute_variable(x, variable, value) for x in children(expr)])
+    )
 
 
 def _may_pass_last_node(spec: ir.Spec, root: object) -> bool:
     """Whether a part of a step may need a node after the last one. Unlike other ends, this really disables it."""
     if not (nodes := node_orders(spec)):
         return False
-    moves = (x for x in reached(spec, root) if isinstance(x, ir.Next | ir.Append | ir.Concat | ir.SeqLiteral))
+    moves = (x for x in walk_with_callees(spec, root) if isinstance(x, ir.Next | ir.Append | ir.Concat | ir.SeqLiteral))
     orders = (x.type.index if isinstance(x.type, t.Seq) else x.type for x in moves)
     return any(isinstance(each, t.Order) and each.name in nodes for each in orders)
 
@@ -319,11 +375,11 @@ def _may_be_disabled(spec: ir.Spec, body: Body) -> bool:
     return can_disable(spec, body) or _may_pass_last_node(spec, body)
 
 
-def _followed_by(rest: Body, block: Body) -> Body:
-    return *block, *renamed_body(rest, {})
+def _append_fresh_copy(rest: Body, block: Body) -> Body:
+    return *block, *body_with_fresh_uids(rest, {})
 
 
-def _evaluated_first(statement: ir.Statement) -> list[ir.Expr]:
+def _expressions_evaluated_first(statement: ir.Statement) -> list[ir.Expr]:
     """The expressions that a statement evaluates before it chooses a value or runs a block."""
     values = [*expressions(statement)]
     match statement:
@@ -335,95 +391,108 @@ def _evaluated_first(statement: ir.Statement) -> list[ir.Expr]:
             return values
 
 
-def _before_guards(spec: ir.Spec, body: Body) -> Iterator[ir.Statement]:
+def _statements_before_guards(spec: ir.Spec, body: Body) -> Iterator[ir.Statement]:
     """The statements of a block, and of the blocks in it, after which one of the same block may disable the step."""
     for i, statement in enumerate(body):
         if _may_be_disabled(spec, body[i + 1 :]):
             yield statement
         elif isinstance(statement, ir.Choice):
             for block in (*(block for _, block in statement.branches), statement.otherwise):
-                yield from _before_guards(spec, block)
+                yield from _statements_before_guards(spec, block)
 
 
-class _Cuts:
+class _BoundTestInserter:
     """Adds the tests for one type. Without a `limit`, they are guards."""
 
     def __init__(self, spec: ir.Spec, name: str, limit: Limit | None) -> None:
-        self.spec, self.limit, self.room = spec, limit, _Room(spec, name)
+        self.spec, self.limit, self.capacity = spec, limit, _CapacityConditions(spec, name)
         self.guarded = {
             part.procedure
             for body in (*(each.body for each in spec.actions), *(each.body for each in spec.procedures))
-            for statement in _before_guards(spec, body)
-            for part in reached(spec, (statement,))
+            for statement in _statements_before_guards(spec, body)
+            for part in walk_with_callees(spec, (statement,))
             if isinstance(part, ir.Invoke)
         }
         """The procedures after which a guard may still disable the step."""
 
-    def applied(self) -> ir.Spec:
-        procedures = tuple(replace(p, body=self._called(p)) for p in self.spec.procedures)
-        actions = tuple(map(self._action, self.spec.actions))
+    def add_tests_to_spec(self) -> ir.Spec:
+        procedures = tuple(replace(p, body=self._procedure_body_with_tests(p)) for p in self.spec.procedures)
+        actions = tuple(map(self._add_tests_to_action, self.spec.actions))
         return replace(self.spec, actions=actions, procedures=procedures)
 
-    def _called(self, procedure: ir.ProcedureDecl) -> Body:
-        return self._block(procedure.body, is_guarded=procedure.name in self.guarded)
+    def _procedure_body_with_tests(self, procedure: ir.ProcedureDecl) -> Body:
+        return self._add_tests_to_block(procedure.body, is_guarded=procedure.name in self.guarded)
 
-    def _action(self, action: ir.ActionDecl) -> ir.ActionDecl:
-        body = self._block(action.body)
+    def _add_tests_to_action(self, action: ir.ActionDecl) -> ir.ActionDecl:
+        body = self._add_tests_to_block(action.body)
         for parameter in action.parameters if action.prevents_deadlock else ():
-            body = self._after_choice(parameter, body)
-        return replace(action, body=(*body, *self._tests(self.room.to_update(action.ghost_updates))))
+            body = self._add_tests_after_choice(parameter, body)
+        return replace(
+            action, body=(*body, *self._test_statements(self.capacity.ghost_update_conditions(action.ghost_updates)))
+        )
 
-    def _tests(self, conditions: Iterable[ir.Expr], origin: ir.Origin | None = None) -> Iterator[ir.Statement]:
+    def _test_statements(
+        self, conditions: Iterable[ir.Expr], origin: ir.Origin | None = None
+    ) -> Iterator[ir.Statement]:
         """The tests pass at the end of an order, which the statement after them then meets."""
         for each in conditions:
-            test = build.negated(false_past_the_end(build.not_(freshened(each)), self.room.analysis))
+            test = build.negate(guard_against_order_ends(build.not_(with_fresh_uids(each)), self.capacity.analysis))
             span = test.span
             yield ir.Require(test, span) if self.limit is None else ir.Within(test, self.limit, span, origin=origin)
 
-    def _block(self, body: Body, *, is_guarded: bool = False) -> Body:
+    def _add_tests_to_block(self, body: Body, *, is_guarded: bool = False) -> Body:
         """`is_guarded`: a guard after the block may disable the step, so it is open whether a cut step is enabled."""
         done: Body = ()
-        for statement in reversed(self._with_rest_inside(body)):
+        for statement in reversed(self._move_rest_into_branches(body)):
             origin = ir.Origin.GUESSED_CUT if is_guarded or _may_pass_last_node(self.spec, statement) else None
             match statement:
                 case ir.Pick(binder, where, span):
-                    if where is not None and self._is_whole(binder):
-                        done = (*self._block((ir.Require(where, span),)), *done)  # each choice has its own test
+                    if where is not None and self._ranges_over_whole_type(binder):
+                        done = (
+                            *self._add_tests_to_block((ir.Require(where, span),)),
+                            *done,
+                        )  # each choice has its own test
                         statement = replace(statement, where=None)
-                    done = self._after_choice(binder, done)
+                    done = self._add_tests_after_choice(binder, done)
                 case ir.Choice():
-                    statement = map_branches(statement, partial(self._block, is_guarded=is_guarded))
-            done = (*self._tests(self.room.to_run(statement), origin), statement, *done)
+                    statement = map_branches(statement, partial(self._add_tests_to_block, is_guarded=is_guarded))
+            done = (*self._test_statements(self.capacity.statement_conditions(statement), origin), statement, *done)
             is_guarded = is_guarded or _may_be_disabled(self.spec, (statement,))
         return done
 
-    def _with_rest_inside(self, body: Body) -> Body:
+    def _move_rest_into_branches(self, body: Body) -> Body:
         """An equivalent block in which a step past the last node is in the block of each `pick` before it."""
         for i, statement in enumerate(body if self.limit is not None else ()):
-            picks = (x for x in reached(self.spec, statement) if isinstance(x, ir.Pick) and self._is_whole(x.binder))
+            picks = (
+                x
+                for x in walk_with_callees(self.spec, statement)
+                if isinstance(x, ir.Pick) and self._ranges_over_whole_type(x.binder)
+            )
             rest = body[i + 1 :]
             if isinstance(statement, ir.Choice | ir.Invoke) and any(picks) and _may_pass_last_node(self.spec, rest):
                 if isinstance(statement, ir.Invoke):
-                    return self._with_rest_inside((*body[:i], *self._inlined(statement, with_tests=False), *rest))
-                return *body[:i], map_branches(statement, partial(_followed_by, rest))
+                    return self._move_rest_into_branches(
+                        (*body[:i], *self._inline_call(statement, with_tests=False), *rest)
+                    )
+                return *body[:i], map_branches(statement, partial(_append_fresh_copy, rest))
         return body
 
-    def _is_whole(self, binder: ir.Binder) -> bool:
-        return binder.domain is None and self.room.name in unbounded_in(binder.type, self.spec)
+    def _ranges_over_whole_type(self, binder: ir.Binder) -> bool:
+        return binder.domain is None and self.capacity.name in unbounded_types_in(binder.type, self.spec)
 
-    def _after_choice(self, binder: ir.Binder, body: Body) -> Body:
+    def _add_tests_after_choice(self, binder: ir.Binder, body: Body) -> Body:
         """The statements after a choice, in which a value at the bound also stands for those beyond it.
 
         A guard that fails for it, but may hold for them, cuts the step. Otherwise there would be a false deadlock.
         Each test fails only if the statement after it disables the step, so no step is lost.
         """
-        if self.limit is None or not self._is_whole(binder):
+        if self.limit is None or not self._ranges_over_whole_type(binder):
             return body
-        is_away = build.all_of(self.room.away_from_bound(build.use(binder), binder.type))
+        is_away = build.all_of(self.capacity.below_bound_conditions(build.use(binder), binder.type))
         dependent: set[int | str] = {binder.uid}
 
         def depends(root: object) -> bool:
-            names = (x for x in reached(self.spec, root) if isinstance(x, ir.Local | ir.Read))
+            names = (x for x in walk_with_callees(self.spec, root) if isinstance(x, ir.Local | ir.Read))
             return any((x.uid if isinstance(x, ir.Local) else x.name) in dependent for x in names)
 
         def grows(term: ir.Expr) -> bool:
@@ -446,11 +515,14 @@ class _Cuts:
         def stays_false(guard: ir.Expr) -> bool:
             match guard:
                 case ir.Binary("<" | "<=", term, other) | ir.Binary(">" | ">=", other, term) if grows(term):
-                    uid, is_limit = binder.uid, isinstance(binder.type, t.Range) and not bounds_in(binder.type.low)
+                    uid, is_limit = (
+                        binder.uid,
+                        isinstance(binder.type, t.Range) and not type_bounds_read(binder.type.low),
+                    )
                 case ir.Binary("==", ir.Local(uid=uid), other) | ir.Binary("==", other, ir.Local(uid=uid)):
-                    is_limit = isinstance(binder.type, t.Range) and self.room.ranges.fits(other, binder.type)
+                    is_limit = isinstance(binder.type, t.Range) and self.capacity.ranges.is_in_range(other, binder.type)
                 case ir.Binary("in", ir.Local(uid=uid), other):
-                    is_limit = self.room.ranges.fits(other, t.Set(binder.type))
+                    is_limit = self.capacity.ranges.is_in_range(other, t.Set(binder.type))
                 case _:
                     return not depends(guard)
             return not depends(guard) or (is_limit and uid == binder.uid and not depends(other))
@@ -467,26 +539,28 @@ class _Cuts:
             done: list[ir.Statement] = []
             for statement in block:
                 varies = avoidable or depends([*expressions(statement)])
-                for value in _evaluated_first(statement) if varies else ():
+                for value in _expressions_evaluated_first(statement) if varies else ():
                     if _may_pass_last_node(self.spec, value):
-                        exists = false_past_the_end(build.compare(value, "==", freshened(value)), self.room.analysis)
-                        done += self._tests([build.any_of([is_away, exists])], origin)
+                        exists = guard_against_order_ends(
+                            build.compare(value, "==", with_fresh_uids(value)), self.capacity.analysis
+                        )
+                        done += self._test_statements([build.any_of([is_away, exists])], origin)
                 match statement:
                     case ir.Require(condition):
                         parts = [*conjuncts(condition)]
                         open_ = (i for i, part in enumerate(parts) if avoidable or not stays_false(part))
                         tests = (build.any_of([is_away, *map(build.not_, parts[:i]), parts[i]]) for i in open_)
-                        done += (*self._tests(tests, origin), statement)
+                        done += (*self._test_statements(tests, origin), statement)
                     case ir.Pick(other, where, span) if varies:
                         dependent.add(other.uid)
-                        has_choice = build.quantified("exists", (other,), build.truth(True, span))
-                        done += self._tests([build.any_of([is_away, has_choice])], origin)
+                        has_choice = build.quantified("exists", (other,), build.boolean(True, span))
+                        done += self._test_statements([build.any_of([is_away, has_choice])], origin)
                         done.append(replace(statement, where=None))
                         done += cut(() if where is None else (ir.Require(where, span),), avoidable=avoidable)
                     case ir.Choice():
                         done.append(map_branches(statement, partial(cut, avoidable=varies)))
                     case ir.Invoke() if varies or depends(statement):
-                        done += cut(self._inlined(statement), avoidable=avoidable)
+                        done += cut(self._inline_call(statement), avoidable=avoidable)
                     case ir.Let(ir.Binder(uid=name)) | ir.Assign(name) if varies:
                         dependent.add(name)
                         done.append(statement)
@@ -496,8 +570,10 @@ class _Cuts:
 
         return cut(body, avoidable=False) if _may_be_disabled(self.spec, body) else body
 
-    def _inlined(self, call: ir.Invoke, *, with_tests: bool = True) -> Body:
+    def _inline_call(self, call: ir.Invoke, *, with_tests: bool = True) -> Body:
         called = next(each for each in self.spec.procedures if each.name == call.procedure)
-        self.room.analysis.expansion.require(called)
+        self.capacity.analysis.expansion.check_expandable(called)
         given = map(partial(ir.Let, span=call.span), called.parameters, call.arguments)
-        return renamed_body((*given, *(self._called(called) if with_tests else called.body)), {})
+        return body_with_fresh_uids(
+            (*given, *(self._procedure_body_with_tests(called) if with_tests else called.body)), {}
+        )

@@ -15,7 +15,7 @@ from quorate.source import Diagnostic, Risky, Severity, Source, SpecError
 from quorate.support.nesting import stack_limit
 
 
-def abstract_specs(
+def load_abstract_specs(
     file: s.File, refining: Sequence[Source], read: Reader, load: Callable[[Source], ir.Spec]
 ) -> tuple[dict[str, ir.Spec], tuple[Diagnostic, ...]]:
     """The abstract spec of each refinement by its name, and the errors of those that cannot be loaded.
@@ -27,13 +27,15 @@ def abstract_specs(
     for item in file.items:
         if isinstance(item, s.RefinementItem):
             try:
-                found.setdefault(item.name.text, _loaded(item.abstract, refining, read, load))
+                found.setdefault(item.name.text, _load_abstract_spec(item.abstract, refining, read, load))
             except SpecError as error:
                 errors += error.diagnostics
     return found, tuple(errors)
 
 
-def _loaded(word: s.Word, refining: Sequence[Source], read: Reader, load: Callable[[Source], ir.Spec]) -> ir.Spec:
+def _load_abstract_spec(
+    word: s.Word, refining: Sequence[Source], read: Reader, load: Callable[[Source], ir.Spec]
+) -> ir.Spec:
     name = base_file(word, word.span.source)
     if abspath(name) in (abspath(source.name) for source in refining):
         around = " refines ".join(f"`{Path(source.name).stem}`" for source in refining)
@@ -58,7 +60,7 @@ def _loaded(word: s.Word, refining: Sequence[Source], read: Reader, load: Callab
         raise SpecError([replace(each, notes=(*each.notes, note)) for each in error.diagnostics]) from None
 
 
-def not_inherited(spec: ir.Spec, abstracts: Mapping[str, ir.Spec]) -> Iterator[Diagnostic]:
+def unchecked_liveness_warnings(spec: ir.Spec, abstracts: Mapping[str, ir.Spec]) -> Iterator[Diagnostic]:
     """A warning for each liveness property of an abstract spec that cannot be checked through the mapping."""
     for refinement in spec.refinements:
         for p in abstracts[refinement.name].liveness:

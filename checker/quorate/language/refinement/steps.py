@@ -15,10 +15,10 @@ from quorate.language import types as t
 from quorate.language.analyses.expressions import Analysis, has_range
 from quorate.language.analyses.failures import definedness_test
 from quorate.language.analyses.order_bounds import Last, OrderBounds, has_elements_after
-from quorate.language.analyses.ranges import is_some, within
-from quorate.language.control_paths import Bound, Check, Choose, Define, Guard, Path, paths
+from quorate.language.analyses.ranges import has_value_formula, in_range_conditions
+from quorate.language.control_paths import Bound, Check, Choose, Define, Guard, Path, control_paths_of
 from quorate.language.ir import build
-from quorate.language.traverse import bottom_up, free, substitute
+from quorate.language.traverse import free_uids, rewrite_bottom_up, substitute
 from quorate.source import Span
 
 _Line: TypeAlias = ir.Let | ir.Pick | ir.Require
@@ -27,7 +27,7 @@ _Solution: TypeAlias = tuple[int, ir.Expr, tuple[ir.Expr, ...]]
 """The uid of a choice, the only value that it can have, and the conditions under which there is one."""
 
 
-def afterwards(variable: str) -> str:
+def primed_name(variable: str) -> str:
     """The name under which the formulas of `abstract_steps` read a variable after the step."""
     return f"{variable}'"
 
@@ -38,20 +38,20 @@ def abstract_steps(abstract: Analysis, refusal: Callable[[str, Span], Exception]
     Raises the `refusal` for an expression if no formula says whether it goes past the end of an order.
     """
     for action in abstract.spec.actions:
-        for path in paths(abstract.spec, action):
+        for path in control_paths_of(abstract.spec, action):
             if path.updates:
-                yield _Relation(abstract, path, refusal).step()
+                yield _StepRelationBuilder(abstract, path, refusal).build_step()
 
 
 def enumerated_step(analysis: Analysis, path: Path, refusal: Callable[[str, Span], Exception]) -> ir.AbstractStep:
     """A path in which each choice is a `Pick`, so that only the effects read the state after the step."""
-    return _Enumerated(analysis, path, refusal).step()
+    return _EnumeratingRelationBuilder(analysis, path, refusal).build_step()
 
 
-def formula(step: ir.AbstractStep) -> ir.Expr:
+def step_formula(step: ir.AbstractStep) -> ir.Expr:
     """The condition that the step leads from one state to the other. It first tests the variables that stay."""
     stay = [effect for effect in step.effects if isinstance(effect, ir.Binary) and isinstance(effect.right, ir.Old)]
-    rest = [effect for effect in step.effects if effect not in stay] or [build.truth(True, step.span)]
+    rest = [effect for effect in step.effects if effect not in stay] or [build.boolean(True, step.span)]
     for line in reversed(step.body):
         match line:
             case ir.Require(condition):
@@ -65,7 +65,7 @@ def formula(step: ir.AbstractStep) -> ir.Expr:
     return build.all_of([*stay, *rest])
 
 
-class _Relation:
+class _StepRelationBuilder:
     """Turns one path into choices, conditions and effects."""
 
     def __init__(self, abstract: Analysis, path: Path, refusal: Callable[[str, Span], Exception]) -> None:
@@ -80,62 +80,66 @@ class _Relation:
                 self.named[item.binder.uid] = substitute(item.value, self.named)
         self.updates = {u.variable: replace(u, value=substitute(u.value, self.named)) for u in path.updates}
 
-    def step(self) -> ir.AbstractStep:
+    def build_step(self) -> ir.AbstractStep:
         for binder in self.path.parameters:
-            self._choose(binder)
+            self._add_choice(binder)
         for item in self.path.items:
             match item:
                 case Guard(condition) | Bound(condition):
-                    self._require(self._evaluated(condition))
+                    self._require(self._inline_and_require_bounds(condition))
                 case Define(_, value):
-                    self._defined(value)
+                    self._inline_and_require_defined(value)
                 case Check(variable, value):
                     self._require_assignable(variable, value)
                 case Choose(binder, where):
-                    self._choose(binder)
+                    self._add_choice(binder)
                     if where is not None:
-                        self._require(self._evaluated(where))
+                        self._require(self._inline_and_require_bounds(where))
                 case _:
                     assert_never(item)
-        effects = tuple(map(self._effect, self.abstract.spec.variables))
+        effects = tuple(map(self._effect_formula, self.abstract.spec.variables))
         return ir.AbstractStep(self.path.action, self.path.span, tuple(self.body), effects, tuple(self.ranges))
 
-    def _effect(self, variable: ir.VariableDecl) -> ir.Expr:
-        update, after = self.updates.get(variable.name), _after(variable)
+    def _effect_formula(self, variable: ir.VariableDecl) -> ir.Expr:
+        update, after = self.updates.get(variable.name), _primed_read(variable)
         if update is None:
             return build.compare(after, "==", replace(after, name=variable.name))
-        return replace(build.compare(after, "==", self._evaluated(update.value)), span=update.span)
+        return replace(build.compare(after, "==", self._inline_and_require_bounds(update.value)), span=update.span)
 
     def _require(self, *conditions: ir.Expr) -> None:
         lines = (ir.Require(condition, condition.span) for condition in conditions)
         self.body += [line for line in lines if line not in self.body]
 
-    def _evaluated(self, expr: ir.Expr) -> ir.Expr:
+    def _inline_and_require_bounds(self, expr: ir.Expr) -> ir.Expr:
         """The expression without the names of `let`. The step is disabled if it goes past the end of an order."""
         expr = substitute(expr, self.named)
-        self._require(*(bottom_up(condition, self._without_last) for condition in self.orders.conditions(expr)))
+        self._require(
+            *(rewrite_bottom_up(condition, self._eliminate_last_element) for condition in self.orders.conditions(expr))
+        )
         return expr
 
-    def _defined(self, expr: ir.Expr) -> ir.Expr:
-        """Like `_evaluated`, and the formula evaluates what can be undefined, even if nothing uses the value."""
-        expr = self._evaluated(expr)
+    def _inline_and_require_defined(self, expr: ir.Expr) -> ir.Expr:
+        """Like `_inline_and_require_bounds`, and the formula evaluates what can be undefined, even if nothing uses the
+        value.
+        """
+        expr = self._inline_and_require_bounds(expr)
         self._require(*filter(None, [definedness_test(self.abstract, expr)]))
         return expr
 
     def _require_assignable(self, name: str, value: ir.Expr) -> None:
         """Require that a value is defined and in range. The last one of a variable is the image, which is tested."""
         if name in self.updates and self.updates[name].value == substitute(value, self.named):
-            self._evaluated(value)
+            self._inline_and_require_bounds(value)
             return
         variable = next(each for each in self.abstract.spec.variables if each.name == name)
-        self._require_range(self._defined(value), variable.type)
+        self._require_range(self._inline_and_require_defined(value), variable.type)
 
     def _require_range(self, value: ir.Expr, type_: t.Type) -> None:
-        conditions = within(value, type_, self.abstract.spec)
+        conditions = in_range_conditions(value, type_, self.abstract.spec)
         self.ranges += [each for each in conditions if ir.Require(each, each.span) not in self.body]
         self._require(*conditions)
 
-    def _without_last(self, expr: ir.Expr) -> ir.Expr:
+    def _eliminate_last_element(self, expr: ir.Expr) -> ir.Expr:
         """An equivalent of a comparison with the last element of an order, which has no name in a spec."""
         match expr:
             case ir.Binary("<", element, Last()):
@@ -149,11 +153,11 @@ class _Relation:
 
     # --- choices
 
-    def _choose(self, binder: ir.Binder) -> None:
-        domain = None if binder.domain is None else self._evaluated(binder.domain)
+    def _add_choice(self, binder: ir.Binder) -> None:
+        domain = None if binder.domain is None else self._inline_and_require_bounds(binder.domain)
         bare, chosen = replace(binder, domain=None), build.use(binder)
-        member = () if domain is None else (_is_in(chosen, domain),)
-        if (solution := next((s for s in self._solutions() if s[0] == binder.uid), None)) is not None:
+        member = () if domain is None else (_membership_formula(chosen, domain),)
+        if (solution := next((s for s in self._determined_choices() if s[0] == binder.uid), None)) is not None:
             self._require(*solution[2])
             self.body.append(ir.Let(bare, solution[1], binder.span))
             if member:
@@ -167,36 +171,40 @@ class _Relation:
             self.body.append(ir.Pick(replace(binder, domain=domain), None, binder.span))
         self.picked[binder.uid] = replace(binder, domain=domain)
 
-    def _solutions(self) -> Iterator[_Solution]:
+    def _determined_choices(self) -> Iterator[_Solution]:
         for variable in self.abstract.spec.variables:
             if variable.name in self.updates:
-                yield from self._solved(_after(variable), self.updates[variable.name].value, ())
+                yield from self._solve_for_choices(_primed_read(variable), self.updates[variable.name].value, ())
 
-    def _solved(self, known: ir.Expr, value: ir.Expr, given: tuple[ir.Expr, ...]) -> Iterator[_Solution]:
+    def _solve_for_choices(self, known: ir.Expr, value: ir.Expr, given: tuple[ir.Expr, ...]) -> Iterator[_Solution]:
         """The choices that `known == value` determines. `known` is defined if the `given` conditions are true."""
 
         def field(name: str, part: ir.Expr) -> Iterator[_Solution]:
-            return self._solved(ir.FieldOf(known, name, type=t.erased(part.type), span=known.span), part, given)
+            return self._solve_for_choices(
+                ir.FieldOf(known, name, type=t.erase_ranges(part.type), span=known.span), part, given
+            )
 
         match value:
             case ir.Local(uid=uid):
                 yield uid, known, given
             case ir.Lift(operand=inside):
-                unwrapped = ir.Unwrap(known, type=t.erased(inside.type), span=known.span)
-                yield from self._solved(unwrapped, inside, (*given, replace(is_some(known), span=value.span)))
+                unwrapped = ir.Unwrap(known, type=t.erase_ranges(inside.type), span=known.span)
+                yield from self._solve_for_choices(
+                    unwrapped, inside, (*given, replace(has_value_formula(known), span=value.span))
+                )
             case ir.Construct(type=t.Record(), fields=parts):
                 for name, part in zip(self.abstract.field_names(value.type), parts, strict=True):
                     yield from field(name, part)
             case ir.WithField(field=name, value=part):
                 yield from field(name, part)
-            case ir.WithAt(type=t.Map(keys, _), key=key, value=part) if self._is_key(key, keys):
-                yield from self._solved(build.at(known, key), part, given)
+            case ir.WithAt(type=t.Map(keys, _), key=key, value=part) if self._is_valid_key(key, keys):
+                yield from self._solve_for_choices(build.at(known, key), part, given)
             case _:
                 pass
 
-    def _is_key(self, key: ir.Expr, keys: t.Type) -> bool:
+    def _is_valid_key(self, key: ir.Expr, keys: t.Type) -> bool:
         """Whether the expression is one of the keys after the choices so far, even if a later guard is false."""
-        if not free(key) <= self.picked.keys() or not self.abstract.total(key):
+        if not free_uids(key) <= self.picked.keys() or not self.abstract.is_total(key):
             return False
         binder = self.picked[key.uid] if isinstance(key, ir.Local) else None
         return not has_range(keys, self.abstract.spec) or (
@@ -204,17 +212,17 @@ class _Relation:
         )
 
 
-class _Enumerated(_Relation):
-    def _solutions(self) -> Iterator[_Solution]:
+class _EnumeratingRelationBuilder(_StepRelationBuilder):
+    def _determined_choices(self) -> Iterator[_Solution]:
         return iter(())
 
 
-def _is_in(chosen: ir.Expr, domain: ir.Expr) -> ir.Expr:
+def _membership_formula(chosen: ir.Expr, domain: ir.Expr) -> ir.Expr:
     """The membership of a choice in its domain, with the text `x in D` if the domain is written there."""
     first, last = chosen.span, domain.span
     is_written = first.source is last.source and first.line == last.line and first.column < last.column
     return replace(build.compare(chosen, "in", domain), span=first.to(last) if is_written else last)
 
 
-def _after(variable: ir.VariableDecl) -> ir.Read:
-    return ir.Read(afterwards(variable.name), type=t.erased(variable.type), span=variable.span)
+def _primed_read(variable: ir.VariableDecl) -> ir.Read:
+    return ir.Read(primed_name(variable.name), type=t.erase_ranges(variable.type), span=variable.span)

@@ -10,14 +10,14 @@ from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.ir import build
-from quorate.language.refinement.names import within_refinement
+from quorate.language.refinement.names import name_in_refinement
 from quorate.source import Source, Span
 
 Part = TypeVar("Part")
 
 
 @dataclass
-class Copier:
+class AbstractSpecTranslator:
     """The meaning of the named types and the constants of an abstract spec, for the refinement `name`.
 
     A definition `f` is copied to `name.f` at its first use. The copy gets the variables that it reads as further
@@ -31,9 +31,9 @@ class Copier:
     definitions: list[ir.DefinitionDecl] = field(default_factory=list)
     _started: set[str] = field(default_factory=set)
 
-    def named(self, name: str) -> str:
+    def name_of_copy(self, name: str) -> str:
         """The name of the copy of a declaration."""
-        return within_refinement(self.name, name)
+        return name_in_refinement(self.name, name)
 
     def copy(self, part: Part, state: Mapping[str, ir.Expr] | None = None) -> Part:
         """A part of the abstract spec, with new uids, and with these expressions for its variables."""
@@ -46,7 +46,7 @@ class Copier:
             case t.Sort() | t.Order() | t.Quorum() | t.Enum() | t.Record():
                 return self.types[part]
             case ir.Read(name=name):
-                return self.constants[name] if name in self.constants else _at(state[name], part.span)
+                return self.constants[name] if name in self.constants else _with_span(state[name], part.span)
         if isinstance(part, Span | Source) or not is_dataclass(type(part)):
             return part
         copied = replace(part, **{f.name: self._copy(getattr(part, f.name), state, uids) for f in fields(part)})
@@ -54,26 +54,27 @@ class Copier:
             case ir.Binder(uid=uid) | ir.Local(uid=uid):
                 return replace(copied, uid=uids.setdefault(uid, ir.new_uid()))
             case ir.Call(name=name, arguments=arguments):
-                self._define(name)
-                read = (_at(state[variable.name], variable.span) for variable in self._read_by(name))
-                return replace(copied, name=self.named(name), arguments=(*arguments, *read))
+                self._copy_definition_once(name)
+                read = (_with_span(state[variable.name], variable.span) for variable in self._variables_read_by(name))
+                return replace(copied, name=self.name_of_copy(name), arguments=(*arguments, *read))
         return copied
 
-    def _read_by(self, definition: str) -> list[ir.VariableDecl]:
+    def _variables_read_by(self, definition: str) -> list[ir.VariableDecl]:
         return [v for v in self.abstract.spec.variables if v.name in self.abstract.definition_reads(definition)]
 
-    def _define(self, name: str) -> None:
+    def _copy_definition_once(self, name: str) -> None:
         if name in self._started:
             return
         self._started.add(name)
         state = {
-            v.name: ir.Binder(v.short_name, t.erased(self.copy(v.type)), None, v.span) for v in self._read_by(name)
+            v.name: ir.Binder(v.short_name, t.erase_ranges(self.copy(v.type)), None, v.span)
+            for v in self._variables_read_by(name)
         }
         copied = self.copy(self.abstract.definitions[name], {name: build.use(b) for name, b in state.items()})
         parameters = (*copied.parameters, *state.values())
-        self.definitions.append(replace(copied, name=self.named(name), parameters=parameters))
+        self.definitions.append(replace(copied, name=self.name_of_copy(name), parameters=parameters))
 
 
-def _at(expr: ir.Expr, span: Span) -> ir.Expr:
+def _with_span(expr: ir.Expr, span: Span) -> ir.Expr:
     """The expression at the place of the variable that it stands for, so that explanations quote the abstract spec."""
     return replace(expr, span=span)

@@ -11,7 +11,7 @@ from collections.abc import Container, Iterable
 from dataclasses import replace
 from itertools import combinations, count
 
-from quorate.language.element_names import position, prefixes
+from quorate.language.element_names import element_position, element_prefixes
 from quorate.language.syntax import tree as s
 from quorate.language.syntax.parser import parse_expression
 from quorate.source import Diagnostic, Source, Span, SpecError
@@ -39,7 +39,7 @@ def declare_invariants(file: s.File) -> s.File:
     unused = (name for n in count(1) if (name := f"Invariant{n}") not in used)
     items, names = list(file.items), []
     for formula in map(parse_expression, added):
-        if isinstance(formula, s.Name) and _is_declared(formula, file):
+        if isinstance(formula, s.Name) and _names_declared_invariant(formula, file):
             names.append(s.Word(formula.span, formula.text))
         else:
             names.append(s.Word(formula.span, next(unused)))
@@ -48,7 +48,7 @@ def declare_invariants(file: s.File) -> s.File:
     end = Span(file.source, last, 1, last, 1)
     return replace(
         file,
-        items=tuple(_checking(item, tuple(names)) for item in items),
+        items=tuple(_add_check_line(item, tuple(names)) for item in items),
         sees=lambda place, name: sees(end if place.source in added else place, name),
     )
 
@@ -58,7 +58,12 @@ def quantifier_hint(added: Source, sorts: Iterable[str], declared: Container[str
     trees = list(s.walk(parse_expression(added)))
     bound = {tree.text for tree in trees if isinstance(tree, s.Word)}
     free = sorted({tree.text for tree in trees if isinstance(tree, s.Name) and tree.text not in declared} - bound)
-    sort_of = {n: sort for sort, prefix in prefixes(sorts).items() for n in free if position(n, prefix) is not None}
+    sort_of = {
+        n: sort
+        for sort, prefix in element_prefixes(sorts).items()
+        for n in free
+        if element_position(n, prefix) is not None
+    }
     reason = "an invariant cannot name an element, because symmetry and proofs treat all elements of a sort alike"
     if not sort_of:
         return f"{reason}; use a quantifier"
@@ -69,7 +74,7 @@ def quantifier_hint(added: Source, sorts: Iterable[str], declared: Container[str
     return f"{reason}; state it for each one: `--invariant {shlex.quote(formula)}`"
 
 
-def _is_declared(name: s.Name, file: s.File) -> bool:
+def _names_declared_invariant(name: s.Name, file: s.File) -> bool:
     """Whether the name is that of an invariant or lemma. Raises SpecError (Q0744) for another kind of property."""
     after_steps = list(s.walk(tuple(item for item in s.walk(file.items) if isinstance(item, s.AfterItem))))
     for item in s.walk(file.items):
@@ -87,7 +92,7 @@ def _is_declared(name: s.Name, file: s.File) -> bool:
     return False
 
 
-def _checking(item: s.Declaration, names: tuple[s.Word, ...]) -> s.Declaration:
+def _add_check_line(item: s.Declaration, names: tuple[s.Word, ...]) -> s.Declaration:
     if isinstance(item, s.InstanceItem) and any(isinstance(line, s.CheckLine) for line in item.lines):
         return replace(item, lines=(*item.lines, s.CheckLine(names[0].span, names)))
     return item

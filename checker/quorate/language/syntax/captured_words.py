@@ -8,8 +8,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 
 from quorate.language.syntax import tree as s
-from quorate.language.syntax.inherited_proofs import private_from
-from quorate.language.syntax.visible_names import VisibleNames, declared
+from quorate.language.syntax.inherited_proofs import private_proof_index
+from quorate.language.syntax.visible_names import VisibleNames, declared_names
 from quorate.source import Diagnostic, Severity, Span
 
 _TOLERATED = frozenset({"ahead", "keys", "merge", "positions", "queued", "updated"})
@@ -19,20 +19,20 @@ _TOLERATED = frozenset({"ahead", "keys", "merge", "positions", "queued", "update
 _WORDS = _TOLERATED | {"any", "copies", "head", "moved", "reaches", "restart", "subsets", "synced", "tail"}
 
 
-def captures(files: Sequence[s.File], visible: VisibleNames) -> Iterator[Diagnostic]:
+def captured_word_diagnostics(files: Sequence[s.File], visible: VisibleNames) -> Iterator[Diagnostic]:
     """Reports the words that have another meaning in the whole spec than at their own place.
 
     `files` are those that the last one inherits. Its head gets the warnings about its bases, which would not be shown
     at their own place.
     """
-    if _WORDS.isdisjoint(name.rpartition(".")[2] for name in visible.anywhere):
+    if _WORDS.isdisjoint(name.rpartition(".")[2] for name in visible.all_declared_names):
         return
     last, items = files[-1], [item for file in files for item in file.items]
     head = last.head.span if last.head is not None else None
-    words = dict(declared(items))
-    private = {name for file in files for name, _ in declared(file.items[private_from(file) :])}
+    words = dict(declared_names(items))
+    private = {name for file in files for name, _ in declared_names(file.items[private_proof_index(file) :])}
     reported: set[str] = set()
-    for use, names in _uses(items, [item.name.text for item in items if isinstance(item, s.RoleItem)]):
+    for use, names in _built_in_word_uses(items, [item.name.text for item in items if isinstance(item, s.RoleItem)]):
         before = [name for name in names if visible.sees(use.span, name)]
         now = [name for name in names if name in words]
         if bool(before) == bool(now) or (name := (now or before)[0]) in reported:
@@ -55,7 +55,7 @@ def _warning(message: str, span: Span, hint: str, notes: tuple[tuple[str, Span],
     return Diagnostic("Q0218", message, span, hint, notes, severity=Severity.WARNING)
 
 
-def _uses(items: Iterable[s.Tree], roles: Sequence[str]) -> Iterator[tuple[s.Word | s.Name, list[str]]]:
+def _built_in_word_uses(items: Iterable[s.Tree], roles: Sequence[str]) -> Iterator[tuple[s.Word | s.Name, list[str]]]:
     """The uses of the words, each with the qualified names of the declarations that it can mean."""
     for item in items:
         for tree in s.walk(item):

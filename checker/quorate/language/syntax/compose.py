@@ -20,10 +20,10 @@ from typing import TypeAlias, cast
 
 from quorate.language.syntax import tree as s
 from quorate.language.syntax.added_invariants import declare_invariants
-from quorate.language.syntax.captured_words import captures
-from quorate.language.syntax.deprecated import resolved
-from quorate.language.syntax.extended_steps import extended, misfits
-from quorate.language.syntax.inherited_proofs import as_inherited
+from quorate.language.syntax.captured_words import captured_word_diagnostics
+from quorate.language.syntax.deprecated import resolve_deprecated_names
+from quorate.language.syntax.extended_steps import extend_step, extension_mismatch_errors
+from quorate.language.syntax.inherited_proofs import remove_uninherited_parts
 from quorate.language.syntax.parser import parse, parse_head, parse_refinements, read_source
 from quorate.language.syntax.visible_names import VisibleNames
 from quorate.source import SUFFIXES, Diagnostic, Risky, Severity, Source, Span, SpecError, has_spec_suffix, most_similar
@@ -34,13 +34,13 @@ Reader: TypeAlias = Callable[[str], Source]
 """Returns the text of a file. Raises SpecError if the file cannot be read."""
 
 
-def sources(path: str | PathLike[str]) -> tuple[Source, ...]:
+def sources_with_dependencies(path: str | PathLike[str]) -> tuple[Source, ...]:
     """The source of a spec, followed by those of all specs that it extends, the nearest first, or refines.
 
     Parses only the first declaration and the refinements of each file, so it is fast enough to compute cache keys.
     Raises SpecError like `read_source`, and with Q0214 or Q0215 if a base is missing or the extension is cyclic.
     """
-    return with_abstract_specs(chain(read_source(path), read_source), read_source)
+    return with_abstract_specs(source_with_bases(read_source(path), read_source), read_source)
 
 
 def with_abstract_specs(known: Sequence[Source], read: Reader) -> tuple[Source, ...]:
@@ -50,16 +50,23 @@ def with_abstract_specs(known: Sequence[Source], read: Reader) -> tuple[Source, 
         for item in parse_refinements(source):
             with suppress(SpecError):
                 paths = set(map(_path, found))
-                found += [new for new in chain(read(base_file(item.abstract, source)), read) if _path(new) not in paths]
+                found += [
+                    new
+                    for new in source_with_bases(read(base_file(item.abstract, source)), read)
+                    if _path(new) not in paths
+                ]
     return tuple(found)
 
 
-def chain(source: Source, read: Reader) -> tuple[Source, ...]:
-    """A source, followed by those of all specs that it extends, the nearest first. Raises SpecError like `sources`."""
-    return tuple(reversed(_in_order([source], read, {})))
+def source_with_bases(source: Source, read: Reader) -> tuple[Source, ...]:
+    """A source, followed by those of all specs that it extends, the nearest first.
+
+    Raises SpecError like `sources_with_dependencies`.
+    """
+    return tuple(reversed(_sources_in_merge_order([source], read, {})))
 
 
-def _in_order(before: list[Source], read: Reader, known: dict[str, list[Source]]) -> list[Source]:
+def _sources_in_merge_order(before: list[Source], read: Reader, known: dict[str, list[Source]]) -> list[Source]:
     """The last source of `before` after all that it extends, in the order in which they are merged.
 
     Shared bases occur once. `before` is the chain of extensions that led to the last source; `known` caches results.
@@ -67,10 +74,10 @@ def _in_order(before: list[Source], read: Reader, known: dict[str, list[Source]]
     head = parse_head(before[-1])
     found: list[Source] = []
     for word in head.extends.bases if head is not None and head.extends is not None else ():
-        base = _base(word, before, read)
-        if (key := _identity(base.name)) not in known:
+        base = _read_base(word, before, read)
+        if (key := _canonical_path(base.name)) not in known:
             try:
-                known[key] = _in_order([*before, base], read, known)
+                known[key] = _sources_in_merge_order([*before, base], read, known)
             except RecursionError:
                 if len(before) > 1:
                     raise
@@ -80,15 +87,15 @@ def _in_order(before: list[Source], read: Reader, known: dict[str, list[Source]]
     return [*found, before[-1]]
 
 
-def _identity(name: str) -> str:
+def _canonical_path(name: str) -> str:
     """The same text for all paths to one entry of a directory."""
     return str(Path(realpath(Path(name).parent), Path(name).name))
 
 
-def _base(word: s.Word, before: list[Source], read: Reader) -> Source:
+def _read_base(word: s.Word, before: list[Source], read: Reader) -> Source:
     """The source that a spec extends."""
     name = base_file(word, before[-1])
-    if _identity(name) in (_identity(source.name) for source in before):
+    if _canonical_path(name) in (_canonical_path(source.name) for source in before):
         around = " extends ".join(f"`{Path(source.name).stem}`" for source in before)
         hint: str = Risky(f"{around} extends `{word.text}`: remove one of these `extends`")
         raise SpecError([Diagnostic("Q0215", f"`{word.text}` extends itself through other specs", word.span, hint)])
@@ -124,8 +131,10 @@ def compose(source: Source, read: Reader = read_source) -> tuple[s.File, tuple[D
     Raises SpecError with Q0214 or Q0215 if a base is missing or the extension is cyclic, and with the syntax errors if
     one of them is in an `extends` or in the `invariants` of the source.
     """
-    _, *bases = chain(source, read)
-    file, problems = combine([*(parse_base(base.name, base.text) for base in reversed(bases)), parse(source)])
+    _, *bases = source_with_bases(source, read)
+    file, problems = combine_parsed_files(
+        [*(parse_base(base.name, base.text) for base in reversed(bases)), parse(source)]
+    )
     return declare_invariants(file), problems
 
 
@@ -135,39 +144,43 @@ def parse_base(name: str, text: str) -> tuple[s.File, tuple[Diagnostic, ...]]:
     return parse(Source(name, text))
 
 
-def combine(parsed: Sequence[tuple[s.File, tuple[Diagnostic, ...]]]) -> tuple[s.File, tuple[Diagnostic, ...]]:
-    """Like `compose`, for the parsed sources of a `chain` in reverse order."""
+def combine_parsed_files(
+    parsed: Sequence[tuple[s.File, tuple[Diagnostic, ...]]],
+) -> tuple[s.File, tuple[Diagnostic, ...]]:
+    """Like `compose`, for the parsed sources of a `source_with_bases` in reverse order."""
     texts = tuple(file.source for file, _ in reversed(parsed))
     problems = [problem for _, found in parsed for problem in found]
     if any(file.head is None and "extends" in file.broken for file, _ in parsed):
         raise SpecError(problems)
-    lines = _lines([file for file, _ in parsed])
-    written = resolved([file for file, _ in parsed], lines, problems)
-    files, whole = _composed(written, lines, problems)
+    lines = _lineages_by_path([file for file, _ in parsed])
+    written = resolve_deprecated_names([file for file, _ in parsed], lines, problems)
+    files, whole = _inherit_and_merge(written, lines, problems)
 
     def alone(file: s.File) -> s.File:
         bases = lines[_path(file.source)] - {_path(file.source)}
-        return _composed([*(each for each in written if _path(each.source) in bases), file], lines, [])[1]
+        return _inherit_and_merge([*(each for each in written if _path(each.source) in bases), file], lines, [])[1]
 
-    problems += _conflicts(files, lines)
-    problems += _lost_members(files, lines)
+    problems += _replacement_conflict_errors(files, lines)
+    problems += _lost_member_warnings(files, lines)
     visible = VisibleNames(written, alone)
-    problems += captures(files, visible)
+    problems += captured_word_diagnostics(files, visible)
     return replace(whole, bases=texts[1:], sees=visible.sees), tuple(problems)
 
 
-def _composed(
+def _inherit_and_merge(
     written: Sequence[s.File], lines: Mapping[str, frozenset[str]], problems: list[Diagnostic]
 ) -> tuple[list[s.File], s.File]:
     """The files as the last one inherits them, and all of them merged into one."""
-    files = as_inherited(written, lambda base, source: _line_of(base, source, lines), problems)
-    whole, last = s.File(files[0].source, ()), _extends(files[-1])
+    files = remove_uninherited_parts(written, lambda base, source: _lineage_of_base(base, source, lines), problems)
+    whole, last = s.File(files[0].source, ()), _extends_clause(files[-1])
     for file in files:
-        whole = _extended(whole, file, _Extension(_extends(file), lines[_path(file.source)], last), problems)
+        whole = _apply_extension(
+            whole, file, _Extension(_extends_clause(file), lines[_path(file.source)], last), problems
+        )
     return files, whole
 
 
-def _extends(file: s.File) -> s.Extends | None:
+def _extends_clause(file: s.File) -> s.Extends | None:
     return file.head.extends if file.head is not None else None
 
 
@@ -179,39 +192,39 @@ def _path(source: Source) -> str:
     return normpath(source.name)
 
 
-def _lines(files: Sequence[s.File]) -> dict[str, frozenset[str]]:
+def _lineages_by_path(files: Sequence[s.File]) -> dict[str, frozenset[str]]:
     """A map from the path of each file to the paths of the file itself and all its bases."""
     found: dict[str, frozenset[str]] = {}
     for file in files:
-        bases = head.bases if (head := _extends(file)) else ()
+        bases = head.bases if (head := _extends_clause(file)) else ()
         name = _path(file.source)
-        found[name] = frozenset({name}).union(*(_line_of(word, file.source, found) for word in bases))
+        found[name] = frozenset({name}).union(*(_lineage_of_base(word, file.source, found) for word in bases))
     return found
 
 
-def _line_of(base: s.Word, source: Source, lines: Mapping[str, frozenset[str]]) -> frozenset[str]:
+def _lineage_of_base(base: s.Word, source: Source, lines: Mapping[str, frozenset[str]]) -> frozenset[str]:
     """The entry of a base. A reader can find it in another directory than the one that it was asked for."""
     path = normpath(base_file(base, source))
-    path = next((name for name in lines if _identity(name) == _identity(path)), path)
+    path = next((name for name in lines if _canonical_path(name) == _canonical_path(path)), path)
     elsewhere = (line for name, line in lines.items() if Path(name).stem == Path(path).stem)
     return lines.get(path) or next(elsewhere, frozenset())
 
 
-def _conflicts(files: Sequence[s.File], lines: Mapping[str, frozenset[str]]) -> Iterator[Diagnostic]:
+def _replacement_conflict_errors(files: Sequence[s.File], lines: Mapping[str, frozenset[str]]) -> Iterator[Diagnostic]:
     """Reports declarations replaced by two unrelated files, unless a file that extends both replaces them again."""
     latest: dict[Key, dict[str, Span]] = {}  # for each declaration, the replacements that no extension has replaced
     for file in files:
         name = _path(file.source)
-        for wanted, span in _replaced(file).items():
+        for wanted, span in _replaced_declarations(file).items():
             unrelated = {other: at for other, at in latest.get(wanted, {}).items() if other not in lines[name]}
             latest[wanted] = unrelated | {name: span}
     for wanted, replacements in latest.items():
         if len(replacements) < 2:
             continue
         *_, one, other = replacements.items()
-        head = _extends(files[-1])
+        head = _extends_clause(files[-1])
         assert head is not None
-        message = f"`{Path(one[0]).stem}` and `{Path(other[0]).stem}` both replace `{_shown(wanted)}`"
+        message = f"`{Path(one[0]).stem}` and `{Path(other[0]).stem}` both replace `{_format_key(wanted)}`"
         first_line = other[1].source.lines[other[1].line - 1].partition("#")[0].strip()
         where = f"in `role {wanted[-1]}` of" if other[1].column > 1 else "in"
         hint = f"decide which declaration is used: write one that starts with `{first_line}` {where} this file"
@@ -219,38 +232,40 @@ def _conflicts(files: Sequence[s.File], lines: Mapping[str, frozenset[str]]) -> 
         yield Diagnostic("Q0217", message, head.span, hint, notes)
 
 
-def _lost_members(files: Sequence[s.File], lines: Mapping[str, frozenset[str]]) -> Iterator[Diagnostic]:
+def _lost_member_warnings(files: Sequence[s.File], lines: Mapping[str, frozenset[str]]) -> Iterator[Diagnostic]:
     """Warns if a base replaces a member of a role that an unrelated, earlier base has replaced as a whole."""
-    head, roles = _extends(files[-1]), dict[str, tuple[s.File, Span]]()
+    head, roles = _extends_clause(files[-1]), dict[str, tuple[s.File, Span]]()
     for file in files:
-        for wanted, span in _replaced(file).items():
+        for wanted, span in _replaced_declarations(file).items():
             if wanted[0] == "role":
                 roles[wanted[1]] = file, span
             elif head is not None and wanted[-2:-1] == ("of",) and wanted[-1] in roles:
                 other, there = roles[wanted[-1]]
-                if _path(other.source) not in lines[_path(file.source)] and wanted not in _replaced(files[-1]):
+                if _path(other.source) not in lines[_path(file.source)] and wanted not in _replaced_declarations(
+                    files[-1]
+                ):
                     first, second = _stem(other.source), _stem(file.source)
-                    message = f"`{second}` replaces `{_shown(wanted)}`, so the version of `{first}` is lost"
+                    message = f"`{second}` replaces `{_format_key(wanted)}`, so the version of `{first}` is lost"
                     hint = "decide which declaration is used: replace it in this file"
                     notes = ((f"`{first}` replaces the role here", there), ("it is replaced here", span))
                     yield Diagnostic("Q0218", message, head.span, hint, notes, severity=Severity.WARNING)
 
 
-def _replaced(file: s.File) -> dict[Key, Span]:
+def _replaced_declarations(file: s.File) -> dict[Key, Span]:
     """The declarations that a file replaces. Members of roles include the name of the role."""
     found: dict[Key, Span] = {}
     for item in file.items:
         if isinstance(item, s.ReplaceItem):
-            found[key(item)] = item.span
+            found[declaration_key(item)] = item.span
         elif isinstance(item, s.RoleItem):
             inner = (member for member in item.members if isinstance(member, s.ReplaceItem))
-            found |= {(*key(member), "of", item.name.text): member.span for member in inner}
+            found |= {(*declaration_key(member), "of", item.name.text): member.span for member in inner}
     return found
 
 
-def _extended(base: s.File, file: s.File, extension: _Extension, problems: list[Diagnostic]) -> s.File:
+def _apply_extension(base: s.File, file: s.File, extension: _Extension, problems: list[Diagnostic]) -> s.File:
     kept = tuple(item for item in base.items if not isinstance(item, s.SpecHead | s.InstanceItem))
-    items = _merged(kept, file.items, extension, problems)
+    items = _merge_declarations(kept, file.items, extension, problems)
     return s.File(file.source, cast(tuple[s.Declaration, ...], items), base.broken | file.broken)
 
 
@@ -266,23 +281,23 @@ class _Extension:
     line: frozenset[str]
     last: s.Extends | None  # the clause of the file that is being loaded
 
-    def knows(self, item: s.Tree) -> bool:
+    def is_in_lineage(self, item: s.Tree) -> bool:
         """Whether the declaration comes from this file or one of its bases, not from an unrelated base."""
         return _path(item.span.source) in self.line
 
 
-def _merged(
+def _merge_declarations(
     base: tuple[AnyDeclaration, ...], new: tuple[AnyDeclaration, ...], extension: _Extension, problems: list[Diagnostic]
 ) -> tuple[AnyDeclaration, ...]:
     """The declarations of a base combined with new ones, which are added, replace others, or extend a role."""
-    merging = _Merging(list(base), extension, problems)
+    merging = _DeclarationMerger(list(base), extension, problems)
     for item in new:
         merging.add(item)
     return tuple(merging.items)
 
 
 @dataclass
-class _Merging:
+class _DeclarationMerger:
     """The state of a merge: the declarations of a base (or the members of a role), followed by the new ones.
 
     A `replace` that is probably a mistake is only a warning (Q0218), because released versions accepted it.
@@ -300,50 +315,54 @@ class _Merging:
             case s.RoleItem():
                 self._add_role(item)
             case s.ExtendItem():
-                self._extend(item)
+                self._extend_step(item)
             case _:
                 self.items.append(item)
 
     def _add_role(self, role: s.RoleItem) -> None:
         """Adds the members to those that the role has in the base."""
-        position = next(iter(self._positions(role)), None) if key(role) not in self.taken else None
+        position = (
+            next(iter(self._positions_with_same_key(role)), None) if declaration_key(role) not in self.taken else None
+        )
         known = self.items[position] if position is not None else None
         base = known if isinstance(known, s.RoleItem) else replace(role, members=())
-        members = _merged(base.members, role.members, self.extension, self.problems)
+        members = _merge_declarations(base.members, role.members, self.extension, self.problems)
         whole = replace(base, single=base.single or role.single, members=cast(tuple[s.RoleDeclaration, ...], members))
         if position is None:
             self.items.append(whole)
             return
-        if _in_one_file(base, role):
+        if _are_in_same_file(base, role):
             message = f"this file declares the role `{role.name.text}` twice"
-            self._say("Q0218", message, role.span, "join the two declarations", ("the first is here", base.span))
+            self._report("Q0218", message, role.span, "join the two declarations", ("the first is here", base.span))
         self.items[position] = whole
-        self.taken[key(role)] = role.span
+        self.taken[declaration_key(role)] = role.span
 
-    def _extend(self, item: s.ExtendItem) -> None:
-        wanted = key(item)
-        shown, position = _shown(wanted), next(iter(self._positions(item)), None)
+    def _extend_step(self, item: s.ExtendItem) -> None:
+        wanted = declaration_key(item)
+        shown, position = _format_key(wanted), next(iter(self._positions_with_same_key(item)), None)
         if wanted in self.taken:
-            self._report_twice(wanted, item.span)
-        elif position is None or _in_one_file(self.items[position], item):
-            self._say("Q0219", f"`{shown}` cannot be extended: it is not inherited", item.span, self._meant(item))
+            self._report_changed_twice(wanted, item.span)
+        elif position is None or _are_in_same_file(self.items[position], item):
+            self._report(
+                "Q0219", f"`{shown}` cannot be extended: it is not inherited", item.span, self._missing_step_hint(item)
+            )
         else:
             self.taken[wanted] = item.span
             base = self.items[position]
             assert isinstance(base, s.ActionItem | s.HandlerItem)
-            self.problems += misfits(base, item)
-            self.items[position] = extended(base, item)
+            self.problems += extension_mismatch_errors(base, item)
+            self.items[position] = extend_step(base, item)
 
-    def _meant(self, item: s.ExtendItem) -> str:
+    def _missing_step_hint(self, item: s.ExtendItem) -> str:
         """A hint for the extension of a step that the base does not have here."""
         if self.extension.head is None:
             return "write the lines into the step itself, or start the file with `spec Name extends base`"
-        if self._positions(item):
+        if self._positions_with_same_key(item):
             return "this file declares it: write the lines into the step itself"
         for role in self.items:
-            if isinstance(role, s.RoleItem) and key(item) in map(key, role.members):
+            if isinstance(role, s.RoleItem) and declaration_key(item) in map(declaration_key, role.members):
                 return f"move it below a line `role {role.name.text}`"
-        steps = {key(old)[-1]: old for old in self.items if isinstance(old, s.ActionItem | s.HandlerItem)}
+        steps = {declaration_key(old)[-1]: old for old in self.items if isinstance(old, s.ActionItem | s.HandlerItem)}
         near = most_similar(item.name.text, steps) if item.name.text not in steps else item.name.text
         if near is None:
             return Risky("correct the name, or delete `extend` to declare a new step")
@@ -351,105 +370,109 @@ class _Merging:
         hint = f"write `extend {step.kind if isinstance(step, s.ActionItem) else 'on'} {near}`"
         return hint if near == item.name.text else Risky(hint)
 
-    def _report_twice(self, wanted: Key, span: Span) -> None:
+    def _report_changed_twice(self, wanted: Key, span: Span) -> None:
         note = ("it is first changed here", self.taken[wanted])
-        self._say("Q0202", f"`{_shown(wanted)}` is changed twice", span, "combine both in one declaration", note)
+        self._report(
+            "Q0202", f"`{_format_key(wanted)}` is changed twice", span, "combine both in one declaration", note
+        )
 
-    def _positions(self, new: AnyDeclaration) -> list[int]:
+    def _positions_with_same_key(self, new: AnyDeclaration) -> list[int]:
         """The inherited declarations with the key of a new one, or else those of its own file if it extends another.
 
         Those of the file's own bases come before those of a base that it is only combined with.
         """
-        found = [i for i, item in enumerate(self.items) if key(item) == key(new)]
-        inherited = [i for i in found if not _in_one_file(self.items[i], new)]
-        own = [i for i in inherited if self.extension.knows(self.items[i])]
+        found = [i for i, item in enumerate(self.items) if declaration_key(item) == declaration_key(new)]
+        inherited = [i for i in found if not _are_in_same_file(self.items[i], new)]
+        own = [i for i in inherited if self.extension.is_in_lineage(self.items[i])]
         return own or (inherited if inherited or self.extension.head is None else found)
 
     def _replace(self, new: AnyDeclaration, span: Span) -> None:
-        wanted = key(new)
-        shown = _shown(wanted)
-        positions = self._positions(new)
-        other = _kind(self.items[positions[0]]) if positions else ""
+        wanted = declaration_key(new)
+        shown = _format_key(wanted)
+        positions = self._positions_with_same_key(new)
+        other = _declaration_kind(self.items[positions[0]]) if positions else ""
         if self.extension.head is None:
             message = f"`{shown}` replaces nothing: this spec does not extend another"
-            self._say("Q0216", message, span, "delete `replace`, or start the file with `spec Name extends base`")
-        elif not positions or (_kind(new) == "liveness") != (other == "liveness"):
+            self._report("Q0216", message, span, "delete `replace`, or start the file with `spec Name extends base`")
+        elif not positions or (_declaration_kind(new) == "liveness") != (other == "liveness"):
             bases = " or ".join(f"`{word.text}`" for word in self.extension.head.bases)
-            message = f"`{shown}` replaces nothing: there is no such {_kind(new)} in {bases}"
+            message = f"`{shown}` replaces nothing: there is no such {_declaration_kind(new)} in {bases}"
             hint = f"it is declared as `{other}`: write `replace {other} {shown}`"
-            self._say("Q0216", message, span, hint if other else Risky("delete `replace`, or correct the name"))
+            self._report("Q0216", message, span, hint if other else Risky("delete `replace`, or correct the name"))
         elif wanted in self.taken:
-            self._report_twice(wanted, span)
+            self._report_changed_twice(wanted, span)
         else:
             self.taken[wanted] = span
             self._warn_of_loss(new, [self.items[i] for i in positions], span)
-            self.items[positions[0]] = self._standing_alone(new) if isinstance(new, s.RoleItem) else new
+            self.items[positions[0]] = self._unwrap_replacing_role(new) if isinstance(new, s.RoleItem) else new
             if isinstance(new, s.AfterItem | s.GuardItem | s.FairChoiceItem):  # these can occur several times
                 self.items = [item for i, item in enumerate(self.items) if i not in positions[1:]]
 
-    def _standing_alone(self, role: s.RoleItem) -> s.RoleItem:
+    def _unwrap_replacing_role(self, role: s.RoleItem) -> s.RoleItem:
         """A role that replaces another. It inherits nothing, so `replace` before a member just declares it."""
         for member in role.members:
             why = "a role that is replaced inherits nothing"
             if isinstance(member, s.ExtendItem):
-                message = f"`{_shown(key(member))}` cannot be extended: {why}"
-                self._say("Q0219", message, member.span, Risky("delete `replace` before `role`"))
+                message = f"`{_format_key(declaration_key(member))}` cannot be extended: {why}"
+                self._report("Q0219", message, member.span, Risky("delete `replace` before `role`"))
             elif isinstance(member, s.ReplaceItem):
-                message = f"`{_shown(key(member))}` replaces nothing: {why}"
-                self._say("Q0218", message, member.span, Risky("delete `replace` here, or before `role`"))
+                message = f"`{_format_key(declaration_key(member))}` replaces nothing: {why}"
+                self._report("Q0218", message, member.span, Risky("delete `replace` here, or before `role`"))
         members = (member.item if isinstance(member, s.ReplaceItem) else member for member in role.members)
         return replace(role, members=cast(tuple[s.RoleDeclaration, ...], tuple(members)))
 
     def _warn_of_loss(self, new: AnyDeclaration, candidates: list[AnyDeclaration], span: Span) -> None:
         """Warns if a replacement removes something that its author may want to keep."""
-        old, shown = candidates[0], _shown(key(new))
+        old, shown = candidates[0], _format_key(declaration_key(new))
         note = ("this is replaced", old.span)
-        if _in_one_file(old, new):
+        if _are_in_same_file(old, new):
             message = f"`{shown}` replaces a declaration of the same file"
-            self._say("Q0218", message, span, "delete the first declaration and `replace`", note)
-        elif _kind(new) != _kind(old):
-            message = f"the {_kind(new)} `{shown}` replaces the {_kind(old)} of this name"
-            self._say("Q0218", message, span, f"write `replace {_kind(old)} {shown}`, or choose a new name", note)
-        elif len(candidates) > 1 and len(key(new)) == 1:
+            self._report("Q0218", message, span, "delete the first declaration and `replace`", note)
+        elif _declaration_kind(new) != _declaration_kind(old):
+            message = f"the {_declaration_kind(new)} `{shown}` replaces the {_declaration_kind(old)} of this name"
+            self._report(
+                "Q0218", message, span, f"write `replace {_declaration_kind(old)} {shown}`, or choose a new name", note
+            )
+        elif len(candidates) > 1 and len(declaration_key(new)) == 1:
             message = f"`replace {shown}` replaces the first of {len(candidates)} without a name"
-            self._say("Q0218", message, span, f"give them names: `{shown} Name`", note)
-        elif lost := [part for part in _additions(old) if not self.extension.knows(part)]:
+            self._report("Q0218", message, span, f"give them names: `{shown} Name`", note)
+        elif lost := [part for part in _extensible_parts(old) if not self.extension.is_in_lineage(part)]:
             here, there = _stem(span.source), _stem(lost[0].span.source)
-            message = f"`{here}` replaces the {_kind(new)} `{shown}`, so the changes of `{there}` are lost"
+            message = f"`{here}` replaces the {_declaration_kind(new)} `{shown}`, so the changes of `{there}` are lost"
             note = (f"`{there}` changes it here", lost[0].span)
             where = self.extension.last.span if self.extension.last else span  # warnings about bases are not shown
-            self._say("Q0218", message, where, f"name `{here}` before `{there}` after `extends`", note)
+            self._report("Q0218", message, where, f"name `{here}` before `{there}` after `extends`", note)
 
-    def _say(self, code: str, message: str, span: Span, hint: str, *notes: tuple[str, Span]) -> None:
+    def _report(self, code: str, message: str, span: Span, hint: str, *notes: tuple[str, Span]) -> None:
         if span.end_line > span.line:
             span = Span(span.source, span.line, span.column, span.line, len(span.source.line(span.line)) + 1)
         severity = Severity.WARNING if code == "Q0218" else Severity.ERROR
         self.problems.append(Diagnostic(code, message, span, hint, notes, severity=severity))
 
 
-def _additions(item: AnyDeclaration) -> Iterator[s.Tree]:
+def _extensible_parts(item: AnyDeclaration) -> Iterator[s.Tree]:
     """The parts of a declaration that other files can have added: members of a role, and lines of steps."""
     yield from item.members if isinstance(item, s.RoleItem) else ()
     yield from (part for part in s.walk(item) if isinstance(part, s.ExtensionStatement))
 
 
-def _in_one_file(one: AnyDeclaration, other: AnyDeclaration) -> bool:
+def _are_in_same_file(one: AnyDeclaration, other: AnyDeclaration) -> bool:
     return _path(one.span.source) == _path(other.span.source)
 
 
-def _shown(wanted: Key) -> str:
+def _format_key(wanted: Key) -> str:
     return " ".join(wanted[1:]) or wanted[0]
 
 
-def _kind(item: AnyDeclaration) -> str:
+def _declaration_kind(item: AnyDeclaration) -> str:
     if isinstance(item, s.LivenessItem):
         return "liveness"
     if isinstance(item, s.RefinementItem):
         return "refinement"
-    return item.kind if isinstance(item, s.PropertyItem) else key(item)[0]
+    return item.kind if isinstance(item, s.PropertyItem) else declaration_key(item)[0]
 
 
-def key(item: AnyDeclaration) -> Key:
+def declaration_key(item: AnyDeclaration) -> Key:
     """The kind and name of a declaration. A replacement has the same key as the declaration that it replaces."""
     match item:
         case s.ActionItem(_, "procedure", name) | s.ExtendItem(_, "procedure", name):
@@ -487,7 +510,7 @@ def key(item: AnyDeclaration) -> Key:
         case s.PrivateProofItem():
             return ("private proof",)
         case s.ReplaceItem(_, new) | s.DeprecatedItem(_, new):
-            return key(new)
+            return declaration_key(new)
         case s.VariableItem() | s.ConstantItem():
             return "state", item.name.text
         case _:

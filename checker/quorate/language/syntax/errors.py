@@ -1,7 +1,7 @@
 """Messages for syntax errors.
 
-A `Failure` records where the parser stopped and which tokens it would have accepted. `explain` recognises common
-mistakes. For all others it lists what was expected, and shows the syntax of the construct.
+A `ParseFailure` records where the parser stopped and which tokens it would have accepted. `explain_parse_failure`
+recognises common mistakes. For all others it lists what was expected, and shows the syntax of the construct.
 """
 
 from __future__ import annotations
@@ -11,37 +11,49 @@ from collections.abc import Sequence
 from itertools import pairwise
 
 from quorate.language.syntax import habits
-from quorate.language.syntax.failure import Failure
-from quorate.language.syntax.idioms import translated
-from quorate.language.syntax.keywords import BINARY, PREFIX, words
+from quorate.language.syntax.failure import ParseFailure
+from quorate.language.syntax.idioms import diagnose_idiom
+from quorate.language.syntax.keywords import BINARY, PREFIX, word_set
 from quorate.source import Diagnostic, did_you_mean, most_similar, replacing
 
 
-def explain(failure: Failure) -> Diagnostic:
+def explain_parse_failure(failure: ParseFailure) -> Diagnostic:
     """The diagnostic for a failure: a known mistake if one matches, otherwise what was expected."""
-    mistakes = (_fair, _extend, _block, _equals, _else, _temporal, _beginning, _formula, _colon, _habit, _reserved)
-    if found := _choose(failure) or _option(failure) or translated(failure):
+    mistakes = (
+        _diagnose_misplaced_fair,
+        _diagnose_extend_role,
+        _diagnose_block,
+        _diagnose_wrong_equals_sign,
+        _diagnose_else_or_then,
+        _diagnose_temporal_operator,
+        _diagnose_first_word,
+        _diagnose_misplaced_formula,
+        _diagnose_colon_before_block,
+        _diagnose_foreign_symbol_use,
+        _diagnose_reserved_word,
+    )
+    if found := _diagnose_choose(failure) or _diagnose_nested_option(failure) or diagnose_idiom(failure):
         return found
-    found = next(filter(None, (known(failure) for known in mistakes)), None) or _expectation(failure)
+    found = next(filter(None, (known(failure) for known in mistakes)), None) or _expected_tokens_error(failure)
     if failure.index <= 1 and found.code in ("Q0102", "Q0106", "Q0111"):
         table = {"statement": habits.STATEMENTS, "item": habits.DECLARATIONS, "member": habits.DECLARATIONS}
-        return habits.advised(found, (*table.get(failure.start, ()), *habits.LINES), failure.line[0].span)
+        return habits.add_habit_advice(found, (*table.get(failure.start, ()), *habits.LINES), failure.line[0].span)
     near = (lexeme.span for lexeme in failure.line[max(failure.index - 1, 0) : failure.index + 1])
-    return habits.advised(found, habits.PHRASES, *near) if found.code == "Q0101" else found
+    return habits.add_habit_advice(found, habits.PHRASES, *near) if found.code == "Q0101" else found
 
 
 # --- known mistakes of layout and lines -------------------------------------------------------------
 
 _KEYWORDS = {
-    "item": words(
+    "item": word_set(
         """spec sort order quorum enum record message network constant assume state ghost role action timeout procedure
         define after fair strongly invariant lemma step reachable terminal liveness proof instance replace extend
         initially refinement explicit folded private single type deprecated shared"""
     ),
-    "member": words("durable volatile ghost on action timeout procedure define fault buffered send replace extend"),
-    "statement": words("fair strongly require let pick send sync if elif else skip assert"),
-    "instance_line": words("check allow expect constraint view engine"),
-    "premise_line": words("from unfolding induction decreases while least by"),
+    "member": word_set("durable volatile ghost on action timeout procedure define fault buffered send replace extend"),
+    "statement": word_set("fair strongly require let pick send sync if elif else skip assert"),
+    "instance_line": word_set("check allow expect constraint view engine"),
+    "premise_line": word_set("from unfolding induction decreases while least by"),
 }
 _PLACES = {
     "item": "a declaration",
@@ -66,7 +78,7 @@ _ELSEWHERE = {
 }
 
 
-def _block(failure: Failure) -> Diagnostic | None:
+def _diagnose_block(failure: ParseFailure) -> Diagnostic | None:
     """An unexpected or missing block."""
     head = failure.head
     if failure.found == "_INDENT":
@@ -80,23 +92,23 @@ def _block(failure: Failure) -> Diagnostic | None:
     return None
 
 
-def _else(failure: Failure) -> Diagnostic | None:
+def _diagnose_else_or_then(failure: ParseFailure) -> Diagnostic | None:
     """`else` or `then` of a conditional expression used in an `if` statement, or the other way round."""
     if failure.start != "statement":
         return None
     if failure.index == 0 and failure.found in ("elif", "else"):
         return failure.diagnostic(f"`{failure.found}` without an `if` before it", "align it with its `if`")
-    if failure.first == "else" and failure.found == "if":
+    if failure.first_word == "else" and failure.found == "if":
         fixes = replacing(failure.line[0].span.to(failure.span), "elif", safe=True)
         return Diagnostic("Q0101", "`else if` is not a keyword", failure.span, "write `elif`", fixes=fixes)
-    if failure.first in ("if", "elif") and failure.found == "then" and "_NL" in failure.expected:
+    if failure.first_word in ("if", "elif") and failure.found == "then" and "_NL" in failure.expected:
         return failure.diagnostic(
             "an `if` statement has no `then`", "delete `then`; only the expression `if c then a else b` has one"
         )
     return None
 
 
-def _fair(failure: Failure) -> Diagnostic | None:
+def _diagnose_misplaced_fair(failure: ParseFailure) -> Diagnostic | None:
     """`fair` in the line that declares a step, or below a fault."""
     words_ = [lexeme.text for lexeme in failure.line[:3] if lexeme.text != "strongly"]
     if words_[:1] == ["fair"] and failure.start != "statement" and {*words_[1:2]} & {"action", "timeout", "on"}:
@@ -109,15 +121,15 @@ def _fair(failure: Failure) -> Diagnostic | None:
     return None
 
 
-def _extend(failure: Failure) -> Diagnostic | None:
+def _diagnose_extend_role(failure: ParseFailure) -> Diagnostic | None:
     """`extend` before a role."""
-    if failure.first == "extend" and failure.index == 1 and failure.found == "role":
+    if failure.first_word == "extend" and failure.index == 1 and failure.found == "role":
         hint = "delete `extend`: the members below `role` are added to those of the base"
         return Diagnostic("Q0101", "a role is extended without `extend`", failure.line[0].span, hint)
     return None
 
 
-def _temporal(failure: Failure) -> Diagnostic | None:
+def _diagnose_temporal_operator(failure: ParseFailure) -> Diagnostic | None:
     """A temporal operator outside of `liveness` or within a formula, or a line of `liveness` without one."""
     start, line, index = failure.start, failure.line, failure.index
     if start == "liveness_line" and failure.at_end and "leads" in failure.expected:
@@ -149,7 +161,7 @@ _NESTED = {
 }
 
 
-def _beginning(failure: Failure) -> Diagnostic | None:
+def _diagnose_first_word(failure: ParseFailure) -> Diagnostic | None:
     """A line whose first word is not allowed there."""
     start, first = failure.start, failure.line[0]
     if start not in _KEYWORDS or first.kind != "word" or failure.index > 1 or first.text in _KEYWORDS[start]:
@@ -177,7 +189,7 @@ def _beginning(failure: Failure) -> Diagnostic | None:
 _NO_STATEMENT = "a formula is not a statement"
 
 
-def _formula(failure: Failure) -> Diagnostic | None:
+def _diagnose_misplaced_formula(failure: ParseFailure) -> Diagnostic | None:
     """A formula in place of a statement or declaration."""
     start, line = failure.start, failure.line
     if start not in _KEYWORDS or line[0].text in _KEYWORDS[start]:
@@ -199,9 +211,9 @@ def _formula(failure: Failure) -> Diagnostic | None:
     return None
 
 
-def _colon(failure: Failure) -> Diagnostic | None:
-    heads = (_KEYWORDS["item"] | words("on if elif else")) - words("state ghost constant")
-    if failure.found == ":" and "_NL" in failure.expected and failure.first in heads:
+def _diagnose_colon_before_block(failure: ParseFailure) -> Diagnostic | None:
+    heads = (_KEYWORDS["item"] | word_set("on if elif else")) - word_set("state ghost constant")
+    if failure.found == ":" and "_NL" in failure.expected and failure.first_word in heads:
         hint = "delete the colon, and indent the following lines"
         return failure.diagnostic("a colon is not allowed before a block", hint, "Q0110")
     return None
@@ -209,19 +221,21 @@ def _colon(failure: Failure) -> Diagnostic | None:
 
 # --- known mistakes within a line -------------------------------------------------------------------
 
-_VARIABLES = words("state ghost durable volatile")
-_EXPRESSION_WORDS = BINARY | PREFIX | words("then where")
+_VARIABLES = word_set("state ghost durable volatile")
+_EXPRESSION_WORDS = BINARY | PREFIX | word_set("then where")
 
 
-def _equals(failure: Failure) -> Diagnostic | None:
+def _diagnose_wrong_equals_sign(failure: ParseFailure) -> Diagnostic | None:
     """`=`, `:=` and `==` confused."""
-    first = failure.first
+    first = failure.first_word
     match failure.found:
         case "=" if ":=" in failure.expected:
             hint = "write `:=` to assign, `let` before a new name, or `require` and `==` for a guard"
             return failure.diagnostic("`=` does not assign", hint, "Q0104", write=":=")
         case "=" if "==" in failure.expected:
-            chained = failure.bracket is None and any(x.text in (":=", "=") for x in failure.line[: failure.index])
+            chained = failure.open_bracket_index is None and any(
+                x.text in (":=", "=") for x in failure.line[: failure.index]
+            )
             safe = not (chained and failure.start == "statement")  # `a := b = c` can mean two assignments
             return failure.diagnostic("`=` does not compare", "write `==` to compare", "Q0104", write="==", safe=safe)
         case ":=" | "==" if "=" in failure.expected:
@@ -237,7 +251,7 @@ def _equals(failure: Failure) -> Diagnostic | None:
             return None
 
 
-def _choose(failure: Failure) -> Diagnostic | None:
+def _diagnose_choose(failure: ParseFailure) -> Diagnostic | None:
     """`choose` with several names, or with `|` or `:` before its condition."""
     before: list[str] = []  # within the innermost open bracket
     outer: list[list[str]] = []
@@ -254,11 +268,11 @@ def _choose(failure: Failure) -> Diagnostic | None:
         return failure.diagnostic("`choose` binds only one name", hint)
     has_more = failure.index + 1 < len(failure.line)
     if failure.found in ("|", ":") and "choose" in before and "where" in failure.expected and has_more:
-        return failure.diagnostic("the condition of `choose` follows `where`", f"write {_SHAPES['choose']}")
+        return failure.diagnostic("the condition of `choose` follows `where`", f"write {_SYNTAX_EXAMPLES['choose']}")
     return None
 
 
-def _option(failure: Failure) -> Diagnostic | None:
+def _diagnose_nested_option(failure: ParseFailure) -> Diagnostic | None:
     """An option of an option in parentheses."""
     rest = "".join(lexeme.text for lexeme in failure.line[failure.index :])
     if re.match(r"(\.\.[^?=,]*)?\?\)\?", rest):
@@ -266,9 +280,9 @@ def _option(failure: Failure) -> Diagnostic | None:
     return None
 
 
-def _habit(failure: Failure) -> Diagnostic | None:
+def _diagnose_foreign_symbol_use(failure: ParseFailure) -> Diagnostic | None:
     """Symbols of this language used as in another language."""
-    previous = failure.previous.text if failure.previous is not None else ""
+    previous = failure.previous_lexeme.text if failure.previous_lexeme is not None else ""
     in_formula = "and" in failure.expected
     match failure.found:
         case "not" if not in_formula and "forall" in failure.expected:
@@ -281,20 +295,20 @@ def _habit(failure: Failure) -> Diagnostic | None:
             return failure.diagnostic("`?` is not an operator", "write `if c then a else b`")
         case ".." if in_formula:
             return failure.diagnostic("a range needs parentheses here", "write `(low..high)`")
-        case ":" if "in" in failure.expected and failure.first in words("action timeout procedure define"):
+        case ":" if "in" in failure.expected and failure.first_word in word_set("action timeout procedure define"):
             return failure.diagnostic(
                 "parameters are declared with `in`, not `:`", f"write `{previous} in …`", write="in", safe=True
             )
         case found if previous == "." and found.isdigit():
             return failure.diagnostic("numbers must be integers", "scale the values to avoid fractions")
-        case "_NL" if "=" in failure.expected and failure.index > 1 and failure.first in _VARIABLES:
+        case "_NL" if "=" in failure.expected and failure.index > 1 and failure.first_word in _VARIABLES:
             hint = "add `= value`, or `= any` to start with any value of the type"
             return failure.diagnostic(f"`{failure.line[1].text}` has no initial value", hint)
         case _:
             return None
 
 
-def _reserved(failure: Failure) -> Diagnostic | None:
+def _diagnose_reserved_word(failure: ParseFailure) -> Diagnostic | None:
     if "NAME" in failure.expected and "forall" not in failure.expected and failure.found in _EXPRESSION_WORDS:
         return failure.diagnostic(
             f"`{failure.found}` is a reserved word and cannot be used as a name", "choose another name"
@@ -306,10 +320,10 @@ def _reserved(failure: Failure) -> Diagnostic | None:
 
 # Tokens that may follow an expression, the most informative first.
 _CLOSING = (":", "then", "else", "|", "->", ")", "]", "}", "=", ":=", "_NL")
-_BINDERS = words("sum fold reach choose")  # names, unless a binding follows
-_FIRST_WORDS = words("deprecated explicit folded private assert unfolding induction")  # names, except at line start
+_BINDERS = word_set("sum fold reach choose")  # names, unless a binding follows
+_FIRST_WORDS = word_set("deprecated explicit folded private assert unfolding induction")  # names, except at line start
 # The syntax of each construct, by its first word.
-_SHAPES = {
+_SYNTAX_EXAMPLES = {
     "spec": "`spec Name`, or `spec Name extends base`, or `spec Name extends base, another`",
     "without": "`without LemmaA, proof of P` or `without proof except LemmaA`; in an instance, `check without lemmas`",
     "replace": "`replace` and a new declaration of something that the extended spec declares",
@@ -392,17 +406,20 @@ _SHAPES = {
 }
 
 
-def _expectation(failure: Failure) -> Diagnostic:
-    previous = failure.previous
+def _expected_tokens_error(failure: ParseFailure) -> Diagnostic:
+    previous = failure.previous_lexeme
     place = f" after `{previous.text}`" if previous is not None else ""
     stop = "the line ends too early" if failure.at_end else f"unexpected `{failure.found}`"
-    return failure.diagnostic(f"{stop}: expected {_wanted(failure)}{place}", _shape(failure) or _advice(failure))
+    return failure.diagnostic(
+        f"{stop}: expected {_describe_expected_tokens(failure)}{place}",
+        _syntax_hint(failure) or _fallback_hint(failure),
+    )
 
 
-def _advice(failure: Failure) -> str:
-    """A hint for a failure outside of all constructs in `_SHAPES`."""
-    if "forall" in failure.expected and failure.previous is not None:
-        last = failure.previous.text
+def _fallback_hint(failure: ParseFailure) -> str:
+    """A hint for a failure outside of all constructs in `_SYNTAX_EXAMPLES`."""
+    if "forall" in failure.expected and failure.previous_lexeme is not None:
+        last = failure.previous_lexeme.text
         return "complete the expression, or delete `,`" if last == "," else f"complete the expression after `{last}`"
     if "_NL" in failure.expected:
         joined = ", or put an operator such as `and` there" if "and" in failure.expected else ""
@@ -410,25 +427,25 @@ def _advice(failure: Failure) -> str:
     return "complete the line; see `quorate explain Q0101`"
 
 
-def _wanted(failure: Failure) -> str:
+def _describe_expected_tokens(failure: ParseFailure) -> str:
     """What the parser would have accepted, the most informative first."""
-    expected, previous = failure.expected, failure.previous
+    expected, previous = failure.expected, failure.previous_lexeme
     if "the" in expected:
         return "a type or a set" if "Set" in expected else "an expression"
     if {"NAME", "NUMBER", "("} <= expected:
         return "a type" if previous is not None and previous.text in (":", "[", ",") else "a number"
-    if {":", "="} <= expected and failure.first == "define":
+    if {":", "="} <= expected and failure.first_word == "define":
         return "`=`"
     closing = [text for text in _CLOSING if text in expected and not (text == "->" and "]" in expected)]
     if closing and closing[0] in (")", "]", "}") and "," in expected:
         closing.insert(0, ",")
     if "and" in expected or "*" in expected:
         operator = "an operator" if "and" in expected else ""
-        return " or ".join(filter(None, (_listed(closing), operator)))
-    return _listed([*closing, *sorted(expected - {*closing, "?"})])
+        return " or ".join(filter(None, (_format_token_list(closing), operator)))
+    return _format_token_list([*closing, *sorted(expected - {*closing, "?"})])
 
 
-def _listed(names: Sequence[str]) -> str:
+def _format_token_list(names: Sequence[str]) -> str:
     """The list `a`, `b` or `c`, with a description of tokens that have no text."""
     layout = {
         "NAME": "a name", "NUMBER": "a number", "_NL": "the end of the line", "_INDENT": "an indented block",
@@ -438,22 +455,22 @@ def _listed(names: Sequence[str]) -> str:
     return " or ".join(filter(None, (", ".join(shown[:-1]), *shown[-1:])))
 
 
-def _shape(failure: Failure) -> str | None:
+def _syntax_hint(failure: ParseFailure) -> str | None:
     """The syntax of the innermost construct around the failure."""
     closed = 0  # brackets closed between this lexeme and the failure
     for position in range(failure.index - 1, -1, -1):
         text = failure.line[position].text
         is_display = text == "{" or (text == "[" and (position == 0 or failure.line[position - 1].kind != "word"))
-        is_keyword = text.isalpha() and text in _SHAPES and not (text == "if" and failure.start == "statement")
+        is_keyword = text.isalpha() and text in _SYNTAX_EXAMPLES and not (text == "if" and failure.start == "statement")
         is_keyword &= text not in _BINDERS or "in" in [each.text for each in failure.line[position + 2 : position + 5]]
-        is_keyword &= not (position == 1 and failure.first == "extend")
+        is_keyword &= not (position == 1 and failure.first_word == "extend")
         is_keyword &= text not in _FIRST_WORDS or position == 0
-        is_keyword &= not (failure.first == "spec" and text in ("proof", "except"))
+        is_keyword &= not (failure.first_word == "spec" and text in ("proof", "except"))
         is_keyword &= not (text == "step" and failure.line[position - 1].text == "every")
         if text in (")", "]", "}"):
             closed += 1
         elif text in ("(", "[", "{") and closed:
             closed -= 1
         elif is_display or (is_keyword and not closed):
-            return f"the syntax is {_SHAPES[text]}"
+            return f"the syntax is {_SYNTAX_EXAMPLES[text]}"
     return None

@@ -10,7 +10,7 @@ from quorate.support.frozen import frozen
 
 
 @frozen
-class Failure:
+class ParseFailure:
     """Where the parser stopped.
 
     `found` is the text of the unexpected word, number or symbol, or the name of a layout token (`_NL`, `_INDENT`,
@@ -29,11 +29,11 @@ class Failure:
     start: str
 
     @property
-    def first(self) -> str:
+    def first_word(self) -> str:
         return self.line[0].text
 
     @property
-    def previous(self) -> Lexeme | None:
+    def previous_lexeme(self) -> Lexeme | None:
         return self.line[self.index - 1] if self.index else None
 
     @property
@@ -41,7 +41,7 @@ class Failure:
         return self.index == len(self.line)
 
     @property
-    def bracket(self) -> int | None:
+    def open_bracket_index(self) -> int | None:
         """The index of the innermost bracket that is open at the failure."""
         opened: list[int] = []
         for index, lexeme in enumerate(self.line[: self.index]):

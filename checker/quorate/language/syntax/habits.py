@@ -29,14 +29,14 @@ class Habit:
     safe: bool = False
     before: str = ""
 
-    def at(self, start: Span) -> re.Match[str] | None:
+    def match_at(self, start: Span) -> re.Match[str] | None:
         """The match that begins where the span begins."""
         line, column = start.source.line(start.line), start.column - 1
         found = re.compile(self.pattern).match(line, column)
         context = line[max(0, column - _LONGEST_CONTEXT) : column]
         return found if found and re.search(f"(?:{self.before})$", context) else None
 
-    def advising(self, diagnostic: Diagnostic, start: Span, found: re.Match[str]) -> Diagnostic:
+    def add_advice(self, diagnostic: Diagnostic, start: Span, found: re.Match[str]) -> Diagnostic:
         """The diagnostic with the hint and the fixes for a match."""
         span = Span(start.source, start.line, start.column, start.line, found.end() + 1)
         forms = [found.expand(form) for form in self.forms]
@@ -44,16 +44,16 @@ class Habit:
         return replace(diagnostic, hint=found.expand(self.advice) or f"write `{forms[0]}`", fixes=fixes)
 
 
-def advised(diagnostic: Diagnostic, habits: Iterable[Habit], *starts: Span) -> Diagnostic:
+def add_habit_advice(diagnostic: Diagnostic, habits: Iterable[Habit], *starts: Span) -> Diagnostic:
     """The diagnostic with the advice for the first habit that begins at one of these places, or else unchanged."""
     for habit in habits:
         for start in starts:
-            if found := habit.at(start):
-                return habit.advising(diagnostic, start, found)
+            if found := habit.match_at(start):
+                return habit.add_advice(diagnostic, start, found)
     return diagnostic
 
 
-def _same(pattern: str, form: str, advice: str = "", before: str = "") -> Habit:
+def _safe_respelling(pattern: str, form: str, advice: str = "", before: str = "") -> Habit:
     return Habit(pattern, advice, (form,), True, before)
 
 
@@ -107,10 +107,10 @@ SYMBOLS = (
     Habit("'", _PRIME, before=r"[\w)\]]"),
     Habit('"""', _COMMENT),
     Habit("[\"']", "declare an `enum`, and use its values"),
-    _same(f";{_LAST}", "", "delete it: a statement ends with its line"),
+    _safe_respelling(f";{_LAST}", "", "delete it: a statement ends with its line"),
     Habit(";", "write each statement on a line of its own"),
     Habit("//", f"{_COMMENT}; to divide, write `/`", ("#", "/")),  # even a line that it begins can continue a division
-    _same(r"\\\*|/\*(?=(?:(?!\*/).)*\*/\s*$)", "#", _COMMENT),
+    _safe_respelling(r"\\\*|/\*(?=(?:(?!\*/).)*\*/\s*$)", "#", _COMMENT),
     Habit(r"/\*", f"{_COMMENT}, and end with their line"),
     Habit(rf"\\(?![A-Za-z]|{_LAST})", forms=("minus",), before=_OPERAND),
     Habit(r"\\", "write `minus` for the difference of sets; to continue a line, end it with an operator"),
@@ -148,12 +148,12 @@ LINES = (
 """At the start of any line."""
 
 DECLARATIONS = (
-    _same(r"(?:pure +)?(?:def|val|function)(?= +\w+ *(?:\([^()]*\))? *(?::[^=#]+)?=(?!=))", "define"),
+    _safe_respelling(r"(?:pure +)?(?:def|val|function)(?= +\w+ *(?:\([^()]*\))? *(?::[^=#]+)?=(?!=))", "define"),
     Habit(
         r"(?:pure +)?(?:def|function)\b",
         "write `define f(x in T) = …` for a value, `procedure p(x in T)` for statements",
     ),
-    _same(r"(?:const|CONSTANT)(?= +\w+ *:[^=#]*(?:#|$))", "constant"),
+    _safe_respelling(r"(?:const|CONSTANT)(?= +\w+ *:[^=#]*(?:#|$))", "constant"),
     Habit(r"(?:const|CONSTANTS?)\b", "write `constant N: Int`, `sort Node` for a set of names, or `define N = 3`"),
     Habit(r"Next *==", "there is no `Next`: declare each step as an `action`, and any of them can happen"),
     Habit(
@@ -165,14 +165,14 @@ DECLARATIONS = (
 
 STATEMENTS = (
     Habit(rf"return{_LAST}", "there is no `return`: use `if` and `else`, or `require` to disable the whole step"),
-    _same(rf"pass{_LAST}", "skip"),
-    _same(r"(?:await|when)(?= +[\w(])", "require"),
-    _same(r"(?:val|const)(?= +\w+ *=)", "let"),
+    _safe_respelling(rf"pass{_LAST}", "skip"),
+    _safe_respelling(r"(?:await|when)(?= +[\w(])", "require"),
+    _safe_respelling(r"(?:val|const)(?= +\w+ *=)", "let"),
     Habit(
         r"var(?= +\w+ *=)", "write `let` for a value that does not change; declare a variable with `state`", ("let",)
     ),
-    _same(rf"nondet +(\w+) *= *([\w.\[\]]+)\.oneOf\(\){_LAST}", r"pick \1 in \2"),
-    _same(rf"nondet +(\w+) *= *oneOf\(([\w.\[\]]+)\){_LAST}", r"pick \1 in \2"),
+    _safe_respelling(rf"nondet +(\w+) *= *([\w.\[\]]+)\.oneOf\(\){_LAST}", r"pick \1 in \2"),
+    _safe_respelling(rf"nondet +(\w+) *= *oneOf\(([\w.\[\]]+)\){_LAST}", r"pick \1 in \2"),
     Habit(r"(?:nondet|with) +\(?(\w+)", r"write `pick \1 in …`, and the statements that use it below, without a block"),
     Habit(rf"either{_ALONE}|any *\{{", _CHOICE),
     Habit(r"all *\{", _ALL),
@@ -199,10 +199,10 @@ _CONDITIONAL = "write `if c then a else b`"
 PHRASES = (
     Habit(r"implies\b", forms=("=>",), before=_OPERAND),
     Habit(r"iff\b", forms=("<=>",), before=_OPERAND),
-    _same(r"if\b(?![^#]*\belse\b)", "where", before=r"\bfor \w+ in .*[\w)\]}]\s*"),
+    _safe_respelling(r"if\b(?![^#]*\belse\b)", "where", before=r"\bfor \w+ in .*[\w)\]}]\s*"),
     Habit(r"if\b(?=[^#]*\belse\b)(?![^#]*\bthen\b)|IF\b", _CONDITIONAL),
     Habit(r"\w|\(", _CONDITIONAL, before=r"\S\s*\bif \([^()]*\) *"),
-    _same(r"\|->", "->", before=r"\[\w+ in [^\[\]]*"),
+    _safe_respelling(r"\|->", "->", before=r"\[\w+ in [^\[\]]*"),
     Habit(r"\|->", _RECORD),
     Habit(r"with +(\w+) *=", r"assign the field, as in `r.\1 := …`, or build a new record", before=_OPERAND),
     Habit(r"EXCEPT\b|\.\.\.\w", _EXCEPT),
@@ -216,7 +216,7 @@ PHRASES = (
     Habit(r"LET\b", "write a statement `let x = …` in a step, and use a `define` in a formula"),
     Habit(r"CASE\b", "write `if c then a else if d then b else e`"),
     Habit(r"CHOOSE\b", "write `choose x in S where …` for a fixed element, or the statement `pick x in S` for any"),
-    _same(r"SUBSET +(\w+)(?![\w.\[(])", r"subsets(\1)"),
+    _safe_respelling(r"SUBSET +(\w+)(?![\w.\[(])", r"subsets(\1)"),
     Habit(r"DOMAIN\b", "write `keys(m)` for a map to options, and `1..length(s)` for a sequence"),
     Habit(r"(?:all|and) *\{", "join the formulas with `and`"),
     Habit(r"(?:any|or) *\{", f"join formulas with `or`; for statements, {_CHOICE}", before=r"(?<!= )"),
@@ -224,16 +224,16 @@ PHRASES = (
         r"= *(?:all|any)? *\{", "write the statements on indented lines below, without `=`", before=r"^\s*action [^=]*"
     ),
     Habit(rf"\{{{_LAST}", "a block has no braces: indent its lines", before=r"^\s*(?:if|elif|else|action|role)\b.*"),
-    _same(r"(state|var) +(?=\w+ *:)", "", r"delete `\1`", before=r"^\s*(?:durable|volatile|shared|ghost) +"),
+    _safe_respelling(r"(state|var) +(?=\w+ *:)", "", r"delete `\1`", before=r"^\s*(?:durable|volatile|shared|ghost) +"),
     Habit(r"is +\d", "write `==`: `is` tests the case of an enum"),
     Habit(r"->", "write the type of a map as `Map[K, V]`", before=r"^\s*(?:state|durable|volatile) \w+ *:[^=]*"),
 )
 """Where the parser stopped, or at the word or symbol before."""
 
 VALUES = (
-    _same(r"(?:None|NONE|null|NULL|Null|nil|Nil|NIL)\b", "none"),
-    _same(r"(?:True|TRUE)\b", "true"),
-    _same(r"(?:False|FALSE)\b", "false"),
+    _safe_respelling(r"(?:None|NONE|null|NULL|Null|nil|Nil|NIL)\b", "none"),
+    _safe_respelling(r"(?:True|TRUE)\b", "true"),
+    _safe_respelling(r"(?:False|FALSE)\b", "false"),
     Habit(r"(?:all|everyone)\b", "write `to each n in Role`, with the role of the receivers", before=r"\bto +"),
     Habit(r"(?:Set|set)\(", "write a set as `{}` or `{a, b}`"),
     Habit(r"(?:List|list|tuple)\(", _TUPLE),
@@ -244,16 +244,19 @@ VALUES = (
 )
 """At an unknown name in an expression."""
 
-IS_NONE = (_same(r"is +not +(?:None|none)\b", "!= none"), _same(r"is +(?:None|none)\b", "== none"))
-IDENTITY = (_same(r"is +not\b", "!="), _same(r"is\b", "=="))
+IS_NONE = (
+    _safe_respelling(r"is +not +(?:None|none)\b", "!= none"),
+    _safe_respelling(r"is +(?:None|none)\b", "== none"),
+)
+IDENTITY = (_safe_respelling(r"is +not\b", "!="), _safe_respelling(r"is\b", "=="))
 """At an `is` that tests no case of an enum."""
 
 TYPES = (
-    _same(r"(?:bool|boolean|Boolean|BOOLEAN)\b", "Bool"),
-    _same(r"(?:int|integer|Integer)\b", "Int"),
-    _same(r"set(?=\[)", "Set"),
-    _same(r"(?:dict|Dict|map)(?=\[)", "Map"),
-    _same(r"(?:Optional|Option)\[(\w+)\]", r"\1?"),
+    _safe_respelling(r"(?:bool|boolean|Boolean|BOOLEAN)\b", "Bool"),
+    _safe_respelling(r"(?:int|integer|Integer)\b", "Int"),
+    _safe_respelling(r"set(?=\[)", "Set"),
+    _safe_respelling(r"(?:dict|Dict|map)(?=\[)", "Map"),
+    _safe_respelling(r"(?:Optional|Option)\[(\w+)\]", r"\1?"),
     Habit(r"(?:list|List)\b", "write `Seq[0..3, T]`, with the range of its lengths"),
     Habit(r"(?:str|string|String|STRING)\b", "there are no strings: declare an `enum`, or a `sort` for names"),
 )

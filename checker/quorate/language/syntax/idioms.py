@@ -7,26 +7,43 @@ from collections.abc import Iterator, Sequence
 from itertools import accumulate, count, pairwise
 
 from quorate.language.syntax import tree as s
-from quorate.language.syntax.failure import Failure
-from quorate.language.syntax.keywords import BINARY, CONDITIONAL, PREFIX, words
+from quorate.language.syntax.failure import ParseFailure
+from quorate.language.syntax.keywords import BINARY, CONDITIONAL, PREFIX, word_set
 from quorate.language.syntax.logical_lines import Lexeme
 from quorate.source import Diagnostic, Edit, Fix, Source, Span, replacing
 
 _BRACKETS = dict.fromkeys("([{", 1) | dict.fromkeys(")]}", -1)
 _OPERATORS = {"div": "/", "mod": "%"}
 _UPDATES = {sign: sign for sign in ("+", "-", "*", "/", "%", "union", "minus", "intersect")} | {"|": "union"}
-_BEFORE_GROUP = BINARY | CONDITIONAL | PREFIX | words("require assert assume assuming elif where eventually to")
+_BEFORE_GROUP = BINARY | CONDITIONAL | PREFIX | word_set("require assert assume assuming elif where eventually to")
 
 
-def translated(failure: Failure) -> Diagnostic | None:
+def diagnose_idiom(failure: ParseFailure) -> Diagnostic | None:
     """The diagnostic for an idiom at the failure, if there is one."""
-    idioms = (_operator, _enabled, _nested_map, _big_union, _subsets, _for_each, _refines, _constraint, _fair_choice)
-    lines = (_update, _delete, _reply, _unnamed_union, _least_element, _handler_name)
-    calls = (_named_argument, _generator, _typed_function)
+    idioms = (
+        _diagnose_word_operator,
+        _diagnose_enabled,
+        _diagnose_multi_key_map,
+        _diagnose_big_union,
+        _diagnose_subset_binding,
+        _diagnose_trailing_for,
+        _diagnose_refines,
+        _diagnose_top_level_constraint,
+        _diagnose_fair_without_any,
+    )
+    lines = (
+        _diagnose_compound_assignment,
+        _diagnose_delete,
+        _diagnose_reply,
+        _diagnose_unnamed_union,
+        _diagnose_least_element_name,
+        _diagnose_handler_name,
+    )
+    calls = (_diagnose_named_argument, _diagnose_generator_argument, _diagnose_typed_function)
     return next(filter(None, (idiom(failure) for idiom in (*lines, *idioms, *calls))), None)
 
 
-def _rewrite(message: str, span: Span, text: str, code: str = "Q0101", *, safe: bool) -> Diagnostic:
+def _error_with_replacement(message: str, span: Span, text: str, code: str = "Q0101", *, safe: bool) -> Diagnostic:
     return Diagnostic(code, message, span, f"write `{text}`", fixes=replacing(span, text, safe=safe))
 
 
@@ -38,7 +55,7 @@ def _texts(lexemes: Sequence[Lexeme]) -> list[str]:
     return [lexeme.text for lexeme in lexemes]
 
 
-def _bracketed(line: Sequence[Lexeme], start: int) -> Sequence[Lexeme]:
+def _bracketed_lexemes(line: Sequence[Lexeme], start: int) -> Sequence[Lexeme]:
     """The lexemes from an opening bracket to the one that closes it, or the single lexeme at `start`."""
     depths = list(accumulate(_BRACKETS.get(lexeme.text, 0) for lexeme in line[start:]))
     return line[start : start + depths.index(0) + 1] if 0 in depths else line[start:]
@@ -51,14 +68,16 @@ def unused_names(source: Source) -> Iterator[str]:
     return (name for name in names if name not in used)
 
 
-def _operator(failure: Failure) -> Diagnostic | None:
+def _diagnose_word_operator(failure: ParseFailure) -> Diagnostic | None:
     """`x div 2` and `x + 1 mod 5`, where `mod` can apply to the sum"""
     if failure.found not in _OPERATORS or "*" not in failure.expected:
         return None
-    return _rewrite(f"`{failure.found}` is not an operator", failure.span, _OPERATORS[failure.found], safe=False)
+    return _error_with_replacement(
+        f"`{failure.found}` is not an operator", failure.span, _OPERATORS[failure.found], safe=False
+    )
 
 
-def _update(failure: Failure) -> Diagnostic | None:
+def _diagnose_compound_assignment(failure: ParseFailure) -> Diagnostic | None:
     """`x += 1` and `x++`"""
     line, at = failure.line, failure.index
     sign, rest = failure.found, line[at + 1 :]
@@ -68,7 +87,7 @@ def _update(failure: Failure) -> Diagnostic | None:
         line, operand = line[: at + 2], "1"  # a line that ends in an operator is joined with the next one
     elif len(rest) > 1 and rest[0].text == "=":
         operand = _span(rest[1:]).text
-        operand = operand if len(_bracketed(rest, 1)) == len(rest) - 1 else f"({operand})"
+        operand = operand if len(_bracketed_lexemes(rest, 1)) == len(rest) - 1 else f"({operand})"
     else:
         return None
     depths = accumulate(_BRACKETS.get(lexeme.text, 0) for lexeme in line[:at])
@@ -76,44 +95,46 @@ def _update(failure: Failure) -> Diagnostic | None:
     operator = (_UPDATES | {"+": "union", "-": "minus"} if operand.startswith("{") else _UPDATES)[sign]
     target = _span(line[start:at]).text
     text = f"{target} := {target} {operator} {operand}"
-    return _rewrite(f"`{sign}{rest[0].text}` is not an operator", _span(line[start:]), text, "Q0111", safe=True)
+    return _error_with_replacement(
+        f"`{sign}{rest[0].text}` is not an operator", _span(line[start:]), text, "Q0111", safe=True
+    )
 
 
-def _after_word(failure: Failure, *words: str) -> Sequence[Lexeme]:
+def _lexemes_after_first_word(failure: ParseFailure, *words: str) -> Sequence[Lexeme]:
     """The rest of a statement that starts with one of these words and a name, or else nothing."""
-    if failure.start != "statement" or failure.index != 1 or failure.at_end or failure.first not in words:
+    if failure.start != "statement" or failure.index != 1 or failure.at_end or failure.first_word not in words:
         return ()
     return failure.line[1:] if failure.line[1].kind == "word" else ()
 
 
-def _delete(failure: Failure) -> Diagnostic | None:
+def _diagnose_delete(failure: ParseFailure) -> Diagnostic | None:
     """`delete m[k]`"""
-    if not (rest := _after_word(failure, "delete", "del", "remove")):
+    if not (rest := _lexemes_after_first_word(failure, "delete", "del", "remove")):
         return None
-    message, whole = f"`{failure.first}` does not start a statement", _span(failure.line)
+    message, whole = f"`{failure.first_word}` does not start a statement", _span(failure.line)
     if "from" in _texts(rest[1:-1]) and (at := _texts(rest).index("from", 1)) and rest[at - 1].text != ".":
         item, items = _span(rest[:at]).text, _span(rest[at + 1 :]).text
-        return _rewrite(message, whole, f"{items} := {items} minus {{{item}}}", "Q0106", safe=True)
+        return _error_with_replacement(message, whole, f"{items} := {items} minus {{{item}}}", "Q0106", safe=True)
     text = f"{_span(rest).text} := none"
     hint = f"write `{text}`; if the value is not an option, assign its default, such as `0` or `{{}}`"
     return Diagnostic("Q0106", message, whole, hint, fixes=replacing(whole, text, safe=False))
 
 
-def _reply(failure: Failure) -> Diagnostic | None:
+def _diagnose_reply(failure: ParseFailure) -> Diagnostic | None:
     """`reply Ack(x)`"""
-    if not (rest := _after_word(failure, "reply", "respond")):
+    if not (rest := _lexemes_after_first_word(failure, "reply", "respond")):
         return None
-    message, whole = f"`{failure.first}` does not start a statement", _span(failure.line)
+    message, whole = f"`{failure.first_word}` does not start a statement", _span(failure.line)
     send = f"send {_span(rest).text}"
     if any(after.text == "to" and before.text != "." for before, after in pairwise(rest)):
-        return _rewrite(message, whole, send, "Q0106", safe=True)
-    if name := _received(whole):
-        return _rewrite(message, whole, f"{send} to {name}.from", "Q0106", safe=True)
+        return _error_with_replacement(message, whole, send, "Q0106", safe=True)
+    if name := _handler_message_name(whole):
+        return _error_with_replacement(message, whole, f"{send} to {name}.from", "Q0106", safe=True)
     hint = f"write `{send} to m.from` in a handler that names its message, such as `on Request(m)`"
     return Diagnostic("Q0106", message, whole, hint)
 
 
-def _received(statement: Span) -> str | None:
+def _handler_message_name(statement: Span) -> str | None:
     """The name of the message in the handler around a statement."""
     head = re.compile(r"\s*(?:(?:extend|replace) +)?(?:on +\w+ *\( *(\w+)|(?:on|action|timeout|procedure|after) +\w)")
     above = reversed(statement.source.lines[: statement.line - 1])
@@ -144,17 +165,21 @@ def method_as_assignment(call: s.Method) -> Diagnostic | None:
     return Diagnostic("Q0111", f"`{call.span.text}` is not a statement", call.span, hint, fixes=fixes)
 
 
-def _call(failure: Failure) -> Sequence[Lexeme]:
+def _enclosing_call_lexemes(failure: ParseFailure) -> Sequence[Lexeme]:
     """The name and the parenthesised arguments of the call in which the parser stopped, or else nothing."""
-    line, at = failure.line, failure.bracket
+    line, at = failure.line, failure.open_bracket_index
     if not at or line[at].text != "(" or line[at - 1].kind != "word" or line[at - 1].text in _BEFORE_GROUP:
         return ()
-    return [line[at - 1], *_bracketed(line, at)]
+    return [line[at - 1], *_bracketed_lexemes(line, at)]
 
 
-def _named_argument(failure: Failure) -> Diagnostic | None:
+def _diagnose_named_argument(failure: ParseFailure) -> Diagnostic | None:
     """`Row(version = zero)`"""
-    if failure.found not in ("=", ":=") or "==" not in failure.expected or not (call := _call(failure)):
+    if (
+        failure.found not in ("=", ":=")
+        or "==" not in failure.expected
+        or not (call := _enclosing_call_lexemes(failure))
+    ):
         return None
     depths = accumulate(_BRACKETS.get(lexeme.text, 0) for lexeme in call)
     named = {
@@ -172,10 +197,10 @@ def _named_argument(failure: Failure) -> Diagnostic | None:
     return Diagnostic("Q0104", f"`{failure.found}` does not name an argument", failure.span, hint, fixes=fixes)
 
 
-def _generator(failure: Failure) -> Diagnostic | None:
+def _diagnose_generator_argument(failure: ParseFailure) -> Diagnostic | None:
     """`all(e for x in S if c)`"""
     binders = {"all": "forall", "any": "exists", "sum": "sum"}
-    if failure.found != "for" or not (call := _call(failure)) or call[0].text not in binders:
+    if failure.found != "for" or not (call := _enclosing_call_lexemes(failure)) or call[0].text not in binders:
         return None
     at = [lexeme.span for lexeme in call].index(failure.span)
     rest = call[at + 1 : -1]
@@ -183,23 +208,23 @@ def _generator(failure: Failure) -> Diagnostic | None:
         return None
     bindings = re.sub(r"(?<![\w.])if\b", "where", _span(rest).text)
     text = f"({binders[call[0].text]} {bindings}: {_span(call[2:at]).text})"
-    return _rewrite("an argument cannot have `for`", _span(call), text, safe=True)
+    return _error_with_replacement("an argument cannot have `for`", _span(call), text, safe=True)
 
 
-def _typed_function(failure: Failure) -> Diagnostic | None:
+def _diagnose_typed_function(failure: ParseFailure) -> Diagnostic | None:
     """`def f(k: Key) = e`, whose parameters would be the next error"""
-    line, at = failure.line, 1 if failure.first == "pure" else 0
+    line, at = failure.line, 1 if failure.first_word == "pure" else 0
     if failure.start == "statement" or _texts(line[at : at + 3 : 2]) not in (["def", "("], ["function", "("]):
         return None
-    parameters = _bracketed(line, at + 2)
+    parameters = _bracketed_lexemes(line, at + 2)
     if failure.index or ":" not in _texts(parameters) or "=" not in _texts(line):
         return None
     text = f"define {line[at + 1].text}{re.sub(' ?: ?', ' in ', _span(parameters).text)}"
-    message = f"`{failure.first}` does not start a declaration"
-    return _rewrite(message, line[0].span.to(parameters[-1].span), text, "Q0106", safe=True)
+    message = f"`{failure.first_word}` does not start a declaration"
+    return _error_with_replacement(message, line[0].span.to(parameters[-1].span), text, "Q0106", safe=True)
 
 
-def _least_element(failure: Failure) -> Diagnostic | None:
+def _diagnose_least_element_name(failure: ParseFailure) -> Diagnostic | None:
     """`order Token from first`"""
     if failure.expected != {"zero"} or failure.at_end:
         return None
@@ -208,7 +233,7 @@ def _least_element(failure: Failure) -> Diagnostic | None:
     return failure.diagnostic(message, hint, write="zero", safe=failure.found == "0")
 
 
-def _handler_name(failure: Failure) -> Diagnostic | None:
+def _diagnose_handler_name(failure: ParseFailure) -> Diagnostic | None:
     """`fair Server on Vote` and `fair s0 on Vote`, as a run shows the step"""
     for at in (failure.index - 1, failure.index):
         name = failure.line[max(at - 1, 0) : at + 2]
@@ -216,49 +241,58 @@ def _handler_name(failure: Failure) -> Diagnostic | None:
             case ["fair" | "after" | "no" | "taken" | "any", owner, "on", kind] if owner.isidentifier():
                 message = "the name of a handler needs its role and a dot"
                 if owner[0].isupper():
-                    return _rewrite(message, _span(name), f"{owner}.on {kind}", safe=True)
+                    return _error_with_replacement(message, _span(name), f"{owner}.on {kind}", safe=True)
                 hint = f"write `Role.on {kind}`, with the role of `{owner}` in place of `Role`"
                 return Diagnostic("Q0101", message, _span(name), hint)
     return None
 
 
-def _unnamed_union(failure: Failure) -> Diagnostic | None:
+def _diagnose_unnamed_union(failure: ParseFailure) -> Diagnostic | None:
     """`state x: A | B`"""
     before = _texts(failure.line[: failure.index])
-    declares = failure.first in ("state", "shared", "ghost", "durable", "volatile", "constant", "record", "message")
+    declares = failure.first_word in (
+        "state",
+        "shared",
+        "ghost",
+        "durable",
+        "volatile",
+        "constant",
+        "record",
+        "message",
+    )
     if failure.found != "|" or not declares or ":" not in before or "=" in before:
         return None
     return failure.diagnostic("a union of types needs a name", "declare `type Name = A | B`, and write `Name` here")
 
 
-def _enabled(failure: Failure) -> Diagnostic | None:
+def _diagnose_enabled(failure: ParseFailure) -> Diagnostic | None:
     """`enabled step`"""
-    word, step = failure.previous, failure.found
+    word, step = failure.previous_lexeme, failure.found
     if word is None or word.text.lower() != "enabled" or failure.at_end or not step.isidentifier():
         return None
     hint = f"give the guards of `{step}` a name with `define can_{step} = …`, and use it here and in its `require`"
     return Diagnostic("Q0101", f"`{word.text}` is not an operator", word.span, hint)
 
 
-def _nested_map(failure: Failure) -> Diagnostic | None:
+def _diagnose_multi_key_map(failure: ParseFailure) -> Diagnostic | None:
     """`[p, q in Node -> e]` and `[p in P, q in Q -> e]`"""
     line, texts = failure.line, _texts(failure.line)
-    around = (_bracketed(line, i) for i in reversed(range(failure.index)) if texts[i] == "[")
+    around = (_bracketed_lexemes(line, i) for i in reversed(range(failure.index)) if texts[i] == "[")
     whole = next((each for each in around if any(lexeme.span == failure.span for lexeme in each)), None)
     if whole is None or failure.found not in ("->", ",") or "->" not in _texts(whole[:-2]):
         return None
     arrow = _texts(whole).index("->")
-    keys = [key.partition(" in ") for key in _split(whole[1:arrow])]
+    keys = [key.partition(" in ") for key in _split_at_commas(whole[1:arrow])]
     if len(keys) < 2 or not keys[-1][2] or not all(name.isidentifier() for name, _, _ in keys):
         return None
     text, domain = _span(whole[arrow + 1 : -1]).text, ""
     for name, _, own in reversed(keys):
         domain = own or domain
         text = f"[{name} in {domain} -> {text}]"
-    return _rewrite("a map has one key; for several, nest maps", _span(whole), text, safe=True)
+    return _error_with_replacement("a map has one key; for several, nest maps", _span(whole), text, safe=True)
 
 
-def _split(lexemes: Sequence[Lexeme]) -> list[str]:
+def _split_at_commas(lexemes: Sequence[Lexeme]) -> list[str]:
     """The texts between the commas that are not in brackets."""
     depths = accumulate(_BRACKETS.get(lexeme.text, 0) for lexeme in lexemes)
     commas = [i for i, depth in enumerate(depths) if lexemes[i].text == "," and not depth]
@@ -266,22 +300,24 @@ def _split(lexemes: Sequence[Lexeme]) -> list[str]:
     return [_span(part).text if part else "" for part in parts]
 
 
-def _big_union(failure: Failure) -> Diagnostic | None:
+def _diagnose_big_union(failure: ParseFailure) -> Diagnostic | None:
     """`union {e for n in Node}`"""
     line, start = failure.line, failure.index - (failure.found == "{")
     if start < 0 or [text.lower() for text in _texts(line[start : start + 2])] != ["union", "{"]:
         return None
-    sets, names = _bracketed(line, start + 1), unused_names(failure.span.source)
+    sets, names = _bracketed_lexemes(line, start + 1), unused_names(failure.span.source)
     item, texts = next(names), _texts(sets)
     if texts.count("for") == 1 and "where" not in texts and 1 < (middle := texts.index("for")) < len(sets) - 2:
         text = f"{{{item} for {_span(sets[middle + 1 : -1]).text}, {item} in {_span(sets[1:middle]).text}}}"
     else:
         each = next(names)
         text = f"{{{item} for {each} in {_span(sets).text}, {item} in {each}}}"
-    return _rewrite("`union` needs a set on each side", line[start].span.to(sets[-1].span), text, safe=True)
+    return _error_with_replacement(
+        "`union` needs a set on each side", line[start].span.to(sets[-1].span), text, safe=True
+    )
 
 
-def _subsets(failure: Failure) -> Diagnostic | None:
+def _diagnose_subset_binding(failure: ParseFailure) -> Diagnostic | None:
     """`pick s subset e`"""
     if failure.found != "subset" or "in" not in failure.expected:
         return None
@@ -291,35 +327,39 @@ def _subsets(failure: Failure) -> Diagnostic | None:
     whole = rest[: next(ends, len(rest))]
     if len(whole) < 2:
         return None
-    return _rewrite("a name is bound with `in`", _span(whole), f"in subsets({_span(whole[1:]).text})", safe=True)
+    return _error_with_replacement(
+        "a name is bound with `in`", _span(whole), f"in subsets({_span(whole[1:]).text})", safe=True
+    )
 
 
-def _for_each(failure: Failure) -> Diagnostic | None:
+def _diagnose_trailing_for(failure: ParseFailure) -> Diagnostic | None:
     """`m[n] := e for each n in Node`"""
     before, after = failure.line[: failure.index], failure.line[failure.index + 1 :]
     after = after[1:] if _texts(after[:1]) in (["each"], ["all"]) else after
     if failure.start != "statement" or failure.found != "for" or "_NL" not in failure.expected or not after:
         return None
-    if failure.first != "send" and ":=" not in _texts(before):
+    if failure.first_word != "send" and ":=" not in _texts(before):
         return None
     text = f"forall {_span(after).text}: {_span(before).text}"
-    return _rewrite("a statement cannot end with `for`", _span(failure.line), text, safe=True)
+    return _error_with_replacement("a statement cannot end with `for`", _span(failure.line), text, safe=True)
 
 
-def _refines(failure: Failure) -> Diagnostic | None:
+def _diagnose_refines(failure: ParseFailure) -> Diagnostic | None:
     """`refines abstract`"""
     if failure.found not in ("refines", "implements") or failure.index + 1 >= len(failure.line):
         return None
     file = _span(failure.line[failure.index + 1 :]).text
     text = f"refinement Refines{re.sub(r'[^A-Za-z0-9]', '', file.title())} of {file}"
-    if failure.first == "spec":
+    if failure.first_word == "spec":
         return failure.diagnostic("a refinement is a declaration of its own", f"write `{text}` on another line")
     if failure.start != "item" or failure.index:
         return None
-    return _rewrite(f"`{failure.found}` does not start a declaration", _span(failure.line), text, "Q0106", safe=True)
+    return _error_with_replacement(
+        f"`{failure.found}` does not start a declaration", _span(failure.line), text, "Q0106", safe=True
+    )
 
 
-def _constraint(failure: Failure) -> Diagnostic | None:
+def _diagnose_top_level_constraint(failure: ParseFailure) -> Diagnostic | None:
     """`constraint Name` as a declaration"""
     if (failure.start, failure.index, failure.found) != ("item", 0, "constraint"):
         return None
@@ -327,10 +367,12 @@ def _constraint(failure: Failure) -> Diagnostic | None:
     return failure.diagnostic("a state constraint belongs to an instance", hint, "Q0106")
 
 
-def _fair_choice(failure: Failure) -> Diagnostic | None:
+def _diagnose_fair_without_any(failure: ParseFailure) -> Diagnostic | None:
     """`fair a or b`"""
     texts = _texts(failure.line[: failure.index])
     if failure.start != "item" or failure.found != "or" or "fair" not in texts or "any" in texts:
         return None
     steps = _span(failure.line[texts.index("fair") :])
-    return _rewrite("a choice between steps needs `any`", steps, steps.text.replace("fair", "fair any", 1), safe=True)
+    return _error_with_replacement(
+        "a choice between steps needs `any`", steps, steps.text.replace("fair", "fair any", 1), safe=True
+    )

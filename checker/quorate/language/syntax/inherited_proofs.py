@@ -14,38 +14,40 @@ from typing import Any, TypeAlias, TypeGuard
 from quorate.language.syntax import tree as s
 from quorate.source import Diagnostic, Risky, Severity, Source, did_you_mean
 
-Line: TypeAlias = Callable[[s.Word, Source], frozenset[str]]
+LineageLookup: TypeAlias = Callable[[s.Word, Source], frozenset[str]]
 """The paths of a base that a file names, and of all that this base extends."""
 
 
-def as_inherited(files: Sequence[s.File], line: Line, problems: list[Diagnostic]) -> list[s.File]:
+def remove_uninherited_parts(files: Sequence[s.File], line: LineageLookup, problems: list[Diagnostic]) -> list[s.File]:
     """The files in the order of merging, without what a later one does not inherit."""
     found: list[s.File] = []
     for file in files:
         if file.head is not None and (head := file.head.extends) is not None:
-            found = _Inheriting(head, file.source, line, problems).files(found)
-            if head.with_proof is not None and not _is_private(file):
-                found = list(map(_opened, found))  # its own extensions inherit them, since its lemmas need them
+            found = _InheritanceFilter(head, file.source, line, problems).filter_files(found)
+            if head.with_proof is not None and not _has_private_proof(file):
+                found = list(
+                    map(_make_proof_public, found)
+                )  # its own extensions inherit them, since its lemmas need them
         found.append(file)
-        problems += _misplaced(found)
+        problems += _private_proof_errors(found)
     return found
 
 
 @dataclass
-class _Inheriting:
+class _InheritanceFilter:
     """The effect of one `extends` on the files before it."""
 
     head: s.Extends
     source: Source
-    line: Line
+    line: LineageLookup
     problems: list[Diagnostic]
 
-    def files(self, files: list[s.File]) -> list[s.File]:
+    def filter_files(self, files: list[s.File]) -> list[s.File]:
         head = self.head
-        bare = self._without_their_proof(files)
+        bare = self._paths_with_uninherited_proof(files)
         before = {name for file in files for name, _ in _declarations(file)}
-        ghosts = _ghosts(files)
-        files = [_public(file) if _path(file) in bare else file for file in files]
+        ghosts = _collect_ghosts(files)
+        files = [_public_part(file) if _path(file) in bare else file for file in files]
         if head.without_proof:
             bare = frozenset(map(_path, files))
         if not bare and not head.left_out:
@@ -53,36 +55,38 @@ class _Inheriting:
         declared = {name: tree for file in files for name, tree in _declarations(file)}
         words = [each for each in head.left_out if isinstance(each, s.Word)]
         proofs = [each.of for each in head.left_out if isinstance(each, s.LeftOutProof) and each.of is not None]
-        items = (_new(item) for file in files for item in file.items)
+        items = (_unwrap_replace(item) for file in files for item in file.items)
         proved = {item.name.text for item in items if isinstance(item, s.ProofItem)}
-        kept = self._named(head.kept, declared, "lemma", lambda name: name in proved or _is_lemma(declared[name]))
+        kept = self._validate_names(
+            head.kept, declared, "lemma", lambda name: name in proved or _is_lemma(declared[name])
+        )
         removal = _Removal(
-            self._named(
-                words, declared, "lemma, ghost variable or definition", lambda name: _is_optional(declared[name])
+            self._validate_names(
+                words, declared, "lemma, ghost variable or definition", lambda name: _may_be_left_out(declared[name])
             ),
-            self._named(proofs, proved, "proof of", lambda _: True),
+            self._validate_names(proofs, proved, "proof of", lambda _: True),
         )
         if head.with_proof is None and not head.without_proof:
-            lost = (name for name in _assertions(files) if normpath(name.span.source.name) in bare)
-            self.problems += (self._lost(name) for name in lost if name.text not in removal.names)
+            lost = (name for name in _assertion_names(files) if normpath(name.span.source.name) in bare)
+            self.problems += (self._lost_assertion_warning(name) for name in lost if name.text not in removal.names)
         cut = [replace(removal, kept=kept) if _path(file) in bare else removal for file in files]
-        files = [each.file(file) for each, file in zip(cut, files, strict=True)]
+        files = [each.apply_to_file(file) for each, file in zip(cut, files, strict=True)]
         gone = before - {name for file in files for name, _ in _declarations(file)}
         rest = _Removal(frozenset(), frozenset(), missing=frozenset(gone), ghosts=ghosts)
-        return [rest.file(file) for file in files]
+        return [rest.apply_to_file(file) for file in files]
 
-    def _lost(self, name: s.Word) -> Diagnostic:
+    def _lost_assertion_warning(self, name: s.Word) -> Diagnostic:
         message = f"the assertion `{name.text}` is not inherited, because a base has a private proof"
         hint = f"to keep it, add `without proof except {name.text}`; to omit it, add `without {name.text}`"
         return Diagnostic(
             "Q0218", message, self.head.span, hint, (("it is here", name.span),), severity=Severity.WARNING
         )
 
-    def _without_their_proof(self, files: list[s.File]) -> frozenset[str]:
+    def _paths_with_uninherited_proof(self, files: list[s.File]) -> frozenset[str]:
         """The paths of the files whose proof is not inherited, because it is private or that of another base."""
         wanted, lines = self.head.with_proof, {base.text: self.line(base, self.source) for base in self.head.bases}
         if wanted is None:
-            private = {_path(file) for file in files if _is_private(file)}
+            private = {_path(file) for file in files if _has_private_proof(file)}
             return frozenset[str]().union(*(line for line in lines.values() if line & private))
         if wanted.base is None:
             return frozenset()
@@ -92,7 +96,7 @@ class _Inheriting:
             return frozenset()
         return frozenset[str]().union(*lines.values()) - lines[wanted.base.text]
 
-    def _named(
+    def _validate_names(
         self, words: Sequence[s.Word], known: Collection[str], what: str, fits: Callable[[str], bool]
     ) -> frozenset[str]:
         """The names that belong to a fitting declaration. Reports the others."""
@@ -133,55 +137,57 @@ class _Removal:
     ghosts: _Ghosts = field(default_factory=_Ghosts)
     within: s.AfterItem | None = None
 
-    def file(self, file: s.File) -> s.File:
-        return replace(file, items=self.trees(file.items))
+    def apply_to_file(self, file: s.File) -> s.File:
+        return replace(file, items=self.apply_to_trees(file.items))
 
-    def trees(self, trees: Iterable[Any], role: str = "") -> tuple[Any, ...]:
-        return tuple(self.inside(tree, role) for tree in trees if not self.removes(tree, role))
+    def apply_to_trees(self, trees: Iterable[Any], role: str = "") -> tuple[Any, ...]:
+        return tuple(self.apply_to_children(tree, role) for tree in trees if not self.is_removed(tree, role))
 
-    def removes(self, tree: s.Tree, role: str) -> bool:
+    def is_removed(self, tree: s.Tree, role: str) -> bool:
         match tree:
             case s.ReplaceItem(_, new):
-                return self.removes(new, role)
+                return self.is_removed(new, role)
             case s.ProofItem(_, name, _, premises):
                 used = {name.text, *(premise.name.text for premise in premises)}
-                is_lost = not used.isdisjoint(self.missing) or any(map(self._is_missing, s.walk(premises)))
-                return is_lost or name.text in self.proofs or self._is_cut(name)
+                is_lost = not used.isdisjoint(self.missing) or any(map(self._is_use_of_missing, s.walk(premises)))
+                return is_lost or name.text in self.proofs or self._is_outside_kept_names(name)
             case s.PropertyItem(_, "lemma", s.Word() as name) | s.AssertStatement(_, s.Word() as name):
-                return name.text in self.names or self._is_cut(name)
+                return name.text in self.names or self._is_outside_kept_names(name)
             case s.VariableItem() | s.DefineItem():
-                return _qualified(role, tree.name) in self.names
+                return _qualified_name(role, tree.name) in self.names
             case s.ForallStatement(_, _, _, statement):
-                return self.removes(statement, role)
+                return self.is_removed(statement, role)
             case s.AssignStatement(_, target) if self.within is not None:
-                assigned = _assigned(target, self.within, self.ghosts)
+                assigned = _ghosts_assigned_by(target, self.within, self.ghosts)
                 return bool(assigned) and assigned <= self.missing
             case s.FoldedItem(_, names):
                 return all(word.text in self.missing for word in names)
             case _:
                 return False
 
-    def inside(self, tree: Any, role: str) -> Any:
+    def apply_to_children(self, tree: Any, role: str) -> Any:
         """The tree without its parts that are removed."""
         match tree:
             case s.ReplaceItem(_, new):
-                return replace(tree, item=self.inside(new, role))
+                return replace(tree, item=self.apply_to_children(new, role))
             case s.RoleItem(_, name, members):
-                return replace(tree, members=self.trees(members, name.text))
+                return replace(tree, members=self.apply_to_trees(members, name.text))
             case s.AfterItem():
-                return replace(tree, body=replace(self, within=tree).trees(tree.body))
+                return replace(tree, body=replace(self, within=tree).apply_to_trees(tree.body))
             case s.ForallStatement(_, _, _, statement):
-                return replace(tree, statement=self.inside(statement, role))
+                return replace(tree, statement=self.apply_to_children(statement, role))
             case s.AssignStatement(_, target) if self.within is not None:
-                if self.missing.isdisjoint(_assigned(target, self.within, self.ghosts)):
+                if self.missing.isdisjoint(_ghosts_assigned_by(target, self.within, self.ghosts)):
                     return tree
                 types = {name: self.ghosts.types[name] for name in self.missing & self.ghosts.names}
                 return replace(tree, left_out=frozenset((types | dict(tree.left_out)).items()))  # the types decide
             case s.IfStatement(_, branches, otherwise):
-                inner = tuple((condition, self.trees(body)) for condition, body in branches)
-                is_empty = not any(body for _, body in inner) and not self.trees(otherwise)
+                inner = tuple((condition, self.apply_to_trees(body)) for condition, body in branches)
+                is_empty = not any(body for _, body in inner) and not self.apply_to_trees(otherwise)
                 return (
-                    s.SkipStatement(tree.span) if is_empty else s.IfStatement(tree.span, inner, self.trees(otherwise))
+                    s.SkipStatement(tree.span)
+                    if is_empty
+                    else s.IfStatement(tree.span, inner, self.apply_to_trees(otherwise))
                 )
             case s.FoldedItem(_, names):
                 return replace(tree, names=tuple(word for word in names if word.text not in self.missing))
@@ -190,10 +196,10 @@ class _Removal:
             case _:
                 return tree
 
-    def _is_cut(self, name: s.Word) -> bool:
+    def _is_outside_kept_names(self, name: s.Word) -> bool:
         return self.kept is not None and name.text not in self.kept
 
-    def _is_missing(self, tree: s.Tree) -> bool:
+    def _is_use_of_missing(self, tree: s.Tree) -> bool:
         """Whether the tree is a use of a missing declaration. Fields and definitions of roles go by their own name."""
         match tree:
             case s.Name(_, text) | s.Apply(_, s.Word(_, text)):
@@ -204,20 +210,20 @@ class _Removal:
                 return False
 
 
-def _assigned(target: s.ExprTree, block: s.AfterItem, ghosts: _Ghosts) -> frozenset[str]:
+def _ghosts_assigned_by(target: s.ExprTree, block: s.AfterItem, ghosts: _Ghosts) -> frozenset[str]:
     """The ghost variables that an assignment in the block may change. Several roles may have a field."""
     match target:
         case s.Name(_, text):
             role = None if block.names else _role_of("self", block)
             return ghosts.names & {f"{role}.{text}" if role else text} or ghosts.names & {text}
         case s.Dot(_, s.Name(_, node), word) if (role := _role_of(node, block)) is not None:
-            return ghosts.names & {_qualified(role, word)}
+            return ghosts.names & {_qualified_name(role, word)}
         case s.Dot(_, operand, word):
             of_nodes = frozenset(name for name in ghosts.names if name.endswith(f".{word.text}"))
             may_be_record = word.text in ghosts.fields or not of_nodes
-            return of_nodes | _assigned(operand, block, ghosts) if may_be_record else of_nodes
+            return of_nodes | _ghosts_assigned_by(operand, block, ghosts) if may_be_record else of_nodes
         case s.Subscript():
-            return _assigned(target.operand, block, ghosts)
+            return _ghosts_assigned_by(target.operand, block, ghosts)
         case _:
             return frozenset()
 
@@ -228,7 +234,7 @@ def _role_of(name: str, block: s.AfterItem) -> str | None:
     return block.target[0].text if name == node and len(block.target) > 1 else None
 
 
-def _ghosts(files: Sequence[s.File]) -> _Ghosts:
+def _collect_ghosts(files: Sequence[s.File]) -> _Ghosts:
     trees = (tree for file in files for tree in s.walk(file.items))
     return _Ghosts(
         {name: tree.type for file in files for name, tree in _declarations(file) if _is_ghost(tree)},
@@ -238,29 +244,31 @@ def _ghosts(files: Sequence[s.File]) -> _Ghosts:
 
 def _declarations(file: s.File) -> Iterator[tuple[str, s.Tree]]:
     """The properties, variables and definitions of a file, by their qualified names."""
-    for item in map(_new, file.items):
-        role, trees = (item.name.text, map(_new, item.members)) if isinstance(item, s.RoleItem) else ("", iter([item]))
+    for item in map(_unwrap_replace, file.items):
+        role, trees = (
+            (item.name.text, map(_unwrap_replace, item.members)) if isinstance(item, s.RoleItem) else ("", iter([item]))
+        )
         for tree in s.walk(item) if isinstance(item, s.AfterItem) else trees:
             if isinstance(tree, s.PropertyItem | s.AssertStatement | s.VariableItem | s.DefineItem) and tree.name:
-                yield _qualified(role, tree.name), tree
+                yield _qualified_name(role, tree.name), tree
 
 
-def _assertions(files: Sequence[s.File]) -> list[s.Word]:
+def _assertion_names(files: Sequence[s.File]) -> list[s.Word]:
     """The names of the assertions in the `after` blocks that no file replaces."""
     blocks: list[s.AfterItem] = []
     for item in (item for file in files for item in file.items):
-        if isinstance(new := _new(item), s.AfterItem):
+        if isinstance(new := _unwrap_replace(item), s.AfterItem):
             blocks = [*(each for each in blocks if new is item or each.target != new.target), new]
     return [
         tree.name for block in blocks for tree in s.walk(block) if isinstance(tree, s.AssertStatement) and tree.name
     ]
 
 
-def _new(item: s.Tree) -> s.Tree:
+def _unwrap_replace(item: s.Tree) -> s.Tree:
     return item.item if isinstance(item, s.ReplaceItem) else item
 
 
-def _qualified(role: str, name: s.Word) -> str:
+def _qualified_name(role: str, name: s.Word) -> str:
     return f"{role}.{name.text}" if role else name.text
 
 
@@ -272,7 +280,7 @@ def _is_ghost(tree: s.Tree) -> TypeGuard[s.VariableItem]:
     return isinstance(tree, s.VariableItem) and tree.kind == "ghost"
 
 
-def _is_optional(tree: s.Tree) -> bool:
+def _may_be_left_out(tree: s.Tree) -> bool:
     """Whether a spec can do without this declaration of its base."""
     return _is_lemma(tree) or _is_ghost(tree) or isinstance(tree, s.DefineItem)
 
@@ -284,36 +292,40 @@ def _path(file: s.File) -> str:
 # --- private proofs ---------------------------------------------------------------------------------
 
 
-def private_from(file: s.File) -> int:
+def private_proof_index(file: s.File) -> int:
     """The position of the line `private proof`, or the number of items if there is none."""
     return next((i for i, item in enumerate(file.items) if isinstance(item, s.PrivateProofItem)), len(file.items))
 
 
-def _is_private(file: s.File) -> bool:
-    return private_from(file) < len(file.items)
+def _has_private_proof(file: s.File) -> bool:
+    return private_proof_index(file) < len(file.items)
 
 
-def _public(file: s.File) -> s.File:
-    return replace(file, items=file.items[: private_from(file)])
+def _public_part(file: s.File) -> s.File:
+    return replace(file, items=file.items[: private_proof_index(file)])
 
 
-def _opened(file: s.File) -> s.File:
+def _make_proof_public(file: s.File) -> s.File:
     return replace(file, items=tuple(item for item in file.items if not isinstance(item, s.PrivateProofItem)))
 
 
-def _misplaced(files: Sequence[s.File]) -> Iterator[Diagnostic]:
+def _private_proof_errors(files: Sequence[s.File]) -> Iterator[Diagnostic]:
     """Errors for what the last file has below `private proof`, although its extensions would differ without it.
 
     These are the errors that the text shows. Before a proof, `language.private_proofs` also compares the meaning.
     """
-    file, start = files[-1], private_from(files[-1])
-    if not _is_private(file):
+    file, start = files[-1], private_proof_index(files[-1])
+    if not _has_private_proof(file):
         return
-    ghosts, needed = _ghosts(files), _needed(list(map(_public, files)))
-    public = [(role, _new(tree)) for each in files for role, tree in _members(_public(each).items)]
-    fixed = {_place_taken(role, tree) for role, tree in public if not _may_be_private(role, tree)} - {None}
-    left_out = _left_out(file)
-    anew = left_out & _needed(files) if left_out else set()
+    ghosts, needed = _collect_ghosts(files), _titles_needed_by_protocol(list(map(_public_part, files)))
+    public = [
+        (role, _unwrap_replace(tree))
+        for each in files
+        for role, tree in _declarations_with_roles(_public_part(each).items)
+    ]
+    fixed = {_describe_replaced_name(role, tree) for role, tree in public if not _may_be_private(role, tree)} - {None}
+    left_out = _left_out_names(file)
+    anew = left_out & _titles_needed_by_protocol(files) if left_out else set()
 
     def error(message: str, tree: s.Tree, hint: str = "move it above `private proof`") -> Diagnostic:
         line = tree.span.source.line(tree.span.line)
@@ -321,14 +333,14 @@ def _misplaced(files: Sequence[s.File]) -> Iterator[Diagnostic]:
         note = ("the proof begins here", file.items[start].span)
         return Diagnostic("Q0221", message, span, hint, (note,))
 
-    for role, tree in _members(file.items[start + 1 :]):
-        new = _new(tree)
+    for role, tree in _declarations_with_roles(file.items[start + 1 :]):
+        new = _unwrap_replace(tree)
         title = _title(role, new)
         changes = [(tree, title)] if tree is not new else []
         changes += [(each, name) for each, names in _assignments(new, ghosts) for name in sorted(names)]
         if not _may_be_private(role, new):
             yield error("this declaration cannot be part of a private proof", tree)
-        elif tree is not new and (taken := _place_taken(role, new)) in fixed:
+        elif tree is not new and (taken := _describe_replaced_name(role, new)) in fixed:
             yield error(f"a private proof cannot replace {taken}", tree)
             continue
         for each in _unnamed_assertions(new):
@@ -341,7 +353,7 @@ def _misplaced(files: Sequence[s.File]) -> Iterator[Diagnostic]:
                 yield error(f"a private proof cannot change `{name}`: the protocol or a property depends on it", place)
 
 
-def _left_out(file: s.File) -> set[str]:
+def _left_out_names(file: s.File) -> set[str]:
     """The names after `without`."""
     extends = file.head.extends if file.head is not None else None
     return {word.text for word in (extends.left_out if extends else ()) if isinstance(word, s.Word)}
@@ -352,13 +364,13 @@ def _may_be_private(role: str, tree: s.Tree) -> bool:
     return _title(role, tree) is not None or _is_about_proofs(tree)
 
 
-def _place_taken(role: str, tree: s.Tree) -> str | None:
+def _describe_replaced_name(role: str, tree: s.Tree) -> str | None:
     """What a declaration replaces, if declarations of several kinds can replace each other."""
     match tree:
         case s.PropertyItem(name=s.Word() as name) | s.LivenessItem(name=name) | s.RefinementItem(name=name):
             return f"the property `{name.text}`"
         case s.VariableItem() | s.ConstantItem():
-            return f"`{_qualified(role, tree.name)}`, which is part of the protocol"
+            return f"`{_qualified_name(role, tree.name)}`, which is part of the protocol"
         case _:
             return None
 
@@ -366,19 +378,19 @@ def _place_taken(role: str, tree: s.Tree) -> str | None:
 def without_proof(file: s.File) -> s.File:
     """The file without lemmas, named assertions, proofs and instances."""
     items = tuple(item for item in file.items if not isinstance(item, s.FoldedItem | s.InstanceItem))
-    return _Removal(frozenset(), frozenset(), kept=frozenset()).file(replace(file, items=items))
+    return _Removal(frozenset(), frozenset(), kept=frozenset()).apply_to_file(replace(file, items=items))
 
 
 def without_private_proof(file: s.File, bases: Sequence[s.File]) -> s.File:
     """The lines above `private proof`, and the new definitions, types and ghosts below that they or the bases name."""
-    public, private = _public(file), file.items[private_from(file) + 1 :]
-    words = {word for each in (*bases, public) for item in without_proof(each).items for word in _words(item)}
+    public, private = _public_part(file), file.items[private_proof_index(file) + 1 :]
+    words = {word for each in (*bases, public) for item in without_proof(each).items for word in _words_in(item)}
     kinds = s.DefineItem | s.RecordItem | s.EnumItem | s.TypeItem | s.VariableItem
-    new = (tree for role, tree in _members(private) if _title(role, tree) not in _left_out(file))
+    new = (tree for role, tree in _declarations_with_roles(private) if _title(role, tree) not in _left_out_names(file))
     rest, named = [tree for tree in new if isinstance(tree, kinds)], set[int]()
-    while more := [tree for tree in rest if id(tree) not in named and not words.isdisjoint(_own_words(tree))]:
+    while more := [tree for tree in rest if id(tree) not in named and not words.isdisjoint(_declared_words(tree))]:
         named.update(map(id, more))
-        words.update(*map(_words, more))
+        words.update(*map(_words_in, more))
 
     def kept(trees: Iterable[Any]) -> Iterator[Any]:
         for tree in trees:
@@ -390,30 +402,30 @@ def without_private_proof(file: s.File, bases: Sequence[s.File]) -> s.File:
     return replace(file, items=(*public.items, *kept(private)))
 
 
-def _own_words(tree: s.DefineItem | s.RecordItem | s.EnumItem | s.TypeItem | s.VariableItem) -> set[str]:
+def _declared_words(tree: s.DefineItem | s.RecordItem | s.EnumItem | s.TypeItem | s.VariableItem) -> set[str]:
     return {word.text for word in (tree.name, *(tree.values if isinstance(tree, s.EnumItem) else ()))}
 
 
-def _needed(files: Sequence[s.File]) -> set[str]:
+def _titles_needed_by_protocol(files: Sequence[s.File]) -> set[str]:
     """The titles of the declarations on which the protocol and its properties may depend, judging by their words."""
-    trees = [(role, _new(tree)) for file in files for role, tree in _members(file.items)]
-    ghosts, words, found = _ghosts(files), set[str](), set[str]()
+    trees = [(role, _unwrap_replace(tree)) for file in files for role, tree in _declarations_with_roles(file.items)]
+    ghosts, words, found = _collect_ghosts(files), set[str](), set[str]()
     uses: dict[str, set[str]] = defaultdict(set)
     blocks: dict[str, set[str]] = defaultdict(set)
     for role, tree in trees:
         title = _title(role, tree)
         if title is None:
-            words |= set() if _is_about_proofs(tree) else _words(tree)
+            words |= set() if _is_about_proofs(tree) else _words_in(tree)
         elif isinstance(tree, s.AfterItem):
             for each in _unnamed_assertions(tree):
-                words |= _words(each) | _context(tree)
+                words |= _words_in(each) | _context_words(tree)
                 found.add(title)
             for each, names in _assignments(tree, ghosts):
                 for name in names:
-                    uses[name] |= _words(each) | _context(tree)
+                    uses[name] |= _words_in(each) | _context_words(tree)
                     blocks[name].add(title)
         else:
-            uses[title] |= _words(tree)
+            uses[title] |= _words_in(tree)
     while more := {title for title in uses if title.rpartition(".")[2] in words} - found:
         found |= more
         words = words.union(*map(uses.__getitem__, more))
@@ -424,7 +436,7 @@ def _assignments(tree: s.Tree, ghosts: _Ghosts) -> Iterator[tuple[s.Tree, frozen
     """The assignments of an `after` block, each with the variables that it may change."""
     if isinstance(tree, s.AfterItem):
         statements = (each for each in s.walk(tree) if isinstance(each, s.AssignStatement))
-        yield from ((each, _assigned(each.target, tree, ghosts)) for each in statements)
+        yield from ((each, _ghosts_assigned_by(each.target, tree, ghosts)) for each in statements)
 
 
 def _unnamed_assertions(tree: s.Tree) -> Iterator[s.Tree]:
@@ -435,19 +447,19 @@ def _unnamed_assertions(tree: s.Tree) -> Iterator[s.Tree]:
                 yield each
 
 
-def _context(block: s.AfterItem) -> set[str]:
+def _context_words(block: s.AfterItem) -> set[str]:
     """The words of a block outside of its assignments and assertions."""
     own = (each for each in s.walk(block) if isinstance(each, s.AssignStatement | s.AssertStatement))
-    return _words(block, {id(part) for each in own for part in s.walk(each)})
+    return _words_in(block, {id(part) for each in own for part in s.walk(each)})
 
 
-def _words(tree: s.Tree, apart_from: Collection[int] = ()) -> set[str]:
+def _words_in(tree: s.Tree, apart_from: Collection[int] = ()) -> set[str]:
     parts = [each for each in s.walk(tree) if id(each) not in apart_from]
     types = {each.name for each in parts if isinstance(each, s.NamedType)}
     return types | {each.text for each in parts if isinstance(each, s.Word | s.Name)}
 
 
-def _members(items: Iterable[s.Declaration]) -> Iterator[tuple[str, s.Tree]]:
+def _declarations_with_roles(items: Iterable[s.Declaration]) -> Iterator[tuple[str, s.Tree]]:
     """The declarations, and in place of a role its members, each with its role."""
     for item in items:
         yield from ((item.name.text, each) for each in item.members) if isinstance(item, s.RoleItem) else [("", item)]
@@ -463,6 +475,6 @@ def _title(role: str, tree: s.Tree) -> str | None:
         case s.AfterItem(_, target):
             return f"after {'.'.join(word.text for word in target)}".replace(".on.", ".on ")
         case s.DefineItem() | s.RecordItem() | s.EnumItem() | s.TypeItem() | s.VariableItem(_, "ghost"):
-            return _qualified(role, tree.name)
+            return _qualified_name(role, tree.name)
         case _:
             return None

@@ -1,21 +1,21 @@
 """The words of expressions. Except as names of fields, they cannot be names. All other keywords are in the grammar."""
 
 
-def words(text: str) -> frozenset[str]:
+def word_set(text: str) -> frozenset[str]:
     """The set of the words and symbols in a text."""
     return frozenset(text.split())
 
 
-BINARY = words("and or in subset union intersect minus")
+BINARY = word_set("and or in subset union intersect minus")
 """Operators between two operands."""
 
-PREFIX = words("not the forall exists")
+PREFIX = word_set("not the forall exists")
 """Operators before their operand."""
 
-CONDITIONAL = words("if then else")
+CONDITIONAL = word_set("if then else")
 
-VALUES = words("none zero true false self")
+VALUES = word_set("none zero true false self")
 """Predefined values."""
 
-TYPES = words("Bool Int Map Set Seq")
+TYPES = word_set("Bool Int Map Set Seq")
 """Predefined types."""

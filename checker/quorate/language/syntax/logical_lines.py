@@ -14,9 +14,9 @@ from dataclasses import dataclass, field, replace
 from itertools import islice
 from typing import Literal, cast
 
-from quorate.language.syntax.habits import EQUIVALENTS, SYMBOLS, advised
-from quorate.language.syntax.keywords import BINARY, words
-from quorate.language.syntax.look_alikes import look_alike_errors, plain
+from quorate.language.syntax.habits import EQUIVALENTS, SYMBOLS, add_habit_advice
+from quorate.language.syntax.keywords import BINARY, word_set
+from quorate.language.syntax.look_alikes import look_alike_errors, replace_look_alikes
 from quorate.source import Diagnostic, Edit, Fix, Risky, Source, Span, replacing
 from quorate.support.frozen import frozen
 
@@ -66,17 +66,17 @@ class LogicalLine:
 def read_lines(source: Source) -> tuple[tuple[LogicalLine, ...], tuple[Diagnostic, ...]]:
     """The top-level lines of a source, each with its block, and the errors in lexemes, brackets and indentation."""
     diagnostics = list(look_alike_errors(source))
-    every = [_row(source, number, diagnostics) for number in range(1, len(source.lines) + 1)]
+    every = [_lex_row(source, number, diagnostics) for number in range(1, len(source.lines) + 1)]
     rows = [row for row in every if row.lexemes]
-    tabs = _tabs(rows)
-    lines = _tree(_logical_lines(rows, diagnostics), diagnostics if tabs is None else [])
+    tabs = _tab_indentation_error(rows)
+    lines = _nest_by_indentation(_logical_lines(rows, diagnostics), diagnostics if tabs is None else [])
     return tuple(lines), (*diagnostics, *([] if tabs is None else [tabs]))
 
 
 def read_head(source: Source) -> LogicalLine | None:
     """The first top-level line, with at most the first line of its block. Does not read further."""
-    rows = (row for number in range(1, len(source.lines) + 1) if (row := _row(source, number, [])).lexemes)
-    lines = _tree(islice(_logical_lines(rows, []), 2), [])
+    rows = (row for number in range(1, len(source.lines) + 1) if (row := _lex_row(source, number, [])).lexemes)
+    lines = _nest_by_indentation(islice(_logical_lines(rows, []), 2), [])
     return lines[0] if lines else None
 
 
@@ -110,12 +110,12 @@ class _Row:
     reported: bool = False
 
 
-def _row(source: Source, number: int, diagnostics: list[Diagnostic]) -> _Row:
+def _lex_row(source: Source, number: int, diagnostics: list[Diagnostic]) -> _Row:
     """The lexemes of a line. Foreign symbols are reported, and replaced by their equivalent."""
     row = _Row()
-    text = plain(source.line(number))
+    text = replace_look_alikes(source.line(number))
     known: set[str] = set()  # the same mistake is reported once for each line
-    lexeme = _LEXEME_OR_DIRECTORY if "/" in text and _names_files(source, number) else _LEXEME
+    lexeme = _LEXEME_OR_DIRECTORY if "/" in text and _may_contain_file_paths(source, number) else _LEXEME
     for match in islice(lexeme.finditer(text), 3 * MAX_LEXEMES):  # enough to detect a line that is too long
         kind = match.lastgroup
         if kind == "blank" or kind == "comment":
@@ -123,14 +123,14 @@ def _row(source: Source, number: int, diagnostics: list[Diagnostic]) -> _Row:
         found, start = match.group(), match.start()
         span = Span(source, number, start + 1, number, start + 1 + len(found))
         if kind == "foreign_comment":
-            diagnostics.append(_alien(found[:2], replace(span, end_column=span.column + 2)))
+            diagnostics.append(_foreign_symbol_error(found[:2], replace(span, end_column=span.column + 2)))
             continue
         if not row.lexemes:
             row.column = len(text[:start].lstrip(_MARK).expandtabs(4)) + 1
         if kind in ("word", "symbol", "directory"):
             row.lexemes.append(Lexeme(cast(LexemeKind, kind), found, span))
             continue
-        if found not in known and (problem := _problem(kind, found, span)) is not None:
+        if found not in known and (problem := _lexeme_error(kind, found, span)) is not None:
             row.reported = True
             diagnostics.append(problem)
             known.add(found)
@@ -138,7 +138,7 @@ def _row(source: Source, number: int, diagnostics: list[Diagnostic]) -> _Row:
     return row
 
 
-def _names_files(source: Source, number: int) -> bool:
+def _may_contain_file_paths(source: Source, number: int) -> bool:
     """Whether the line is an `extends` or the head of a refinement, or continues one. There, `/` does not divide."""
     for above in range(number, max(0, number - _LONGEST_HEAD), -1):
         code = source.line(above).partition("#")[0].rstrip()
@@ -149,7 +149,7 @@ def _names_files(source: Source, number: int) -> bool:
     return False
 
 
-def _tabs(rows: list[_Row]) -> Diagnostic | None:
+def _tab_indentation_error(rows: list[_Row]) -> Diagnostic | None:
     """One error for all tabs in the indentation."""
     firsts = [row.lexemes[0].span for row in rows]
     tabs = [span for span in firsts if "\t" in span.source.line(span.line)[: span.column - 1]]
@@ -160,39 +160,39 @@ def _tabs(rows: list[_Row]) -> Diagnostic | None:
     span = Span(tabs[0].source, tabs[0].line, column, tabs[0].line, column + 1)
     mixed = any(" " in span.source.line(span.line)[: span.column - 1] for span in firsts)  # the width of a tab matters
     hint = "indent with spaces only, four for each level"
-    fix = Fix("Indent with spaces", tuple(map(_spaces, tabs)), safe=not mixed)
+    fix = Fix("Indent with spaces", tuple(map(_tabs_to_spaces_edit, tabs)), safe=not mixed)
     return Diagnostic("Q0102", f"this line is indented with a tab{also}", span, hint, fixes=(fix,))
 
 
-def _spaces(first: Span) -> Edit:
+def _tabs_to_spaces_edit(first: Span) -> Edit:
     """The edit that replaces the tabs before the first lexeme of a line."""
     indentation = first.source.line(first.line)[: first.column - 1]
     return Edit(Span(first.source, first.line, 1, first.line, first.column), indentation.expandtabs(4))
 
 
-def _problem(kind: str | None, text: str, span: Span) -> Diagnostic | None:
+def _lexeme_error(kind: str | None, text: str, span: Span) -> Diagnostic | None:
     match kind:
         case "number" if not re.fullmatch(r"[0-9]+(_[0-9]+)*", text):
             return Diagnostic(
-                "Q0103", f"`{_shown(text)}` is neither a number nor a name", span, "names start with a letter"
+                "Q0103", f"`{_shorten(text)}` is neither a number nor a name", span, "names start with a letter"
             )
         case "number" if len(text.replace("_", "").lstrip("0")) > MAX_DIGITS:
             return Diagnostic("Q0108", f"this number has more than {MAX_DIGITS} digits", span, "use a smaller number")
         case "alien" | "alias":
-            return _alien(text, span)
+            return _foreign_symbol_error(text, span)
         case _:
             return None
 
 
-def _alien(text: str, span: Span) -> Diagnostic:
+def _foreign_symbol_error(text: str, span: Span) -> Diagnostic:
     if any(character == "\ufffd" or "\udc80" <= character <= "\udcff" for character in text):
         return Diagnostic("Q0103", "there is a byte here that is not UTF-8", span, _ASCII)
     if text[0] in "\"'":
         message = "primed variables are not supported" if text == "'" else "strings are not supported"
-        return advised(Diagnostic("Q0103", message, span), SYMBOLS, span)
+        return add_habit_advice(Diagnostic("Q0103", message, span), SYMBOLS, span)
     if text.isprintable():
-        message = f"`{_shown(text)}` is not a symbol of the language"
-        return advised(Diagnostic("Q0103", message, span, _ASCII), SYMBOLS, span)
+        message = f"`{_shorten(text)}` is not a symbol of the language"
+        return add_habit_advice(Diagnostic("Q0103", message, span, _ASCII), SYMBOLS, span)
     odd = next(character for character in text if not character.isprintable())
     name = unicodedata.name(odd, f"control character {ord(odd)}").lower()
     return Diagnostic(
@@ -203,7 +203,7 @@ def _alien(text: str, span: Span) -> Diagnostic:
 _ASCII = "outside comments, a spec consists of ASCII letters, digits and operators"
 
 
-def _shown(text: str) -> str:
+def _shorten(text: str) -> str:
     return text if len(text) <= 30 else text[:30] + "…"
 
 
@@ -213,14 +213,14 @@ _PAIRS = {"(": ")", "[": "]", "{": "}"}
 
 
 # A line continues if it ends with one of the first set, or the next one starts with one of the second. `-` and `else`
-# depend on the context, see `_continues`.
-_GOES_ON_AFTER = BINARY | words("<=> => == != < <= > >= := = -> .. + - * / % , | : not where then")
-_GOES_ON_BEFORE = BINARY | words("<=> => == != < <= > >= := = -> .. + * / % , | : ) ] } where")
+# depend on the context, see `_continues_line`.
+_GOES_ON_AFTER = BINARY | word_set("<=> => == != < <= > >= := = -> .. + - * / % , | : not where then")
+_GOES_ON_BEFORE = BINARY | word_set("<=> => == != < <= > >= := = -> .. + * / % , | : ) ] } where")
 _REPLACE_TYPE = ["replace", "type"]
-_CLAUSE_HEADS = words("invariant lemma step reachable terminal liveness assume")
-_HEADS = _CLAUSE_HEADS | words("role on action timeout procedure after proof instance if elif else")
+_CLAUSE_HEADS = word_set("invariant lemma step reachable terminal liveness assume")
+_HEADS = _CLAUSE_HEADS | word_set("role on action timeout procedure after proof instance if elif else")
 # Keywords that start a declaration or statement if a word follows them. Such a line ends an unclosed bracket.
-_BEGINNINGS = words(
+_LINE_START_KEYWORDS = word_set(
     """spec sort order quorum enum record message network constant assume state ghost durable volatile fault role
     on action timeout procedure define after invariant lemma step reachable terminal liveness proof instance require
     let pick send"""
@@ -228,7 +228,7 @@ _BEGINNINGS = words(
 
 
 @dataclass(slots=True)
-class _Open:
+class _PendingLine:
     """The current logical line, its open brackets, and its numbers of `if`, `then` and `else`."""
 
     line: LogicalLine
@@ -237,36 +237,36 @@ class _Open:
 
 
 def _logical_lines(rows: Iterable[_Row], diagnostics: list[Diagnostic]) -> Iterator[LogicalLine]:
-    now = _Open(LogicalLine(1))
+    now = _PendingLine(LogicalLine(1))
     for row in rows:
-        if not _continues(now, row):
-            yield from _finished(now, diagnostics)
-            now = _Open(LogicalLine(row.column))
+        if not _continues_line(now, row):
+            yield from _finish_line(now, diagnostics)
+            now = _PendingLine(LogicalLine(row.column))
         now.line.reported |= row.reported
         for lexeme in row.lexemes:
-            _append(now, lexeme, diagnostics)
+            _append_lexeme(now, lexeme, diagnostics)
         _drop_colon(now, diagnostics)
-    yield from _finished(now, diagnostics)
+    yield from _finish_line(now, diagnostics)
 
 
-def _head(line: list[Lexeme]) -> str:
+def _leading_keyword(line: list[Lexeme]) -> str:
     """The first word of a line, other than `deprecated`, the `explicit` of a lemma and the `single` of a role."""
     texts = [lexeme.text for lexeme in line[:2]]
     if texts[0] == "deprecated" and texts[-1] in ("define", "explicit", "lemma", "proof", "replace"):
-        return _head(line[1:])
+        return _leading_keyword(line[1:])
     return texts[1] if texts in (["explicit", "lemma"], ["single", "role"]) else texts[0]
 
 
-def _continues(now: _Open, row: _Row) -> bool:
+def _continues_line(now: _PendingLine, row: _Row) -> bool:
     """Whether the row continues the logical line before it."""
     line, lexemes = now.line.lexemes, row.lexemes
     if not line:
         return False
-    head, last, first = _head(line), line[-1].text, lexemes[0].text
+    head, last, first = _leading_keyword(line), line[-1].text, lexemes[0].text
     following = lexemes[1] if len(lexemes) > 1 else None
     deeper = row.column > now.line.column
     if now.brackets:
-        return deeper or following is None or following.kind != "word" or first not in _BEGINNINGS
+        return deeper or following is None or following.kind != "word" or first not in _LINE_START_KEYWORDS
     if last == ".." and not deeper and (head in ("type", "constant") or [x.text for x in line[:2]] == _REPLACE_TYPE):
         return False  # an unbounded type
     if last in _GOES_ON_AFTER and not (len(line) > 1 and line[-2].text == "."):
@@ -294,33 +294,35 @@ def _continues(now: _Open, row: _Row) -> bool:
             return first in _GOES_ON_BEFORE
 
 
-def _append(now: _Open, lexeme: Lexeme, diagnostics: list[Diagnostic]) -> None:
+def _append_lexeme(now: _PendingLine, lexeme: Lexeme, diagnostics: list[Diagnostic]) -> None:
     """Adds a lexeme to the line. Reports and drops a closing bracket without an opening one."""
     if lexeme.text in _PAIRS:
         now.brackets.append(lexeme)
         if len(now.brackets) == MAX_NESTING + 1:
             message = f"brackets are nested more than {MAX_NESTING} deep"
-            _report(now, Diagnostic("Q0105", message, lexeme.span, _NAME_A_PART), diagnostics)
+            _report_once(now, Diagnostic("Q0105", message, lexeme.span, _NAME_A_PART), diagnostics)
     elif lexeme.text in _PAIRS.values():
         opened = now.brackets.pop() if now.brackets else None
         if opened is None:
             hint: str = Risky("delete it, or add the opening bracket")
-            _report(now, Diagnostic("Q0109", f"`{lexeme.text}` has no opening bracket", lexeme.span, hint), diagnostics)
+            _report_once(
+                now, Diagnostic("Q0109", f"`{lexeme.text}` has no opening bracket", lexeme.span, hint), diagnostics
+            )
             return
         if _PAIRS[opened.text] != lexeme.text:
             message = f"`{lexeme.text}` does not match `{opened.text}`"
             notes = ((f"`{opened.text}` is opened here", opened.span),)
             hint = f"write `{_PAIRS[opened.text]}` here"
-            _report(now, Diagnostic("Q0109", message, lexeme.span, hint, notes), diagnostics)
+            _report_once(now, Diagnostic("Q0109", message, lexeme.span, hint, notes), diagnostics)
     if len(now.line.lexemes) == MAX_LEXEMES:
         message = f"this line has more than {MAX_LEXEMES} symbols, including its continuation"
-        _report(now, Diagnostic("Q0105", message, lexeme.span, _NAME_A_PART), diagnostics)
+        _report_once(now, Diagnostic("Q0105", message, lexeme.span, _NAME_A_PART), diagnostics)
     now.line.lexemes.append(lexeme)
     if lexeme.text in ("if", "then", "else"):
         now.count[lexeme.text] += 1
 
 
-def _report(now: _Open, diagnostic: Diagnostic, diagnostics: list[Diagnostic]) -> None:
+def _report_once(now: _PendingLine, diagnostic: Diagnostic, diagnostics: list[Diagnostic]) -> None:
     """Reports an error in the line, unless one has been reported before."""
     if not now.line.reported:
         diagnostics.append(diagnostic)
@@ -330,10 +332,10 @@ def _report(now: _Open, diagnostic: Diagnostic, diagnostics: list[Diagnostic]) -
 _NAME_A_PART = "split it up: name a part with `define` or `let`"
 
 
-def _drop_colon(now: _Open, diagnostics: list[Diagnostic]) -> None:
+def _drop_colon(now: _PendingLine, diagnostics: list[Diagnostic]) -> None:
     """Reports and drops a colon at the end of a block's head, so that the block can be parsed."""
     line = now.line.lexemes
-    if now.brackets or not line or line[-1].text != ":" or _head(line) not in _HEADS:
+    if now.brackets or not line or line[-1].text != ":" or _leading_keyword(line) not in _HEADS:
         return
     if not any(lexeme.text in ("forall", "exists") for lexeme in line):
         message = "a colon is not allowed before a block"
@@ -342,12 +344,12 @@ def _drop_colon(now: _Open, diagnostics: list[Diagnostic]) -> None:
         diagnostics.append(Diagnostic("Q0110", message, colon, "delete the colon", fixes=fixes))
 
 
-def _finished(now: _Open, diagnostics: list[Diagnostic]) -> Iterator[LogicalLine]:
+def _finish_line(now: _PendingLine, diagnostics: list[Diagnostic]) -> Iterator[LogicalLine]:
     """The logical line, unless it is empty."""
     if now.brackets:
         opened = now.brackets[-1]
         hint = f"add the missing `{_PAIRS[opened.text]}`"
-        _report(now, Diagnostic("Q0109", f"`{opened.text}` is never closed", opened.span, hint), diagnostics)
+        _report_once(now, Diagnostic("Q0109", f"`{opened.text}` is never closed", opened.span, hint), diagnostics)
     if now.line.lexemes:
         yield now.line
 
@@ -355,7 +357,7 @@ def _finished(now: _Open, diagnostics: list[Diagnostic]) -> Iterator[LogicalLine
 # --- blocks -----------------------------------------------------------------------------------------
 
 
-def _tree(lines: Iterable[LogicalLine], diagnostics: list[Diagnostic]) -> list[LogicalLine]:
+def _nest_by_indentation(lines: Iterable[LogicalLine], diagnostics: list[Diagnostic]) -> list[LogicalLine]:
     """Attaches each line to the last line before it with less indentation. Returns the lines without such a parent."""
     top: list[LogicalLine] = []
     path: list[LogicalLine] = []
@@ -363,7 +365,7 @@ def _tree(lines: Iterable[LogicalLine], diagnostics: list[Diagnostic]) -> list[L
         while path and path[-1].column >= line.column:
             path.pop()
         siblings = path[-1].children if path else top
-        problem = _misplaced(line, path, siblings)
+        problem = _indentation_error(line, path, siblings)
         diagnostics.extend([] if problem is None else [problem])
         line.reported |= problem is not None or len(path) == MAX_NESTING
         siblings.append(line)
@@ -372,7 +374,7 @@ def _tree(lines: Iterable[LogicalLine], diagnostics: list[Diagnostic]) -> list[L
     return top
 
 
-def _misplaced(line: LogicalLine, path: list[LogicalLine], siblings: list[LogicalLine]) -> Diagnostic | None:
+def _indentation_error(line: LogicalLine, path: list[LogicalLine], siblings: list[LogicalLine]) -> Diagnostic | None:
     span = line.lexemes[0].span
     if len(path) == MAX_NESTING:
         if siblings and siblings[-1].reported:

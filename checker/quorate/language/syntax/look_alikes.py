@@ -20,12 +20,12 @@ _SPACE, _SYMBOL = re.compile(f"[{_SPACES}]"), re.compile(f"[{''.join(_SYMBOLS)}]
 _COMMENT = re.compile(r"#|//|$")
 
 
-def plain(line: str) -> str:
+def replace_look_alikes(line: str) -> str:
     """The line with the ASCII twins, in the same columns."""
     return line if line.isascii() else line.translate(_PLAIN)
 
 
-def plain_spaces(source: Source, tab: int) -> str:
+def normalize_spaces(source: Source, tab: int) -> str:
     """The text with ordinary spaces outside of comments. `tab` is the distance between tab stops."""
     lines = [(line[: _code_length(line)], line[_code_length(line) :]) for line in source.text.split("\n")]
     return "\n".join(_SPACE.sub(" ", code).expandtabs(tab) + comment for code, comment in lines)
@@ -33,25 +33,25 @@ def plain_spaces(source: Source, tab: int) -> str:
 
 def look_alike_errors(source: Source) -> Iterator[Diagnostic]:
     """An error for each symbol, and one error for all spaces."""
-    for span in _found(_SYMBOL, source):
-        message, own = f"`{_written(span)[:30]}` is not a symbol of the language", plain(_written(span))
+    for span in _find_outside_comments(_SYMBOL, source):
+        message, own = f"`{_raw_text(span)[:30]}` is not a symbol of the language", replace_look_alikes(_raw_text(span))
         yield Diagnostic("Q0103", message, span, f"write `{own}`", fixes=replacing(span, own, safe=True))
-    if spaces := list(_found(_SPACE, source)):
+    if spaces := list(_find_outside_comments(_SPACE, source)):
         also = f", and {len(spaces) - 1} more in this file" if len(spaces) > 1 else ""
-        message = f"there is an invisible character here ({unicodedata.name(_written(spaces[0])).lower()}){also}"
+        message = f"there is an invisible character here ({unicodedata.name(_raw_text(spaces[0])).lower()}){also}"
         fix = Fix("Use ordinary spaces", tuple(Edit(span, " ") for span in spaces), safe=True)
         yield Diagnostic("Q0103", message, spaces[0], "use ordinary spaces; `quorate fmt` does this", fixes=(fix,))
 
 
-def _found(pattern: re.Pattern[str], source: Source) -> Iterator[Span]:
+def _find_outside_comments(pattern: re.Pattern[str], source: Source) -> Iterator[Span]:
     for number, line in enumerate(() if source.text.isascii() else source.lines, 1):
         for match in pattern.finditer(line, 0, _code_length(line) + 1):  # with the sign that begins the comment
             yield Span(source, number, match.start() + 1, number, match.end() + 1)
 
 
-def _written(span: Span) -> str:
+def _raw_text(span: Span) -> str:
     return span.source.line(span.line)[span.column - 1 : span.end_column - 1]
 
 
 def _code_length(line: str) -> int:
-    return next(_COMMENT.finditer(plain(line))).start()
+    return next(_COMMENT.finditer(replace_look_alikes(line))).start()

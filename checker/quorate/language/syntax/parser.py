@@ -22,11 +22,11 @@ from lark import Lark, Token, UnexpectedToken
 
 from quorate.files import STANDARD_INPUT, read_bytes, text_of
 from quorate.language.syntax import tree as s
-from quorate.language.syntax.errors import explain
-from quorate.language.syntax.failure import Failure
-from quorate.language.syntax.keywords import BINARY, CONDITIONAL, PREFIX, words
+from quorate.language.syntax.errors import explain_parse_failure
+from quorate.language.syntax.failure import ParseFailure
+from quorate.language.syntax.keywords import BINARY, CONDITIONAL, PREFIX, word_set
 from quorate.language.syntax.logical_lines import Lexeme, LogicalLine, read_head, read_lines
-from quorate.language.syntax.soft_keywords import is_name
+from quorate.language.syntax.soft_keywords import is_used_as_name
 from quorate.language.syntax.tree_builder import Builder, Leaf
 from quorate.source import Diagnostic, Source, Span, SpecError, did_you_mean, has_spec_suffix, is_module
 from quorate.support.cache_directory import directory
@@ -50,30 +50,32 @@ def read_source(path: str | os.PathLike[str], errors: str = "replace") -> Source
         content = read_bytes(name, MAX_BYTES)
     except SpecError as error:
         raise SpecError(
-            replace(each, hint=_files_nearby(name)) if each.code == "Q0701" else each for each in error.diagnostics
+            replace(each, hint=_nearby_files_hint(name)) if each.code == "Q0701" else each for each in error.diagnostics
         ) from None
     if is_module(name) and b"MODULE" in content and not re.search(rb"(?m)^spec ", content):
         hint = (
             f"write a spec with `quorate import {shlex.quote(name)}`; `quorate explain Q1107` lists what takes a module"
         )
-        raise _unreadable("Q1107", f"`{name}` is a module of TLA+, and this needs a spec", hint)
+        raise _unreadable_file_error("Q1107", f"`{name}` is a module of TLA+, and this needs a spec", hint)
     return source_of("<stdin>" if name == STANDARD_INPUT else name, content, errors)
 
 
 def source_of(name: str, content: bytes, errors: str = "replace") -> Source:
     """The source with this content. Raises SpecError (Q0703, Q0704) if it is not text, or larger than `MAX_BYTES`."""
     if b"\0" in content:
-        raise _unreadable("Q0703", f"`{name}` is not a text file", "save it as plain text, encoded as UTF-8")
+        raise _unreadable_file_error("Q0703", f"`{name}` is not a text file", "save it as plain text, encoded as UTF-8")
     if len(content) > MAX_BYTES:
-        raise _unreadable("Q0704", f"`{name}` is larger than {MAX_BYTES >> 20} MiB", "check that it is a spec")
+        raise _unreadable_file_error(
+            "Q0704", f"`{name}` is larger than {MAX_BYTES >> 20} MiB", "check that it is a spec"
+        )
     return Source(name, text_of(content, errors))
 
 
-def _unreadable(code: str, message: str, hint: str) -> SpecError:
+def _unreadable_file_error(code: str, message: str, hint: str) -> SpecError:
     return SpecError([Diagnostic(code, message, hint=hint)])
 
 
-def _files_nearby(name: str) -> str:
+def _nearby_files_hint(name: str) -> str:
     try:
         specs = sorted(path.name for path in Path(name).parent.iterdir() if has_spec_suffix(path))[:8]
     except (OSError, ValueError):
@@ -84,8 +86,8 @@ def _files_nearby(name: str) -> str:
 def parse(source: Source) -> tuple[s.File, tuple[Diagnostic, ...]]:
     """The items of a source that could be parsed, and the syntax errors in order of position."""
     lines, diagnostics = read_lines(source)
-    work = _Work(list(diagnostics))
-    items = tuple(item for item in _parse_units(_units(lines, "item"), "item", work) if item is not None)
+    work = _ParseErrors(list(diagnostics))
+    items = tuple(item for item in _parse_units(_group_into_units(lines, "item"), "item", work) if item is not None)
     work.diagnostics.extend(_head_problems(source, lines))
     found = sorted(work.diagnostics, key=lambda diagnostic: diagnostic.order)
     return s.File(source, items, frozenset(work.broken)), tuple(found[:MAX_ERRORS])
@@ -94,8 +96,8 @@ def parse(source: Source) -> tuple[s.File, tuple[Diagnostic, ...]]:
 def parse_expression(source: Source) -> s.ExprTree:
     """The expression that the source consists of. Raises SpecError with its syntax errors."""
     lines, diagnostics = read_lines(source)
-    work = _Work(list(diagnostics))
-    found = [tree for tree in _parse_units(_units(lines, "clause"), "clause", work) if tree is not None]
+    work = _ParseErrors(list(diagnostics))
+    found = [tree for tree in _parse_units(_group_into_units(lines, "clause"), "clause", work) if tree is not None]
     if len(found) != 1 and not work.diagnostics:
         work.diagnostics.append(Diagnostic("Q0101", "expected a single expression", Span(source, 1, 1, 1, 1)))
     if work.diagnostics:
@@ -106,7 +108,7 @@ def parse_expression(source: Source) -> s.ExprTree:
 def parse_head(source: Source) -> s.SpecHead | None:
     """The first line of a source, or None if it is not `spec` and a name."""
     line = read_head(source)
-    tree = _parse_unit([line], "item", _Work([])) if line is not None else None
+    tree = _parse_unit([line], "item", _ParseErrors([])) if line is not None else None
     return tree if isinstance(tree, s.SpecHead) else None
 
 
@@ -114,7 +116,7 @@ def parse_refinements(source: Source) -> list[s.RefinementItem]:
     """The refinements that a source declares, without their blocks."""
     lines = read_lines(source)[0] if _REFINEMENT.search(source.text) else ()
     heads = (LogicalLine(line.column, line.lexemes) for line in lines if _keyword(line) == "refinement")
-    trees = (_parse_unit([head], "item", _Work([])) for head in heads)
+    trees = (_parse_unit([head], "item", _ParseErrors([])) for head in heads)
     items = (tree.item if isinstance(tree, s.ReplaceItem) else tree for tree in trees)
     return [item for item in items if isinstance(item, s.RefinementItem)]
 
@@ -139,7 +141,7 @@ def _head_problems(source: Source, lines: tuple[LogicalLine, ...]) -> Iterator[D
         )
 
 
-def keywords(start: str, after: Iterable[str] = ()) -> frozenset[str]:
+def allowed_keywords(start: str, after: Iterable[str] = ()) -> frozenset[str]:
     """The keywords with which a part of a spec can begin: an `item`, `member`, `statement`, or a line of a block.
 
     With `after`, those with which it can continue after these keywords.
@@ -150,20 +152,23 @@ def keywords(start: str, after: Iterable[str] = ()) -> frozenset[str]:
         if not word.isalpha() or grammar.terminals.get(word) not in parser.accepts():
             return frozenset()
         parser.feed_token(cast(Token, Leaf(grammar.terminals[word], word, Span(Source("", word), 1, 1, 1, 1))))
-    return _words(grammar.spellings.get(name, "") for name in parser.accepts())
+    return _alphabetic_terminals(grammar.spellings.get(name, "") for name in parser.accepts())
 
 
-def block_part(start: str, keyword: str) -> str | None:
-    """The kind of the lines below a part that begins with this keyword, or None if it has no block. See `keywords`."""
+def block_start_rule(start: str, keyword: str) -> str | None:
+    """The kind of the lines below a part that begins with this keyword, or None if it has no block.
+
+    See `allowed_keywords`.
+    """
     return _INNER.get(start, {}).get(keyword)
 
 
 def all_keywords() -> frozenset[str]:
     """Every word of the grammar. Most of them are keywords only in some places, and names elsewhere."""
-    return _words(_grammar().terminals)
+    return _alphabetic_terminals(_grammar().terminals)
 
 
-def _words(terminals: Iterable[str]) -> frozenset[str]:
+def _alphabetic_terminals(terminals: Iterable[str]) -> frozenset[str]:
     return frozenset(text for text in terminals if text.isalpha())
 
 
@@ -186,14 +191,14 @@ _STUBS = {
 
 
 @dataclass
-class _Work:
+class _ParseErrors:
     """The errors found so far in a file, and the names in its broken parts."""
 
     diagnostics: list[Diagnostic]
     broken: set[str] = field(default_factory=set)
 
 
-def _units(lines: Iterable[LogicalLine], start: str) -> list[Unit]:
+def _group_into_units(lines: Iterable[LogicalLine], start: str) -> list[Unit]:
     units: list[Unit] = []
     for line in lines:
         if start == "statement" and units and line.lexemes[0].text in ("elif", "else") and _is_if(units[-1]):
@@ -213,7 +218,7 @@ def _is_if(unit: Unit) -> bool:
     return unit[0].lexemes[0].text == "if" and unit[-1].lexemes[0].text in ("if", "elif")
 
 
-def _parse_units(units: Iterable[Unit], start: str, work: _Work) -> Iterator[Any]:
+def _parse_units(units: Iterable[Unit], start: str, work: _ParseErrors) -> Iterator[Any]:
     """The tree of each unit, or None.
 
     After a head without its block, unknown lines are not reported: they may be the block without its indentation.
@@ -229,13 +234,13 @@ def _parse_units(units: Iterable[Unit], start: str, work: _Work) -> Iterator[Any
         yield tree
 
 
-def _parse_unit(unit: Unit, start: str, work: _Work) -> Any:
+def _parse_unit(unit: Unit, start: str, work: _ParseErrors) -> Any:
     """The tree of a unit, or None if it has errors. A role with a correct head keeps its correct members."""
     problem: tuple[Diagnostic, ...] = ()
     enough = len(work.diagnostics) >= MAX_ERRORS
     if not enough and not any(line.reported for top in unit for line in top.walk()):
         try:
-            return _tree(unit, start)
+            return _parse_unit_strictly(unit, start)
         except SpecError as error:
             problem = error.diagnostics
     rest = unit if enough else [_without_broken_parts(line, start, work) for line in unit]
@@ -243,7 +248,7 @@ def _parse_unit(unit: Unit, start: str, work: _Work) -> Any:
         problem = ()
         if not any(line.reported for line in rest):
             try:
-                tree = _tree(rest, start)
+                tree = _parse_unit_strictly(rest, start)
                 if isinstance(tree.item if isinstance(tree, s.ReplaceItem) else tree, s.RoleItem):
                     return tree
             except SpecError as error:
@@ -254,12 +259,12 @@ def _parse_unit(unit: Unit, start: str, work: _Work) -> Any:
     return None
 
 
-def _without_broken_parts(line: LogicalLine, start: str, work: _Work) -> LogicalLine:
+def _without_broken_parts(line: LogicalLine, start: str, work: _ParseErrors) -> LogicalLine:
     """The line without the parts of its block that have errors. Returns the same object if there are none."""
-    inner = block_part(start, _keyword(line))
+    inner = block_start_rule(start, _keyword(line))
     if inner is None:
         return line
-    units = _units(line.children, inner)
+    units = _group_into_units(line.children, inner)
     trees = list(_parse_units(units, inner, work))
     sound = [unit for unit, tree in zip(units, trees, strict=True) if tree is not None]
     if len(sound) == len(units):
@@ -284,70 +289,70 @@ class _Symbol:
     index: int
 
 
-def _symbols(lines: Iterable[LogicalLine]) -> Iterator[_Symbol]:
+def _symbols_with_layout(lines: Iterable[LogicalLine]) -> Iterator[_Symbol]:
     """The lexemes of lines and their blocks, with the layout tokens of the grammar between them."""
     for line in lines:
         for index, lexeme in enumerate(line.lexemes):
             kind, text = ("symbol", "../") if lexeme.kind == "directory" else (lexeme.kind, lexeme.text)
             yield _Symbol(Leaf(kind, text, lexeme.span), line, index)
         count = len(line.lexemes)
-        yield _Symbol(Leaf("_NL", "", _after(line)), line, count)
+        yield _Symbol(Leaf("_NL", "", _span_at_line_end(line)), line, count)
         if line.children:
             first = line.children[0].lexemes[0].span
             before = Span(first.source, first.line, first.column, first.line, first.column)
             yield _Symbol(Leaf("_INDENT", "", before), line, count)
-            yield from _symbols(line.children)
-            yield _Symbol(Leaf("_DEDENT", "", _after(line.last)), line, count)
+            yield from _symbols_with_layout(line.children)
+            yield _Symbol(Leaf("_DEDENT", "", _span_at_line_end(line.last)), line, count)
 
 
-def _after(line: LogicalLine) -> Span:
+def _span_at_line_end(line: LogicalLine) -> Span:
     """The empty span at the end of a line."""
     last = line.lexemes[-1].span
     return Span(last.source, last.end_line, last.end_column, last.end_line, last.end_column)
 
 
-def _tree(unit: Unit, start: str) -> Any:
+def _parse_unit_strictly(unit: Unit, start: str) -> Any:
     """The tree of a whole unit. Raises SpecError with the first error in it."""
-    symbols = list(_symbols(unit))
+    symbols = list(_symbols_with_layout(unit))
     last = symbols[-1]
     symbols.append(_Symbol(Leaf("$END", "", last.leaf.span), last.line, last.index))
-    tree, stopped = _run(symbols, start)
+    tree, stopped = _run_parser(symbols, start)
     if stopped is not None:
-        raise SpecError([explain(_failure(symbols, stopped, start))])
-    deep = _too_deep(tree)
+        raise SpecError([explain_parse_failure(_build_failure(symbols, stopped, start))])
+    deep = _find_too_deep_node(tree)
     if deep is not None:
         message = f"operations are nested more than {MAX_DEPTH} deep"
         raise SpecError([Diagnostic("Q0105", message, deep, "split it up: name a part with `define` or `let`")])
     return tree
 
 
-def _run(symbols: list[_Symbol], start: str) -> tuple[Any, int | None]:
+def _run_parser(symbols: list[_Symbol], start: str) -> tuple[Any, int | None]:
     """The tree of the symbols, or the position of the first that the grammar does not allow."""
     grammar = _grammar()
     parser: Any = grammar.lark.parse_interactive(start=start)
     tree: Any = None
     for position in range(len(symbols)):
         try:
-            tree = parser.feed_token(cast(Token, grammar.terminal(symbols, position, parser.choices())))
+            tree = parser.feed_token(cast(Token, grammar.classify_symbol(symbols, position, parser.choices())))
         except UnexpectedToken:
             return None, position
     return tree, None
 
 
-def _failure(symbols: list[_Symbol], stopped: int, start: str) -> Failure:
+def _build_failure(symbols: list[_Symbol], stopped: int, start: str) -> ParseFailure:
     """The failure at a position, with the tokens that the parser would have accepted there."""
     grammar = _grammar()
     parser: Any = grammar.lark.parse_interactive(start=start)
     for position in range(stopped):
-        parser.feed_token(cast(Token, grammar.terminal(symbols, position, parser.choices())))
+        parser.feed_token(cast(Token, grammar.classify_symbol(symbols, position, parser.choices())))
     expected = frozenset(grammar.spellings.get(name, name) for name in parser.accepts()) - {"LABEL"}
     symbol = symbols[stopped]
     head = symbols[stopped - 1].line if stopped else symbol.line
     found = symbol.leaf.text or symbol.leaf.type
-    return Failure(found, symbol.leaf.span, symbol.line.lexemes, symbol.index, head.lexemes, expected, start)
+    return ParseFailure(found, symbol.leaf.span, symbol.line.lexemes, symbol.index, head.lexemes, expected, start)
 
 
-def _too_deep(tree: object) -> Span | None:
+def _find_too_deep_node(tree: object) -> Span | None:
     """The position of a node that is nested too deeply, if there is one. Does not recurse."""
     todo: list[tuple[object, int]] = [(tree, 0)]
     while todo:
@@ -368,7 +373,7 @@ _STARTS = [
     "refinement_line",
 ]  # fmt: skip
 # Words that can be names of fields only.
-_RESERVED = BINARY | PREFIX | CONDITIONAL | words("elif where")
+_RESERVED = BINARY | PREFIX | CONDITIONAL | word_set("elif where")
 
 
 @frozen
@@ -379,7 +384,7 @@ class _Grammar:
     terminals: dict[str, str]
     spellings: dict[str, str]
 
-    def terminal(self, symbols: list[_Symbol], position: int, choices: dict[str, Any]) -> Leaf:
+    def classify_symbol(self, symbols: list[_Symbol], position: int, choices: dict[str, Any]) -> Leaf:
         """The symbol as a terminal. A word is a keyword where the parser accepts that keyword, otherwise a name."""
         leaf = symbols[position].leaf
         match leaf.type:
@@ -394,7 +399,9 @@ class _Grammar:
                 if keyword not in choices:
                     field = before == "." or (before in ("(", ",") and following.text == ":")
                     keyword = keyword if leaf.text in _RESERVED and not field else "NAME"
-                elif "NAME" in choices and is_name(before, (symbols[i].leaf for i in range(position, len(symbols)))):
+                elif "NAME" in choices and is_used_as_name(
+                    before, (symbols[i].leaf for i in range(position, len(symbols)))
+                ):
                     keyword = "NAME"
                 return Leaf(keyword, leaf.text, leaf.span)
             case "number":
@@ -417,12 +424,12 @@ def _grammar() -> _Grammar:
             text, parser="lalr", lexer="basic", start=_STARTS, keep_all_tokens=True, maybe_placeholders=True,
             transformer=Builder(),
         )  # fmt: skip
-        _save(parser, store, entry)
+        _save_parser_tables(parser, store, entry)
     terminals = {str(terminal.pattern.value): terminal.name for terminal in parser.terminals}
     return _Grammar(parser, terminals, {name: text for text, name in terminals.items()})
 
 
-def _save(parser: Lark, store: Store, name: str) -> None:
+def _save_parser_tables(parser: Lark, store: Store, name: str) -> None:
     """Saves Lark's pickle of the tables. Building them takes ten times as long as loading them."""
     buffer = io.BytesIO()
     parser.save(buffer)

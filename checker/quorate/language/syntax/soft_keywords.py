@@ -6,19 +6,19 @@ import re
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import accumulate, chain, islice, takewhile
 
-from quorate.language.syntax.keywords import BINARY, words
+from quorate.language.syntax.keywords import BINARY, word_set
 from quorate.language.syntax.tree_builder import Leaf
 
-_BEFORE_NAME = words(
+_BEFORE_NAME = word_set(
     "max min sent flying check allow expect always no slow strongly buffered engine taken unfolding induction"
 )
-_BEFORE_BINDING = words("sum fold reach choose")
+_BEFORE_BINDING = word_set("sum fold reach choose")
 # After the block of an `if`, the tables of the parser also allow the next member of a role.
-_MEMBERS = words("on action timeout procedure define durable volatile ghost fault replace extend")
-_AFTER_OPERANDS = BINARY | words("not then else where by from to for of")
+_MEMBERS = word_set("on action timeout procedure define durable volatile ghost fault replace extend")
+_AFTER_OPERANDS = BINARY | word_set("not then else where by from to for of")
 
 
-def is_name(before: str, rest: Iterator[Leaf]) -> bool:
+def is_used_as_name(before: str, rest: Iterator[Leaf]) -> bool:
     """Whether the first symbol is used as a name. The text before it and mostly the next four symbols decide this."""
     symbols = list(islice(rest, 5))
     word, following = symbols[:2]
@@ -33,7 +33,7 @@ def is_name(before: str, rest: Iterator[Leaf]) -> bool:
         case "taken" if texts[0] == "except":
             return symbols[2].type == "word" and texts[1] not in BINARY
         case "taken" if texts[0] == "(":
-            return not _is_pattern(chain(symbols[2:], rest))
+            return not _is_step_pattern(chain(symbols[2:], rest))
         case text if text in _BEFORE_NAME or (text == "any" and before == "fair"):
             return not _operand_follows(symbols)
         case text if text in _BEFORE_BINDING:
@@ -60,7 +60,7 @@ def is_name(before: str, rest: Iterator[Leaf]) -> bool:
             return False
 
 
-def _is_pattern(inside: Iterable[Leaf]) -> bool:
+def _is_step_pattern(inside: Iterable[Leaf]) -> bool:
     """Whether the symbols after a parenthesis are the name of a step, perhaps with arguments, and `where`."""
     depth = 0
     for symbol in inside:

@@ -15,7 +15,7 @@ from typing import Any, TypeAlias, cast
 from lark import Transformer, v_args
 
 from quorate.language.syntax import tree as s
-from quorate.language.syntax.habits import STATEMENTS, advised
+from quorate.language.syntax.habits import STATEMENTS, add_habit_advice
 from quorate.language.syntax.idioms import method_as_assignment
 from quorate.source import Diagnostic, Span, SpecError
 from quorate.support.frozen import frozen
@@ -52,7 +52,7 @@ Words: TypeAlias = tuple[s.Word, ...]
 Trees: TypeAlias = tuple[Any, ...]
 
 
-def _parts(symbols: Iterable[ParsedSymbol]) -> Iterator[Any]:
+def _values_of_symbols(symbols: Iterable[ParsedSymbol]) -> Iterator[Any]:
     for symbol in symbols:
         if isinstance(symbol, Part):
             yield symbol.value
@@ -64,64 +64,70 @@ def _parts(symbols: Iterable[ParsedSymbol]) -> Iterator[Any]:
             yield int(symbol.text)
 
 
-def _reduced(action: Callable[..., Any], symbols: list[ParsedSymbol], *given: Any) -> Part | s.Tree:
+def _apply_rule_action(action: Callable[..., Any], symbols: list[ParsedSymbol], *given: Any) -> Part | s.Tree:
     present = [symbol for symbol in symbols if symbol is not None]
     span = present[0].span.to(present[-1].span)
     value = action(span, *given)
     return value if isinstance(value, s.Tree) else Part(span, value)
 
 
-def _with_parts(action: Callable[..., Any], _rule: str, symbols: list[ParsedSymbol], _meta: object) -> Part | s.Tree:
-    return _reduced(action, symbols, *_parts(symbols))
+def _call_with_parts(
+    action: Callable[..., Any], _rule: str, symbols: list[ParsedSymbol], _meta: object
+) -> Part | s.Tree:
+    return _apply_rule_action(action, symbols, *_values_of_symbols(symbols))
 
 
-def _with_first_word(
+def _call_with_first_word(
     action: Callable[..., Any], _rule: str, symbols: list[ParsedSymbol], _meta: object
 ) -> Part | s.Tree:
     first = next(symbol.text for symbol in symbols if isinstance(symbol, Leaf))
-    return _reduced(action, symbols, first, *_parts(symbols[1:]))
+    return _apply_rule_action(action, symbols, first, *_values_of_symbols(symbols[1:]))
 
 
-def _with_symbols(action: Callable[..., Any], _rule: str, symbols: list[ParsedSymbol], _meta: object) -> Part | s.Tree:
-    return _reduced(action, symbols, *symbols)
+def _call_with_symbols(
+    action: Callable[..., Any], _rule: str, symbols: list[ParsedSymbol], _meta: object
+) -> Part | s.Tree:
+    return _apply_rule_action(action, symbols, *symbols)
 
 
-def _ending_in_list(tree: type[s.Tree]) -> Callable[..., s.Tree]:
+def _action_with_trailing_list(tree: type[s.Tree]) -> Callable[..., s.Tree]:
     """The method for a rule that ends in a repetition, whose parts become the last field of the tree."""
     fixed, construct = len(fields(tree)) - 1, cast(Callable[..., s.Tree], tree)
     return lambda _self, *parts: construct(*parts[:fixed], parts[fixed:])
 
 
-first_word = v_args(wrapper=_with_first_word)
+first_word = v_args(wrapper=_call_with_first_word)
 """For rules whose first word matters, such as `state` or `ghost`. Its text is passed before the parts after it."""
 
-all_symbols = v_args(wrapper=_with_symbols)
+all_symbols = v_args(wrapper=_call_with_symbols)
 """For rules whose other keywords or punctuation matter. All symbols are passed as they are."""
 
 
-@v_args(wrapper=_with_parts)
+@v_args(wrapper=_call_with_parts)
 class Builder(Transformer[Any, Any]):
     """Builds the trees of `quorate.language.syntax.tree`. Raises `SpecError` for errors that the grammar allows."""
 
     # --- parts shared by many rules -----------------------------------------------------------------
 
-    def _only(self, _span: Span, part: Any) -> Any:
+    def _pass_through(self, _span: Span, part: Any) -> Any:
         return part
 
-    meets = after_names = parameter = clause = premise_line = after_steps = else_block = for_messages = _only
-    from_role = to_role = from_value = where = requiring = by = sent_from = sent_to = result = measure = _only
+    meets = after_names = parameter = clause = premise_line = after_steps = else_block = for_messages = _pass_through
+    from_role = to_role = from_value = where = requiring = by = sent_from = sent_to = result = measure = _pass_through
 
-    def _list(self, _span: Span, *parts: Any) -> Trees:
+    def _as_tuple(self, _span: Span, *parts: Any) -> Trees:
         return parts
 
-    names = fields = members = clauses = instance_lines = block = elif_branch = bindings = arguments = to_value = _list
-    case = initial_lines = step_patterns = refinement_lines = mapped = property_names = proof_by = _list
-    premise_lines = hints = _list
+    names = fields = members = clauses = instance_lines = block = elif_branch = bindings = arguments = to_value = (
+        _as_tuple
+    )
+    case = initial_lines = step_patterns = refinement_lines = mapped = property_names = proof_by = _as_tuple
+    premise_lines = hints = _as_tuple
 
-    def _present(self, _span: Span) -> bool:
+    def _true_if_present(self, _span: Span) -> bool:
         return True
 
-    from_zero = after_sync = _present
+    from_zero = after_sync = _true_if_present
 
     def parameters(self, _span: Span, bindings: Trees | None) -> Trees:
         return bindings or ()
@@ -136,7 +142,7 @@ class Builder(Transformer[Any, Any]):
     order = s.OrderItem
     quorum = s.QuorumItem
     record = s.RecordItem
-    type_item = _ending_in_list(s.TypeItem)
+    type_item = _action_with_trailing_list(s.TypeItem)
     field = s.Parameter
     constant = s.ConstantItem
     variable = first_word(s.VariableItem)
@@ -144,12 +150,12 @@ class Builder(Transformer[Any, Any]):
     fault = s.FaultItem
     buffered = s.BufferedItem
     wait = s.WaitItem
-    role_guard = _ending_in_list(s.GuardItem)
+    role_guard = _action_with_trailing_list(s.GuardItem)
     handler = s.HandlerItem
     property = terminal = first_word(s.PropertyItem)
 
-    bases = without = _list
-    of_base = of_property = kept = _only
+    bases = without = _as_tuple
+    of_base = of_property = kept = _pass_through
     with_proof = s.WithProof
     left_out_proof = s.LeftOutProof
     private_proof = s.PrivateProofItem
@@ -223,7 +229,7 @@ class Builder(Transformer[Any, Any]):
 
     @all_symbols
     def extension(self, span: Span, _extend: Leaf, kind: Any, *rest: ParsedSymbol) -> s.ExtendItem:
-        name, names, body = _parts(rest)
+        name, names, body = _values_of_symbols(rest)
         if isinstance(body[0], s.FairStatement):
             hint = "declare it outside of the step and of its role, as in `fair enter` or `fair Server.on Vote`"
             raise SpecError([Diagnostic("Q0423", "`extend` cannot change the fairness of a step", body[0].span, hint)])
@@ -258,7 +264,7 @@ class Builder(Transformer[Any, Any]):
     @all_symbols
     def step_name(self, span: Span, *symbols: Leaf | None) -> Words:
         """The words of the name. Outside of a role, they are a single name."""
-        words = tuple(word for word in _parts(symbols) if word is not None)
+        words = tuple(word for word in _values_of_symbols(symbols) if word is not None)
         in_role = any(symbol is not None and symbol.text == "." for symbol in symbols)
         return words if in_role else (s.Word(span, " ".join(word.text for word in words)),)
 
@@ -268,8 +274,8 @@ class Builder(Transformer[Any, Any]):
     assuming_no = s.AssumingNoLine
     assuming_slow = s.AssumingSlowLine
     assuming_recurring = s.AssumingRecurringLine
-    liveness = _ending_in_list(s.LivenessItem)
-    decreases = _ending_in_list(s.DecreasesLine)
+    liveness = _action_with_trailing_list(s.LivenessItem)
+    decreases = _action_with_trailing_list(s.DecreasesLine)
     while_true = s.WhileLine
     least = s.LeastLine
     taken = s.Taken
@@ -352,15 +358,15 @@ class Builder(Transformer[Any, Any]):
 
     instance = s.InstanceItem
     map_entry = s.MapEntry
-    map_display = _ending_in_list(s.MapDisplay)
+    map_display = _action_with_trailing_list(s.MapDisplay)
     quorum_of_size = s.QuorumOfSize
     limit = s.Limit
     check = s.CheckLine
     allow_deadlock = s.AllowDeadlock
     allow_unchecked_errors = s.AllowUncheckedErrors
     constraint = s.ConstraintLine
-    view = _ending_in_list(s.ViewLine)
-    view_without = _ending_in_list(s.ViewWithoutLine)
+    view = _action_with_trailing_list(s.ViewLine)
+    view_without = _action_with_trailing_list(s.ViewWithoutLine)
     engine = s.EngineLine
 
     def check_without_lemmas(self, span: Span) -> s.CheckLine:
@@ -427,9 +433,9 @@ class Builder(Transformer[Any, Any]):
         receiver: Trees | None,
         after_sync: bool | None,
     ) -> s.SendStatement:
-        arguments, sender = _end("from", arguments, sender)
+        arguments, sender = _extract_endpoint_argument("from", arguments, sender)
         if receiver is None:
-            arguments, named = _end("to", arguments, None)
+            arguments, named = _extract_endpoint_argument("to", arguments, None)
             receiver = None if named is None else (named,)
         statement = s.SendStatement(span, message, arguments or (), sender, *(receiver or ()))
         return replace(statement, after_sync=bool(after_sync))
@@ -454,7 +460,7 @@ class Builder(Transformer[Any, Any]):
             hint = "assign (`x := …`), or start the line with `require`, `let`, `pick` or `send`"
         error = Diagnostic("Q0111", f"`{called.span.text}` is not a statement", called.span, hint)
         if not re.search(rf"\bprocedure +{re.escape(called.span.text)}\b", span.source.text):
-            error = advised(error, STATEMENTS, called.span)
+            error = add_habit_advice(error, STATEMENTS, called.span)
         if re.search(r"\bextends\b", span.source.text):  # a base may have a procedure with this name
             error = replace(error, fixes=tuple(replace(fix, safe=False) for fix in error.fixes))
         raise SpecError([error])
@@ -506,8 +512,8 @@ class Builder(Transformer[Any, Any]):
     extremum = first_word(s.Extremum)
     range_set = s.RangeSet
     set_filter = s.SetFilter
-    set_display = _ending_in_list(s.SetDisplay)
-    seq_display = _ending_in_list(s.SeqDisplay)
+    set_display = _action_with_trailing_list(s.SetDisplay)
+    seq_display = _action_with_trailing_list(s.SeqDisplay)
     set_image = s.SetImage
     map_image = s.MapImage
     seq_image = s.SeqImage
@@ -553,12 +559,14 @@ class Builder(Transformer[Any, Any]):
     ) -> s.Sent | s.SentDomain:  # fmt: skip
         if arguments is None and sender is None and receiver is None:
             return s.SentDomain(span, message, word == "flying")
-        arguments, sender = _end("from", arguments, sender)
-        arguments, receiver = _end("to", arguments, receiver)
+        arguments, sender = _extract_endpoint_argument("from", arguments, sender)
+        arguments, receiver = _extract_endpoint_argument("to", arguments, receiver)
         return s.Sent(span, message, arguments, sender, receiver, word == "flying")
 
 
-def _end(name: str, arguments: Trees | None, end: s.ExprTree | None) -> tuple[Trees | None, s.ExprTree | None]:
+def _extract_endpoint_argument(
+    name: str, arguments: Trees | None, end: s.ExprTree | None
+) -> tuple[Trees | None, s.ExprTree | None]:
     """The other arguments of a message, and its sender or receiver. Reports print these as `M(from: a, to: b)`."""
     for each in arguments or ():
         if end is None and isinstance(each, s.Labelled) and each.label.text == name:
@@ -579,12 +587,12 @@ def _set_of_names(value: s.ExprTree) -> tuple[s.Word, ...]:
     """The names of the elements in `{a0, a1}` or `{0, 1}`; empty for all other expressions."""
     if not isinstance(value, s.SetDisplay):
         return ()
-    words = (_element(item) for item in value.items)
+    words = (_element_word(item) for item in value.items)
     found = tuple(word for word in words if word is not None)
     return found if len(found) == len(value.items) else ()
 
 
-def _element(item: s.ExprTree) -> s.Word | None:
+def _element_word(item: s.ExprTree) -> s.Word | None:
     match item:
         case s.Name(span, text):
             return s.Word(span, text)

@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from quorate.language.syntax import tree as s
-from quorate.language.syntax.visible_names import declared
+from quorate.language.syntax.visible_names import declared_names
 from quorate.source import Diagnostic, Severity, Span
 
 
-def two_readings(file: s.File) -> Iterator[Diagnostic]:
+def ambiguous_word_warnings(file: s.File) -> Iterator[Diagnostic]:
     """Reports `initially x` before a block, and `= any`, if the composed file declares that word."""
     members = (member for item in file.items if isinstance(item, s.RoleItem) for member in item.members)
     for item in (*file.items, *members):
@@ -31,7 +31,7 @@ def _may_be_named_any(file: s.File, type_: s.TypeTree) -> bool:
     named = (item for item in file.items if isinstance(item, s.TypeItem))
     names = {part.name for part in s.walk((type_, *named)) if isinstance(part, s.NamedType)}
     fitting = (item for item in file.items if not isinstance(item, s.EnumItem) or item.name.text in names)
-    return any(name == "any" for name, _ in declared(fitting))
+    return any(name == "any" for name, _ in declared_names(fitting))
 
 
 def _warning(message: str, span: Span, hint: str) -> Diagnostic:

@@ -10,14 +10,14 @@ from dataclasses import dataclass, field, replace
 from functools import cached_property
 
 from quorate.language.syntax import tree as s
-from quorate.language.syntax.inherited_proofs import private_from
+from quorate.language.syntax.inherited_proofs import private_proof_index
 from quorate.source import Span
 
 ACTION_ANY = "action any"
 """The name under which a place sees an action `any`, which decides what `after any` means."""
 
 
-def as_single(role: str) -> str:
+def single_role_marker(role: str) -> str:
     """The name under which a place sees that a role has only one node."""
     return f"single role {role}"
 
@@ -32,31 +32,31 @@ class VisibleNames:
 
     def sees(self, place: Span, name: str) -> bool:
         """Whether the name is declared for this place. A line above `private proof` does not see what is below it."""
-        if name not in self.anywhere:
+        if name not in self.all_declared_names:
             return False
         file = next((file for file in self.files if file.source.name == place.source.name), self.files[-1])
-        start = private_from(file)
+        start = private_proof_index(file)
         is_private = any(item.span.line < place.line for item in file.items[start:])
         end = len(file.items) if is_private else start
         if (key := (file.source.name, end)) not in self._seen:
-            self._seen[key] = frozenset(dict(declared(self.merged(replace(file, items=file.items[:end])).items)))
+            self._seen[key] = frozenset(dict(declared_names(self.merged(replace(file, items=file.items[:end])).items)))
         return name in self._seen[key]
 
     @cached_property
-    def anywhere(self) -> frozenset[str]:
+    def all_declared_names(self) -> frozenset[str]:
         """The names that any of the files declares."""
-        return frozenset(name for file in self.files for name, _ in declared(file.items))
+        return frozenset(name for file in self.files for name, _ in declared_names(file.items))
 
 
-def declared(items: Iterable[s.Tree]) -> Iterator[tuple[str, s.Word]]:
+def declared_names(items: Iterable[s.Tree]) -> Iterator[tuple[str, s.Word]]:
     """The names of types, values and procedures. A member of a role is `Role.name`, a field of a message `M.name`."""
     for item in items:
         match item:
             case s.ReplaceItem(_, new):
-                yield from declared([new])
+                yield from declared_names([new])
             case s.RoleItem(_, role, members, single):
-                yield from [(role.text, role), (as_single(role.text), role)] if single else []
-                yield from ((f"{role.text}.{name}", word) for name, word in declared(members))
+                yield from [(role.text, role), (single_role_marker(role.text), role)] if single else []
+                yield from ((f"{role.text}.{name}", word) for name, word in declared_names(members))
             case s.FaultItem(_, kind) if kind.text == "stop":
                 yield "stopped", kind
             case s.MessageItem(_, message, fields, _, receiver):

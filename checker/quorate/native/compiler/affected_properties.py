@@ -18,7 +18,7 @@ from quorate.language.analyses.expressions import Analysis
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
 from quorate.language.control_paths import Path
-from quorate.language.traverse import bottom_up
+from quorate.language.traverse import rewrite_bottom_up
 from quorate.native.compiler import local_properties
 from quorate.native.compiler.local_properties import Local, local_form, written_at
 from quorate.search.answer import ERROR
@@ -62,7 +62,7 @@ class Touch:
             each.obstacle(analysis.spec, *goals) for each in (ALLOWED, local_properties.ALLOWED)
         )
         self.obstacles = tuple(filter(None, (unknown, unknown_to_local)))
-        reads = (frozenset[str]().union(*map(analysis.reads, goal.clauses)) for goal in goals)
+        reads = (frozenset[str]().union(*map(analysis.variables_read, goal.clauses)) for goal in goals)
         self.reads = [analysis.variables] * len(goals) if unknown else [*reads]
         steps = ((i, goal) for i, goal in enumerate(goals) if goal.kind == "step")
         self.still = sum({self.bit(i) for i, goal in steps if unknown or not _stays(analysis, goal)})
@@ -95,9 +95,9 @@ class Touch:
 def _stays(analysis: Analysis, goal: Goal) -> bool:
     """Whether a step property is certainly true if the step changes nothing that the property reads."""
     for clause in goal.clauses:
-        if not analysis.total(clause) or not analysis.expansion.is_small(clause):
+        if not analysis.is_total(clause) or not analysis.expansion.is_small(clause):
             return False
-        still = bottom_up(analysis.inlined(clause), _without_old)
+        still = rewrite_bottom_up(analysis.inline_calls(clause), _without_old)
         if not _evident(still, frozenset()):
             return False
     return True

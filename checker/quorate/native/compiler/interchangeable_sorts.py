@@ -15,7 +15,7 @@ from typing import assert_never
 from quorate.interpret.domains import Value
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.first_elements import ordered_sorts
+from quorate.language.analyses.first_elements import sorts_ordered_by_choose
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
 from quorate.native.compiler.lower.encoding import Encoding
@@ -51,7 +51,7 @@ def permuted_sorts(encoding: Encoding, goals: Sequence[Goal] = ()) -> tuple[Perm
     """The sorts that symmetry reduction permutes, in order of declaration."""
     if _obstacle(encoding, goals):
         return ()
-    found, ordered = [], ordered_sorts(encoding.instance.spec, encoding.instance.decl, *goals)
+    found, ordered = [], sorts_ordered_by_choose(encoding.instance.spec, encoding.instance.decl, *goals)
     for name, size in _in_states(encoding):
         if name in ordered:
             continue
@@ -72,7 +72,9 @@ def why_unreduced(encoding: Encoding, goals: Sequence[Goal], sorts: Iterable[Per
     permuted, relevant = [sort.name for sort in sorts], [*_in_states(encoding)]
     if not relevant:
         yield "symmetry reduction is not used: no sort with several elements is part of the state"
-    ordered = ordered_sorts(encoding.instance.spec, encoding.instance.decl, *goals)  # each verdict names these
+    ordered = sorts_ordered_by_choose(
+        encoding.instance.spec, encoding.instance.decl, *goals
+    )  # each verdict names these
     for name, size in relevant:
         if name in permuted or name in ordered:
             continue

@@ -65,7 +65,7 @@ def _local_clause(analysis: Analysis, clause: ir.Expr) -> tuple[ir.Binder, ir.Ex
     """The binder of the node, its condition, and the variables of which it also reads other parts, if possible none."""
     if not isinstance(clause, ir.Quantified) or clause.kind != "forall" or not analysis.expansion.is_small(clause):
         return None
-    whole, reads, found = analysis.inlined(clause), analysis.reads(clause), []
+    whole, reads, found = analysis.inline_calls(clause), analysis.variables_read(clause), []
     for binder in clause.binders:
         if binder.domain is None and isinstance(binder.type, ty.Sort):
             elsewhere = analysis.variables & {*_read_elsewhere(analysis, whole, binder.uid)}

@@ -292,7 +292,7 @@ class Shapes:
             case ty.Option(item):
                 return Optional(self.of(item))
             case ty.Record() | ty.Message():
-                fields, union = self.domains.fields(type_), ty.union(self.domains.spec, type_)
+                fields, union = self.domains.fields(type_), ty.union_decl(self.domains.spec, type_)
                 cases = ty.case_layouts(union) if union else ()
                 named = ty.Record(type_.name) if isinstance(type_, ty.Entry) else type_  # without its ranges
                 return Tuple(named, tuple((name, self.of(item)) for name, item in fields), cases)

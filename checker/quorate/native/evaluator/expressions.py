@@ -134,7 +134,7 @@ class Expressions:
             case ir.Interval(low, high):
                 return node(Op.INTERVAL, go(low), go(high))
             case ir.Subsets(operand):
-                return node(Op.SUBSETS, go(operand), a=ir.MOST_IN_SUBSETS, risk=Risk.UNDEFINED)
+                return node(Op.SUBSETS, go(operand), a=ir.MAX_SUBSETS_OPERAND_SIZE, risk=Risk.UNDEFINED)
             case ir.First():
                 return self._first(expr)
             case _:
@@ -150,7 +150,7 @@ class Expressions:
         return self.code.node(Op.LITERAL, *items, a=how)
 
     def _risk(self, expr: ir.Expr) -> Risk:
-        return Risk.TOTAL if self.analysis.total_root(expr) else Risk.UNDEFINED
+        return Risk.TOTAL if self.analysis.is_total_root(expr) else Risk.UNDEFINED
 
     def _read(self, name: str) -> Term:
         if name in self.analysis.variables:

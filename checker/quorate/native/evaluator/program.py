@@ -12,7 +12,7 @@ from quorate.interpret.interpreter import State
 from quorate.language import ir
 from quorate.language.analyses.endless import node_orders
 from quorate.language.analyses.expressions import Analysis
-from quorate.language.analyses.liveness import fair_leaders
+from quorate.language.analyses.liveness import fairness_representatives
 from quorate.native.compiler.interchangeable_sorts import Permuted
 from quorate.native.compiler.shapes import Unsupported
 from quorate.native.evaluator.code import Code, Term
@@ -108,7 +108,7 @@ class EvaluatedModel:
     def _actions(self, fairness: bool) -> Iterator[int]:
         """With a view, the order of steps decides which states are kept."""
         statements = Statements(self._expressions, in_order=self._problem.view is not None)
-        leaders = fair_leaders(self._spec) if fairness else ()
+        leaders = fairness_representatives(self._spec) if fairness else ()
         for number, action in enumerate(self._spec.actions):
             body = statements.fair_action(action, leaders[number]) if fairness else statements.action(action)
             group = self._types.record(self._group_types(number) if fairness else ())

@@ -13,7 +13,7 @@ from typing import NamedTuple, assert_never
 
 from quorate.language import ir
 from quorate.language.analyses.expressions import conjuncts
-from quorate.language.passes.constraints import constraints_of
+from quorate.language.passes.constraints import constraint_statements
 from quorate.native.compiler.shapes import Unsupported
 from quorate.native.evaluator.code import UNDEFINED, Op, Risk, Term
 from quorate.native.evaluator.expressions import Expressions, Variable
@@ -67,7 +67,7 @@ class Statements:
     def action(self, action: ir.ActionDecl) -> Term:
         """The code that takes all steps of an action, and checks those that a constraint cuts."""
         body, rest = action.body, self._end(action)
-        if self.expressions.instance.decl.constraints and (tests := constraints_of(action)):
+        if self.expressions.instance.decl.constraints and (tests := constraint_statements(action)):
             first = body.index(tests[0])
             rest = beyond = self._block(body[first + len(tests) :], rest)
             for test in reversed(tests):
@@ -113,7 +113,7 @@ class Statements:
             case ir.Let(binder, value):
                 yield self._assignment(self._code.name(binder.uid), self._term(value))
             case ir.Pick(binder, where):
-                yield self._choice(self.expressions.analysis.narrowed(binder, where))
+                yield self._choice(self.expressions.analysis.narrow_subset_binder(binder, where))
                 yield from () if where is None else self._guards(where)
             case ir.Assign(variable, value):
                 new, type_ = self._term(value), self.expressions.types.of(self._types[variable])

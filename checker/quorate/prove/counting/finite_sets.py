@@ -14,7 +14,7 @@ from functools import cache, partial, reduce
 
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.traverse import everything
+from quorate.language.traverse import walk_parts
 from quorate.prove.counting.regions import finite_sort, size_of
 from quorate.prove.counting.thresholds import parameters
 from quorate.prove.logic import terms as t
@@ -48,7 +48,7 @@ class _Sequences:
 
     def __init__(self, plan: ProofPlan) -> None:
         self.spec, self.signature, self.vocabulary = plan.spec, plan.evaluator.signature, plan.vocabulary
-        parts = [x for x in everything(plan.spec) if isinstance(x, ir.SizeOf | ir.Size)]
+        parts = [x for x in walk_parts(plan.spec) if isinstance(x, ir.SizeOf | ir.Size)]
         self.sized = {x.of for x in parts if isinstance(x, ir.SizeOf)}
         self.counted = {x.operand.type for x in parts if isinstance(x, ir.Size)}
 
@@ -72,7 +72,7 @@ class _Sequences:
 
     def sorts(self, item: ty.Type) -> list[ty.Type]:
         """The types of which this one is the product."""
-        if isinstance(item, ty.Record) and not ty.union(self.spec, item):
+        if isinstance(item, ty.Record) and not ty.union_decl(self.spec, item):
             return [each for _, field in self.signature.fields(item) for each in self.sorts(field)]
         return [item]
 

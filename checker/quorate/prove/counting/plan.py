@@ -8,7 +8,7 @@ from dataclasses import replace
 
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.traverse import everything
+from quorate.language.traverse import walk_parts
 from quorate.prove.counting.facts import CountingFact, FactSearch, premises
 from quorate.prove.counting.first_order import SizeRemover, has_count
 from quorate.prove.counting.regions import arithmetic, element, member, size_of
@@ -74,7 +74,7 @@ def counting_notes(plan: ProofPlan, results: Sequence[Discharged]) -> Iterator[s
     yield from (f"by counting: {text}" for text in facts)
     items = {
         inner
-        for each in filter(None, map(counted_type, everything(plan.spec)))
+        for each in filter(None, map(counted_type, walk_parts(plan.spec)))
         for inner in ty.types_in(each, plan.spec)
     }
     items |= {q.of for q in plan.spec.quorums if ty.Quorum(q.name) in items}
@@ -87,7 +87,7 @@ def _name(number: int) -> str:
 
 
 def _first_size(within: object) -> Span | None:
-    return next((part.span for part in everything(within) if isinstance(part, ir.Node) and counted_type(part)), None)
+    return next((part.span for part in walk_parts(within) if isinstance(part, ir.Node) and counted_type(part)), None)
 
 
 def _survey(plan: ProofPlan) -> SizeRemover:

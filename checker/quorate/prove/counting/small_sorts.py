@@ -18,7 +18,7 @@ from quorate.prove.planning.assumptions import Assumption
 def small_sorts(analysis: Analysis) -> Iterator[Assumption]:
     """Each fact is true for all sizes. The assumptions only choose them."""
     assumed = (x for p in analysis.spec.properties if p.kind == "assume" for x in p.clauses)
-    for claim in dict.fromkeys(part for each in assumed for part in conjuncts(analysis.inlined(each))):
+    for claim in dict.fromkeys(part for each in assumed for part in conjuncts(analysis.inline_calls(each))):
         match claim:
             case ir.Binary("==" | "<=" | "<" as sign, ir.SizeOf(ty.Sort() as sort), ir.Const(limit)) | ir.Binary(
                 "==" | ">=" | ">" as sign, ir.Const(limit), ir.SizeOf(ty.Sort() as sort)

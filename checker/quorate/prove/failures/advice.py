@@ -7,7 +7,7 @@ from dataclasses import dataclass
 
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.traverse import leading, subterms
+from quorate.language.traverse import leading_forall_binders, subterms
 from quorate.prove.planning.assumptions import Assumption, Basis
 from quorate.prove.planning.obligations import Obligation
 from quorate.prove.planning.transitions import clause_name
@@ -86,7 +86,7 @@ class Adviser:
 
     def _variables(self, premise: Assumption) -> list[str]:
         clause = self._clause(premise.name)
-        return [] if clause is None else [binder.name for binder in leading(clause)]
+        return [] if clause is None else [binder.name for binder in leading_forall_binders(clause)]
 
     def _clause(self, name: str) -> ir.Expr | None:
         """The clause with this name. An instance, an assertion or the hypothesis of an induction has none."""

@@ -19,11 +19,11 @@ from quorate.interpret.slicing.results import add_key_steps
 from quorate.interpret.witness import explain_false
 from quorate.language import ir
 from quorate.language.analyses.expressions import Analysis
-from quorate.language.load import reloaded
+from quorate.language.load import reload_with_warnings
 from quorate.language.passes.history import HistoryErrors
-from quorate.language.passes.peeks import peeked
-from quorate.language.passes.pipelines import for_instance
-from quorate.language.traverse import reached, subterms
+from quorate.language.passes.peeks import transit_variables_read
+from quorate.language.passes.pipelines import prepare_for_instance
+from quorate.language.traverse import subterms, walk_with_callees
 from quorate.prove.instance.queries import RunQuery, Says, Statement
 from quorate.prove.instance.unrolling import Unrolling
 from quorate.prove.instance.validation import is_sampled, together, validate_run
@@ -94,7 +94,7 @@ def prove_instance(
     if spec.has_abstract_network:  # the limit counts messages in transit, which are unknown
         decl = replace(decl, limits=tuple(limit for limit in decl.limits if limit[0] != "messages"))
     check_ghost_start(spec, decl)
-    interpreter = Interpreter(instantiate(for_instance(spec, decl, HistoryErrors.ALL), decl))
+    interpreter = Interpreter(instantiate(prepare_for_instance(spec, decl, HistoryErrors.ALL), decl))
     question = problem(interpreter, Options())
     violations: dict[str, PropertyResult] = {}
     found: dict[str, ObligationResult] = {}
@@ -115,7 +115,7 @@ def prove_instance(
                         tests.append(validate_run(unrolling))
         if _all_hold(found):
             if spec.has_abstract_network:
-                validate_network(reloaded(spec, "declared").written, spec)
+                validate_network(reload_with_warnings(spec, "declared").written, spec)
             accepted = accept_instance(interpreter.spec, worlds, k, unrolling.paths, proved)
     except STOPS as stop:
         cut = cause_of(stop)
@@ -144,10 +144,10 @@ def _refuse_messages_in_transit(spec: ir.Spec, decl: ir.InstanceDecl) -> None:
     analysis = Analysis(spec)
     checked = (p for p in spec.properties if decl.only is None or p.name in decl.only or p.kind == "terminal")
     initial = (*spec.initially, *(v.initial for v in spec.variables if v.initial is not None))
-    steps = [(action.parameters, action.body) for action in spec.actions if peeked(spec, action)]
-    peeks = (part for part in reached(spec, steps) if isinstance(part, ir.InTransit))
+    steps = [(action.parameters, action.body) for action in spec.actions if transit_variables_read(spec, action)]
+    peeks = (part for part in walk_with_callees(spec, steps) if isinstance(part, ir.InTransit))
     for formula in (*(clause for p in checked for clause in p.clauses), *decl.constraints, *initial, *peeks):
-        if any(isinstance(part, ir.InTransit) for part in subterms(analysis.inlined(formula))):
+        if any(isinstance(part, ir.InTransit) for part in subterms(analysis.inline_calls(formula))):
             message = "this proof does not support the messages in transit in a bag or a queue"
             hint = "`quorate check` decides it for an instance"
             raise SpecError([Diagnostic("Q0902", message, formula.span, hint)])

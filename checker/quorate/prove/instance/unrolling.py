@@ -16,8 +16,8 @@ from quorate.interpret.domains import Domains, Value
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.transit import kinds_in
-from quorate.language.control_paths import paths
+from quorate.language.analyses.transit import message_kinds_in
+from quorate.language.control_paths import control_paths_of
 from quorate.prove.counting.linear import added
 from quorate.prove.instance.integers import named
 from quorate.prove.instance.queries import Says, Statement
@@ -48,7 +48,7 @@ class InstanceEvaluator(SymbolicEvaluator):
     """An evaluator that also supports sums and the size of a set, which only an instance defines."""
 
     def __init__(self, spec: ir.Spec, scope: FiniteScope) -> None:
-        for v in (v for v in spec.variables if kinds_in(v.type)):
+        for v in (v for v in spec.variables if message_kinds_in(v.type)):
             with placed(v.span):
                 raise NotInLogic("formulas about an instance need the network as a monotonic message set")
         super().__init__(spec)
@@ -112,10 +112,12 @@ class Unrolling:
         self.interpreter, self.world = interpreter, world
         self.spec = interpreter.spec
         self.domains = interpreter.instance.valuations[world].domains
-        self.paths = [path for action in self.spec.actions for path in paths(self.spec, action)]
+        self.paths = [path for action in self.spec.actions for path in control_paths_of(self.spec, action)]
         self.outside = None if interpreter.cut_interpreter is None else interpreter.cut_interpreter.spec
         self.cut_paths = [
-            path for each in (self.outside.actions if self.outside else ()) for path in paths(self.spec, each)
+            path
+            for each in (self.outside.actions if self.outside else ())
+            for path in control_paths_of(self.spec, each)
         ]
         constants = interpreter.instance.valuations[world].constants
         scope = FiniteScope(self.sizes(), named(self.spec, self.paths + self.cut_paths, self.domains, constants))
@@ -196,7 +198,7 @@ class Unrolling:
         """The formula stating that state 0 is an initial state. Raises SpecError, as a search does, if an initial value
         or predicate is undefined."""
         self.interpreter.initial_values(self.world)
-        if not all(map(self.e.analysis.total, self.spec.initially)):
+        if not all(map(self.e.analysis.is_total, self.spec.initially)):
             undefined = t.and_(self._starts(()), t.not_(self.defined(self.spec.initially, 0)))
             if self.check.model([self.literal(undefined)]) is not None:
                 self.interpreter.initial_solutions(self.world)

@@ -10,9 +10,9 @@ from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.load import expressions_about
-from quorate.language.passes.observers import is_observed
-from quorate.language.passes.pipelines import for_stepping
+from quorate.language.load import make_expression_reader
+from quorate.language.passes.observers import property_needs_observers
+from quorate.language.passes.pipelines import prepare_for_stepping
 from quorate.prove.liveness.candidates import Candidates, one_line
 from quorate.prove.liveness.claim import Claim, claims
 from quorate.prove.liveness.samples import Measured, Sample
@@ -45,14 +45,14 @@ def _on_instances(
     spec: ir.Spec, claim: Claim, most: int, seconds: float, examine: Callable[[Sample], str]
 ) -> Iterator[str]:
     """The result for each instance that has states to examine. `quorate check` reports the errors of instances."""
-    if is_observed(claim.liveness):
+    if property_needs_observers(claim.liveness):
         return
     budget = Budget(seconds)
     for decl in spec.instances:
         if seconds > 0 and (decl.only is None or claim.liveness.name in decl.only):
             with suppress(SpecError, EvaluationError), budget.optional():
                 budget.check()
-                limited = for_stepping(spec, decl)
+                limited = prepare_for_stepping(spec, decl)
                 sample = Sample(claim, Interpreter(instantiate(limited, decl)), most, budget)
                 if sample.points:
                     yield examine(sample)
@@ -85,7 +85,7 @@ def _suggestion(sample: Sample) -> str:
 def _candidates(sample: Sample) -> Iterator[Measured]:
     """The valid candidates. Of those that change in the same steps, only the first one."""
     spec, clause = sample.interpreter.spec, sample.claim.clause
-    read, seen, names = expressions_about(spec, {}), set(), len(clause.binders)
+    read, seen, names = make_expression_reader(spec, {}), set(), len(clause.binders)
     head = "".join(f"{binder.name} in {ty.show(binder.type)}, " for binder in clause.binders)
     for binders, condition in Candidates(spec, clause).all():
         sample.budget.check()

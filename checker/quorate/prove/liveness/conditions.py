@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 
 from quorate.language import ir
-from quorate.language.analyses.endless import endless_orders
+from quorate.language.analyses.endless import unbounded_orders
 from quorate.language.analyses.finiteness import Finiteness
 from quorate.prove.liveness.claim import Claim
 from quorate.prove.liveness.orders import missing_maxima, missing_sizes, unknown_counts
@@ -23,11 +23,11 @@ def _obstacles(plan: ProofPlan, property_: ir.Liveness, known: Mapping[str, Clai
     if claim is None:
         yield "it has no `proof` with `decreases`"
         return
-    finiteness = Finiteness(plan.spec, endless_orders(plan.spec))
+    finiteness = Finiteness(plan.spec, unbounded_orders(plan.spec))
     yield from _infinite_sets(finiteness, claim.ranking)
     yield from missing_maxima(finiteness, property_, claim.ranking)
     yield from missing_sizes(finiteness, property_, claim.ranking)
-    yield from unknown_counts(plan, finiteness.endless)
+    yield from unknown_counts(plan, finiteness.unbounded_names)
     if claim.ranking.strong is not None:
         yield from _source(claim, claim.ranking.strong, known)
 
@@ -38,8 +38,8 @@ def _infinite_sets(finiteness: Finiteness, ranking: ir.Ranking) -> Iterator[str]
         for binder in each.binders:
             if not finiteness.can_be_bounded(binder.type):
                 yield f"`{binder.name}` has infinitely many possible values, so its set may be infinite"
-        for binder in finiteness.unbounded(each.binders, each.where):
-            order = finiteness.endless_in(binder.type)[0]
+        for binder in finiteness.unbounded_binders(each.binders, each.where):
+            order = finiteness.unbounded_orders_in(binder.type)[0]
             yield (
                 f"the set in line {each.span.line} may be infinite, since {order} has no end; bound `{binder.name}` "
                 f"from above, and if runs use only finitely many elements of {order}, state this with `assuming`"

@@ -18,7 +18,7 @@ from quorate.interpret.replay import span_place, span_text
 from quorate.interpret.witness import bindings
 from quorate.language import ir
 from quorate.language.analyses.expressions import Analysis
-from quorate.language.control_paths import paths
+from quorate.language.control_paths import control_paths_of
 from quorate.prove.liveness.claim import Claim
 from quorate.prove.liveness.ends import ending_orders
 from quorate.prove.planning.known_start import is_start_known
@@ -159,7 +159,7 @@ class RankingInState:
         """The variables that the ranking reads."""
         analysis, sets = Analysis(self.interpreter.spec), self.claim.ranking.sets
         found = [each.where for each in sets] + [binder.domain for each in sets for binder in each.binders]
-        return frozenset[str]().union(*(analysis.reads(expr) for expr in found if expr is not None))
+        return frozenset[str]().union(*(analysis.variables_read(expr) for expr in found if expr is not None))
 
     @cached_property
     def fair_steps(self) -> Interpreter:
@@ -185,4 +185,4 @@ class RankingInState:
 
 def writes(spec: ir.Spec, action: ir.ActionDecl) -> frozenset[str]:
     """The variables that an action can write, without ghost state."""
-    return frozenset[str]().union(*(path.writes for path in paths(spec, replace(action, ghost_updates=()))))
+    return frozenset[str]().union(*(path.writes for path in control_paths_of(spec, replace(action, ghost_updates=()))))

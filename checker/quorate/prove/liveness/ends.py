@@ -20,12 +20,19 @@ from functools import cached_property
 
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.endless import endless_orders, node_orders
+from quorate.language.analyses.endless import node_orders, unbounded_orders
 from quorate.language.analyses.expressions import Analysis, conjuncts
 from quorate.language.analyses.finiteness import Finiteness
-from quorate.language.analyses.open_terms import Wanted, claims_one, compared, formulas_of, open_orders, signed_parts
+from quorate.language.analyses.open_terms import (
+    Polarity,
+    compared_operands,
+    needs_only_one_witness,
+    open_orders,
+    step_formulas_with_polarity,
+    subterms_with_polarity,
+)
 from quorate.language.ir import build
-from quorate.language.traverse import binders, children, free
+from quorate.language.traverse import binders, children, free_uids
 from quorate.source import Span
 
 _PRESERVED = {"<": True, ">": True, "!=": True, "<=": False, ">=": False, "==": False}
@@ -37,7 +44,7 @@ def conditions_of(spec: ir.Spec, clause: ir.LeadsTo) -> list[ir.Expr]:
     found = [each for each in (clause.initially, clause.premise) if each is not None]
     if clause.binders and clause.premise is None:
         options = clause.goal.items if isinstance(clause.goal, ir.Or) else (clause.goal,)
-        found += (build.negated(each) for each in options if not Analysis(spec).reads(each))
+        found += (build.negate(each) for each in options if not Analysis(spec).variables_read(each))
     return found
 
 
@@ -50,7 +57,7 @@ def premise_of(spec: ir.Spec, clause: ir.LeadsTo, spared: AbstractSet[str] = fro
     for name in (b for b in clause.binders if isinstance(b.type, ty.Order) and b.type.name in spared):
         later = ir.Binder("later", name.type, None, name.span)
         parts.append(build.quantified("exists", (later,), build.compare(build.use(name), "<", build.use(later))))
-    formula = build.all_of(parts) if parts else build.truth(True, clause.span)
+    formula = build.all_of(parts) if parts else build.boolean(True, clause.span)
     return build.quantified("exists", clause.binders, formula) if clause.binders else formula
 
 
@@ -63,7 +70,7 @@ class Ends:
     """How the steps, the assumptions and the premises of the proved liveness properties use the endless orders."""
 
     def __init__(self, spec: ir.Spec) -> None:
-        self.spec, self.endless = spec, endless_orders(spec) if spec.rankings else frozenset[str]()
+        self.spec, self.endless = spec, unbounded_orders(spec) if spec.rankings else frozenset[str]()
 
     @cached_property
     def observed(self) -> dict[str, Span]:
@@ -91,15 +98,15 @@ class Ends:
     def _in_step(self, action: ir.ActionDecl, spec: ir.Spec) -> Iterator[tuple[str, Span]]:
         if not self.endless:
             return
-        for formula, wanted in formulas_of(spec, action):
-            yield from self._unbounded(self._finiteness.analysis.inlined(formula), wanted)
+        for formula, wanted in step_formulas_with_polarity(spec, action):
+            yield from self._unbounded(self._finiteness.analysis.inline_calls(formula), wanted)
 
-    def _conditions(self) -> Iterator[tuple[ir.Expr, Wanted, AbstractSet[str]]]:
+    def _conditions(self) -> Iterator[tuple[ir.Expr, Polarity, AbstractSet[str]]]:
         """The expressions outside of steps that a witness evaluates, each with the tables that it can choose."""
         spec = self.spec
         if not self.endless:
             return
-        constants, inlined = {c.name for c in spec.constants}, self._finiteness.analysis.inlined
+        constants, inlined = {c.name for c in spec.constants}, self._finiteness.analysis.inline_calls
         chosen = constants | {v.name for v in spec.variables if v.initial is None}
         proved = [p for p in spec.liveness if any(p.name == ranking.name for ranking in spec.rankings)]
         groups = [
@@ -112,19 +119,19 @@ class Ends:
         values = (v.initial for v in spec.variables if v.initial is not None and v.kind != "ghost")
         yield from ((inlined(value), None, constants) for value in values)
 
-    def _unbounded(self, expr: ir.Expr, wanted: Wanted) -> Iterator[tuple[str, Span]]:
+    def _unbounded(self, expr: ir.Expr, wanted: Polarity) -> Iterator[tuple[str, Span]]:
         """The places in the expression at which infinitely many elements of an order may matter."""
-        for x, truth in signed_parts(expr, wanted):
+        for x, truth in subterms_with_polarity(expr, wanted):
             yield from ((order, x.span) for order in open_orders(self._finiteness, x, truth))
 
     # --- uniform assumptions
 
-    def _is_uniform(self, formula: ir.Expr, wanted: Wanted, tables: AbstractSet[str]) -> bool:
+    def _is_uniform(self, formula: ir.Expr, wanted: Polarity, tables: AbstractSet[str]) -> bool:
         """Whether the formula only compares the elements that it binds, and looks them up in the `tables`."""
-        endless_in = self._finiteness.endless_in
-        parts = [*signed_parts(formula, wanted)]
+        endless_in = self._finiteness.unbounded_orders_in
+        parts = [*subterms_with_polarity(formula, wanted)]
         order = [b.uid for x, _ in parts for b in binders(x) if endless_in(b.type)]
-        names, claimed = {*order}, {b.uid for x, truth in parts if claims_one(x, truth) for b in binders(x)}
+        names, claimed = {*order}, {b.uid for x, truth in parts if needs_only_one_witness(x, truth) for b in binders(x)}
 
         def is_table(x: ir.Expr) -> bool:
             return is_table(x.operand) if isinstance(x, ir.At | ir.FieldOf) else _is_read(x, tables)
@@ -132,8 +139,8 @@ class Ends:
         def is_name(x: ir.Expr) -> bool:
             return is_name(x.operand) if isinstance(x, ir.Lift) else isinstance(x, ir.Local) and x.uid in names
 
-        def allows(x: ir.Expr, truth: Wanted) -> bool:
-            if not all(map(self._finiteness.has_finite_parts, compared(x))):
+        def allows(x: ir.Expr, truth: Polarity) -> bool:
+            if not all(map(self._finiteness.has_finite_parts, compared_operands(x))):
                 return False
             if own := [b for b in binders(x) if b.uid in names]:
                 are_plain = all(isinstance(b.type, ty.Order) and (not b.domain or is_table(b.domain)) for b in own)
@@ -151,7 +158,7 @@ class Ends:
                     return is_table(table) and isinstance(table.type, ty.Map | ty.Set)
                 case ir.Binary(operator, left, right) if operator in _PRESERVED and (is_name(left) or is_name(right)):
                     other, upper = (right, (">=", "<")) if is_name(left) else (left, ("<=", ">"))
-                    is_exact = names.isdisjoint(free(other)) or (operator in upper and not is_name(other))
+                    is_exact = names.isdisjoint(free_uids(other)) or (operator in upper and not is_name(other))
                     return is_exact or _PRESERVED[operator] is truth
                 case _:
                     return isinstance(x, ir.Lift) or not any(map(is_name, children(x)))

@@ -63,7 +63,7 @@ class HelpfulSteps:
                         found.append(value)
                     case Choose(binder, where):
                         found += [binder.domain, where]
-        return frozenset[str]().union(*(self.e.analysis.reads(expr) for expr in found if expr is not None))
+        return frozenset[str]().union(*(self.e.analysis.variables_read(expr) for expr in found if expr is not None))
 
     def condition(self, step: FairAction, env: Environment) -> Term:
         """The formula stating that the step is enabled for the parameters in `env`, and makes progress."""

@@ -13,7 +13,7 @@ from functools import cached_property
 
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.control_paths import Path, paths
+from quorate.language.control_paths import Path, control_paths_of
 from quorate.language.ir import build
 from quorate.prove.liveness.claim import Claim
 from quorate.prove.liveness.ends import ending_orders
@@ -67,7 +67,11 @@ class RankingObligations:
         """The fair steps that the proof uses. It does not use steps that the property assumes not to happen."""
         spec = self.plan.spec
         usable = [a for a in spec.actions if a.is_fair_alone and a.qualified not in self.claim.liveness.excluded]
-        return tuple(FairAction(a, a.fairness, paths(spec, replace(a, ghost_updates=()))) for a in usable if a.fairness)
+        return tuple(
+            FairAction(a, a.fairness, control_paths_of(spec, replace(a, ghost_updates=())))
+            for a in usable
+            if a.fairness
+        )
 
     @cached_property
     def names(self) -> tuple[Assumption, ...]:
@@ -112,7 +116,7 @@ class RankingObligations:
         if touched:
             return t.or_(*(self.sets.loses(each, before, after, path.writes) for each in touched))
         goal = self.claim.clause.goal
-        return t.FALSE if self.e.analysis.reads(goal).isdisjoint(path.writes) else self.truth(goal, after)
+        return t.FALSE if self.e.analysis.variables_read(goal).isdisjoint(path.writes) else self.truth(goal, after)
 
     # --- obligations
 
@@ -149,8 +153,8 @@ class RankingObligations:
 
     def add_defined(self, expr: ir.Expr | None, span: Span, binders: tuple[ir.Binder, ...], facts: Facts) -> None:
         """Add the obligation that an expression over some names is defined, and that the domains of these names are."""
-        whole = build.quantified("forall", binders, expr or build.truth(True, span)) if binders else expr
-        if whole is not None and not self.e.analysis.total(whole):
+        whole = build.quantified("forall", binders, expr or build.boolean(True, span)) if binders else expr
+        if whole is not None and not self.e.analysis.is_total(whole):
             with placed(span):
                 condition = has_value(whole, self.here, self.e)
             self.add("defined", f"line {span.line} is defined", span, condition, facts)
@@ -183,7 +187,7 @@ class RankingObligations:
             if isinstance(binder.type, ty.Range) and binder.domain is None:
                 continue
             with placed(each.span):
-                for shape in self.e.signature.shapes(ty.erased(binder.type)):
+                for shape in self.e.signature.shapes(ty.erase_ranges(binder.type)):
                     for variable in shape.variables:
                         for bound, goal in self.bounds(each, binder, shape, variable):
                             text = f"{name} has {bound} for {binder.name}"
@@ -277,7 +281,7 @@ class RankingObligations:
     def add_defined_fairness(self, step: Transition, where: str) -> None:
         """Add the obligation that `fair where` is defined if the step is enabled. Else no run is fair or unfair."""
         fairness = next(a.fairness for a in self.plan.spec.actions if a.qualified == step.path.action)
-        if fairness is not None and fairness.where is not None and not self.e.analysis.total(fairness.where):
+        if fairness is not None and fairness.where is not None and not self.e.analysis.is_total(fairness.where):
             with placed(fairness.where.span):
                 condition = has_value(fairness.where, step.inside, self.e)
             text, facts = f"line {fairness.where.span.line} is defined for {where}", (*self.plan.ranges, *step.guards)
@@ -288,7 +292,7 @@ class RankingObligations:
         condition = self.claim.condition
         if condition is None:
             return
-        untouched = self.e.analysis.reads(condition).isdisjoint(path.writes)
+        untouched = self.e.analysis.variables_read(condition).isdisjoint(path.writes)
         goal = t.TRUE if untouched else self.truth(condition, after)
         word = "premise" if self.claim.ranking.condition is None else "condition"
         self.add("pending", f"the {word} stays true after {where}", condition.span, goal, facts, path)
@@ -297,7 +301,11 @@ class RankingObligations:
         """Add the obligation that the goal, which is true again and again, stays true once the assumptions are."""
         clause = self.claim.clause
         before = Assumption("goal", t.and_(self.truth(clause.premise, self.here), self.truth(clause.goal, self.here)))
-        goal = t.TRUE if self.e.analysis.reads(clause.goal).isdisjoint(path.writes) else self.truth(clause.goal, after)
+        goal = (
+            t.TRUE
+            if self.e.analysis.variables_read(clause.goal).isdisjoint(path.writes)
+            else self.truth(clause.goal, after)
+        )
         self.add("stable", f"the goal stays true after {where}", clause.goal.span, goal, (*facts, before), path)
 
     def add_never_grows(self, path: Path, after: Environment, where: str, facts: Facts) -> None:
@@ -312,7 +320,9 @@ class RankingObligations:
     def add_stays_helpful(self, path: Path, after: Environment, where: str, facts: Facts) -> None:
         """Add the obligations that a helpful step stays helpful, unless the ranking becomes smaller."""
         sets = self.claim.ranking.sets
-        ranked = frozenset[str]().union(self.e.analysis.reads(self.claim.clause.goal), *map(self.sets.reads, sets))
+        ranked = frozenset[str]().union(
+            self.e.analysis.variables_read(self.claim.clause.goal), *map(self.sets.reads, sets)
+        )
         for step in self.fair_steps:
             names = {b.uid: self.e.signature.symbol(b.type, FairParameter(b.name)) for b in step.action.parameters}
             here = replace(self.here, locals={**self.here.locals, **names})
@@ -332,7 +342,9 @@ class RankingObligations:
         other, place = self.others[strong.source], strong.span
         same = {b.name: b for b in self.claim.clause.binders}
         shared = [
-            b for b in other.clause.binders if b.name in same and ty.erased(same[b.name].type) == ty.erased(b.type)
+            b
+            for b in other.clause.binders
+            if b.name in same and ty.erase_ranges(same[b.name].type) == ty.erase_ranges(b.type)
         ]
         locals_ = {**self.here.locals, **{b.uid: self.here.locals[same[b.name].uid] for b in shared}}
         env = replace(self.here, locals=locals_)
@@ -364,7 +376,7 @@ class RankingObligations:
         same = []
         for binder, argument in zip(path.parameters, strong.arguments, strict=True):
             actual = self.e.signature.symbol(binder.type, Parameter(binder.name))
-            equal = self.e.signature.equal(ty.erased(binder.type), actual, self.e.value(argument, self.here))
+            equal = self.e.signature.equal(ty.erase_ranges(binder.type), actual, self.e.value(argument, self.here))
             same.append(Assumption(f"argument {binder.name}", equal))
         smaller = [self.sets.loses(each, self.here, after, path.writes) for each in self.claim.ranking.sets]
         text = f"{where} reaches the goal or makes the ranking smaller"

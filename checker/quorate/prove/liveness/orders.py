@@ -19,12 +19,12 @@ from dataclasses import replace
 
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.endless import endless_orders
+from quorate.language.analyses.endless import unbounded_orders
 from quorate.language.analyses.expressions import conjuncts
 from quorate.language.analyses.finiteness import Finiteness
-from quorate.language.load import abstract_of
-from quorate.language.refinement.names import within_refinement
-from quorate.language.traverse import everything, reached, subterms
+from quorate.language.load import load_abstract_spec
+from quorate.language.refinement.names import name_in_refinement
+from quorate.language.traverse import subterms, walk_parts, walk_with_callees
 from quorate.prove.counting.first_order import SizeRemover
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.choices import with_axioms
@@ -51,10 +51,10 @@ def missing_sizes(finiteness: Finiteness, *also: object) -> Iterator[str]:
     The only allowed use is an assumed lower bound, which the natural numbers satisfy. Invariants do not restrict runs.
     """
     spec = finiteness.spec
-    assumed = (finiteness.analysis.inlined(c) for p in spec.properties if p.kind == "assume" for c in p.clauses)
+    assumed = (finiteness.analysis.inline_calls(c) for p in spec.properties if p.kind == "assume" for c in p.clauses)
     rest = [_without_lower_bound(part) for clause in assumed for part in conjuncts(clause)]
-    for part in reached(spec, (rest, _system(spec), *also)):
-        if isinstance(part, ir.SizeOf) and (orders := finiteness.endless_in(part.of)):
+    for part in walk_with_callees(spec, (rest, _system(spec), *also)):
+        if isinstance(part, ir.SizeOf) and (orders := finiteness.unbounded_orders_in(part.of)):
             yield (
                 f"`size` in line {part.span.line} needs an end of {orders[0]}, but proofs of liveness take it as "
                 "endless; use a range of integers if it has an end, or assume only a lower bound of its size"
@@ -95,7 +95,7 @@ def needing_an_end(spec: ir.Spec) -> dict[str, str]:
 
     They hold in every instance, but a proof of liveness must not depend on them.
     """
-    endless = endless_orders(spec) if spec.rankings else frozenset()
+    endless = unbounded_orders(spec) if spec.rankings else frozenset()
     return dict(_needing_an_end(Finiteness(spec, endless))) if endless else {}
 
 
@@ -105,24 +105,24 @@ def _needing_an_end(finiteness: Finiteness) -> Iterator[tuple[str, str]]:
         for reason in _missing(finiteness, proof):
             yield proof.name, f"whose proof needs a last element: {reason}"
     for refinement in spec.refinements:
-        endless = frozenset(name for name, own in refinement.sorts if own in finiteness.endless)
-        if endless and _needs_an_end(Finiteness(abstract_of(spec, refinement), endless)):
+        endless = frozenset(name for name, own in refinement.sorts if own in finiteness.unbounded_names)
+        if endless and _needs_an_end(Finiteness(load_abstract_spec(spec, refinement), endless)):
             reason = f"whose proof in {refinement.abstract.name} needs finitely many elements of {min(endless)}"
-            yield from ((within_refinement(refinement.name, name), reason) for name in refinement.inherited)
+            yield from ((name_in_refinement(refinement.name, name), reason) for name in refinement.inherited)
 
 
 def _needs_an_end(abstract: Finiteness) -> bool:
     """Whether a proof of an abstract spec may need an end. It can count a sort that stands for an endless order."""
-    counted = filter(None, map(counted_type, everything(abstract.spec)))
+    counted = filter(None, map(counted_type, walk_parts(abstract.spec)))
     sorts = {sort.name for sort in abstract.spec.sorts}
-    counts = any(sorts.intersection(abstract.endless_in(type_)) for type_ in counted)
+    counts = any(sorts.intersection(abstract.unbounded_orders_in(type_)) for type_ in counted)
     return counts or any(missing_maxima(abstract)) or any(_needing_an_end(abstract))
 
 
 def _missing(finiteness: Finiteness, roots: object) -> Iterator[str]:
     """The reason for each `max` in these parts of the spec, unless its keys or its set are evidently finite."""
-    for outer in everything(roots) if finiteness.endless else ():
-        for part in subterms(finiteness.analysis.inlined(outer)) if isinstance(outer, ir.Call) else (outer,):
-            if isinstance(part, ir.Extreme) and part.kind == "max" and not finiteness.has_greatest(part):
-                order = finiteness.endless_in(part.key.type)[0]
+    for outer in walk_parts(roots) if finiteness.unbounded_names else ():
+        for part in subterms(finiteness.analysis.inline_calls(outer)) if isinstance(outer, ir.Call) else (outer,):
+            if isinstance(part, ir.Extreme) and part.kind == "max" and not finiteness.has_finitely_many_keys(part):
+                order = finiteness.unbounded_orders_in(part.key.type)[0]
                 yield f"`max` in line {part.span.line} may have no value, since {order} has no end; bound its elements"

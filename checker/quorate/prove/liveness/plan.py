@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from quorate.language.analyses.endless import endless_orders
+from quorate.language.analyses.endless import unbounded_orders
 from quorate.prove.liveness.claim import claims
 from quorate.prove.liveness.conditions import obstacle
 from quorate.prove.liveness.obligations import RankingObligations
@@ -24,7 +24,7 @@ def with_liveness(plan: ProofPlan) -> ProofPlan:
     usable = [known[p.name] for p in plan.spec.liveness if p.name not in plan.refused and not obstacle(plan, p, known)]
     if not usable:
         return plan
-    plan = without_ends(plan, endless_orders(plan.spec))
+    plan = without_ends(plan, unbounded_orders(plan.spec))
     found: list[Obligation] = []
     for claim in usable:
         with translating(claim.liveness):

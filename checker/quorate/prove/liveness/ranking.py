@@ -54,7 +54,7 @@ class FiniteSets:
         return simplified(self.e.over("exists", binders, before, lost)) if changed else t.FALSE
 
     def _conditions(self, each: ir.RankingSet) -> list[_Condition]:
-        reads = self.e.analysis.reads
+        reads = self.e.analysis.variables_read
         found = [
             _Condition(frozenset() if b.domain is None else reads(b.domain), partial(self.member, b))
             for b in each.binders
@@ -69,4 +69,4 @@ class FiniteSets:
 
 def unrestricted(binder: ir.Binder) -> ir.Binder:
     """The name with any value of its type."""
-    return replace(binder, type=ty.erased(binder.type), domain=None)
+    return replace(binder, type=ty.erase_ranges(binder.type), domain=None)

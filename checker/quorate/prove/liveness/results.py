@@ -7,9 +7,9 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from quorate.interpret.replay import span_place as place_of
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.endless import endless_orders
+from quorate.language.analyses.endless import unbounded_orders
 from quorate.language.analyses.finiteness import Finiteness
-from quorate.language.traverse import everything
+from quorate.language.traverse import walk_parts
 from quorate.prove.kernel import Accepted, Lack
 from quorate.prove.liveness.claim import Claim, claims
 from quorate.prove.liveness.conditions import obstacle
@@ -90,10 +90,10 @@ def _used(plan: ProofPlan, claim: Claim) -> list[ir.ActionDecl]:
 
 def _counted(plan: ProofPlan, claim: Claim) -> Iterator[str]:
     """The sorts and orders whose elements form the sets of a ranking. Endless orders have a bound instead."""
-    finiteness = Finiteness(plan.spec, endless_orders(plan.spec))
+    finiteness = Finiteness(plan.spec, unbounded_orders(plan.spec))
     ranking = claim.ranking
     for binder in (*(b for each in ranking.sets for b in each.binders), *(hint.least for hint in ranking.least)):
         if not isinstance(binder.domain, ir.SetLiteral):
-            for part in everything(finiteness.parts(binder.type)):  # a range can mention a size
-                if isinstance(part, ty.Sort | ty.Order) and part.name not in finiteness.endless:
+            for part in walk_parts(finiteness.contained_types(binder.type)):  # a range can mention a size
+                if isinstance(part, ty.Sort | ty.Order) and part.name not in finiteness.unbounded_names:
                     yield part.name

@@ -11,7 +11,7 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.canonical import canonical_form
-from quorate.language.control_paths import paths
+from quorate.language.control_paths import control_paths_of
 from quorate.prove.liveness.claim import Claim, claims
 from quorate.prove.planning.transitions import ObligationKind
 
@@ -31,12 +31,14 @@ def demanded(spec: ir.Spec, claim: Claim) -> Counter[Demand]:
     found = Counter(map(Demand, _of_states(spec, claim)))
     for action in spec.actions:
         kinds = list(_of_steps(spec, claim, action))
-        found.update(Demand(kind, path) for path in map(canonical_form, paths(spec, action)) for kind in kinds)
+        found.update(
+            Demand(kind, path) for path in map(canonical_form, control_paths_of(spec, action)) for kind in kinds
+        )
     return found
 
 
 def _of_states(spec: ir.Spec, claim: Claim) -> Iterator[ObligationKind]:
-    clause, ranking, total = claim.clause, claim.ranking, Analysis(spec).total
+    clause, ranking, total = claim.clause, claim.ranking, Analysis(spec).is_total
     formulas = (clause.initially, clause.premise, clause.goal, *claim.liveness.assumed, ranking.condition)
     groups: list[tuple[ir.Expr | None, ...]] = [tuple(binder.domain for binder in clause.binders)]
     groups += [(formula,) for formula in (*formulas, *(ranking.strong.arguments if ranking.strong else ()))]
@@ -61,7 +63,7 @@ def _of_states(spec: ir.Spec, claim: Claim) -> Iterator[ObligationKind]:
 
 def _of_steps(spec: ir.Spec, claim: Claim, action: ir.ActionDecl) -> Iterator[ObligationKind]:
     excluded, strong = claim.liveness.excluded, claim.ranking.strong
-    if action.fairness and action.fairness.where and not Analysis(spec).total(action.fairness.where):
+    if action.fairness and action.fairness.where and not Analysis(spec).is_total(action.fairness.where):
         yield "defined"
     if claim.condition is not None:
         yield "pending"

@@ -98,7 +98,7 @@ class Sample:
     def measure(self, text: str, names: Sequence[ir.Binder], each: ir.RankingSet) -> Measured:
         """How the moves change a set. `names` are the binders by which it refers to the names of the property."""
         parts = [each.where, *(binder.domain for binder in each.binders)]
-        reads = frozenset[str]().union(*(self._analysis.reads(part) for part in parts if part is not None))
+        reads = frozenset[str]().union(*(self._analysis.variables_read(part) for part in parts if part is not None))
         places = [i for i, variable in enumerate(self.interpreter.spec.variables) if variable.name in reads]
         known: dict[object, set[tuple[Value, ...]]] = {}
         sets = []

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from quorate.language import ir
-from quorate.language.analyses.liveness import watched_steps
+from quorate.language.analyses.liveness import monitored_steps
 from quorate.language.analyses.unbounded import unbounded_types
 
 
@@ -24,7 +24,7 @@ def _reasons(spec: ir.Spec, property_: ir.Liveness) -> Iterator[str]:
         yield "proofs do not support `assuming slow`; `quorate check` decides it for an instance"
     if property_.recurring:
         yield "proofs do not support `assuming always eventually`; `quorate check` decides it for an instance"
-    for step in watched_steps(property_):
+    for step in monitored_steps(property_):
         construct = "`old` in liveness" if step.action is None else "`taken`"
         yield f"proofs do not support {construct}; `quorate check` decides it for an instance"
     for clause in property_.clauses:

@@ -51,6 +51,6 @@ def _pattern(signature: Signature, type_: ty.Type, variables: list[Term], bits: 
             return OptionV(as_term(part(ty.Bool())), part(item))
         case ty.Record() | ty.Message():
             fields = {name: part(field) for name, field in signature.fields(type_)}
-            return valid_case(union, fields) if (union := ty.union(signature.spec, type_)) else RecordV(fields)
+            return valid_case(union, fields) if (union := ty.union_decl(signature.spec, type_)) else RecordV(fields)
         case _:
             raise NotInLogic("proofs do not support `choose` among values that contain sets, maps or sequences")

@@ -13,10 +13,10 @@ from typing import Protocol, TypeAlias
 
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.endless import endless_orders
+from quorate.language.analyses.endless import unbounded_orders
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.ir import build
-from quorate.language.traverse import free
+from quorate.language.traverse import free_uids
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.choices import choice
 from quorate.prove.logic.environment import Environment
@@ -52,7 +52,7 @@ def replayed(e: _Evaluator, fold: ir.Fold, env: Environment) -> SymbolicValue:
     element, accumulator = fold.binders
     if not isinstance(element.type, ty.Int | ty.Range) or fold.where is not None:
         raise NotInLogic("proofs support `fold` only over a range or a sequence whose positions are numbers")
-    if e.spec.rankings and endless_orders(e.spec):
+    if e.spec.rankings and unbounded_orders(e.spec):
         raise NotInLogic("proofs do not support `fold` beside an order that has no end in a proof of liveness")
     writes = _Writes(e, accumulator).test(fold.body, build.use(accumulator))
     initial = e.value(fold.initial, env)
@@ -66,7 +66,7 @@ def replayed(e: _Evaluator, fold: ir.Fold, env: Environment) -> SymbolicValue:
                 return MapV(lambda key: part(item, (*path, key)))
             case ty.Set():
                 return SetV(lambda item: as_term(part(ty.Bool(), (*path, item))))
-            case ty.Record() if not ty.union(e.spec, type_):
+            case ty.Record() if not ty.union_decl(e.spec, type_):
                 return RecordV({f: part(each, (*path, FieldName(f))) for f, each in e.signature.fields(type_)})
         offset = _offset(x := e.signature.fresh(t.INT), writes(at(x), path))
         i = t.arithmetic("sub", x, offset)
@@ -106,7 +106,7 @@ class _Writes:
         self.e, self.accumulator = e, accumulator
 
     def is_new(self, expr: ir.Expr) -> bool:
-        return self.accumulator.uid not in free(expr)
+        return self.accumulator.uid not in free_uids(expr)
 
     def test(self, expr: ir.Expr, place: ir.Expr) -> _Test:
         """The test for an expression that becomes the value of a `place` in the accumulator."""
@@ -125,7 +125,7 @@ class _Writes:
                 decides = build.not_(first) if is_and else first
                 return lambda env, path: t.or_(e.truth(decides, env), rest(env, path))
             case ir.Call(arguments=arguments) if all(is_new(each) or _is_same(each, place) for each in arguments):
-                return self.test(e.analysis.unfolded(expr), place)
+                return self.test(e.analysis.unfold_call(expr), place)
             case ir.LetIn(binder, value, body) if is_new(value):
                 inner = self.test(body, place)
                 return lambda env, path: inner(env.bind(binder.uid, e.value(value, env)), path)
@@ -139,7 +139,7 @@ class _Writes:
                     lambda env, step: e.signature.equal(keys, _value(step), e.value(key, env)),
                     self.test(value, entry),
                 )
-            case ir.WithField(whole, name, value) if not ty.union(e.spec, whole.type):
+            case ir.WithField(whole, name, value) if not ty.union_decl(e.spec, whole.type):
                 field = ir.FieldOf(place, name, type=value.type, span=value.span)
                 return self.updated(
                     self.test(whole, place), lambda _, step: t.truth(step == FieldName(name)), self.test(value, field)

@@ -12,7 +12,7 @@ from typing import assert_never
 from quorate.interpret.display import element_name
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.transit import kinds_in
+from quorate.language.analyses.transit import message_kinds_in
 from quorate.prove.logic.symbols import FieldName, Objects, Part, Sort, Stored, Uninterpreted
 from quorate.prove.logic.terms import Name
 from quorate.support.frozen import frozen
@@ -42,7 +42,7 @@ class FactWriter:
                 return f"copies(flying {kind} from {next(args)} to {next(args)}) == {value}"
             case "flying", ("bag", *options):
                 name = replace(name, path=tuple(options))
-            case _ if kinds_in(v.type):
+            case _ if message_kinds_in(v.type):
                 return ""  # the state shows these messages
         if v.kind == "cut":
             return _literal(f"{next(args)}.reaches({next(args)})", not value)
@@ -110,7 +110,7 @@ class _Entry:
             case ty.Record() | ty.Message():
                 part = next(self.path)
                 assert isinstance(part, FieldName)
-                union = ty.union(self.spec, type_)
+                union = ty.union_decl(self.spec, type_)
                 if union and part.name == ty.CASE:
                     return f"{text} is {self.value}"
                 inner = text if union and union.untagged else f"{text}.{part.name}"
@@ -135,7 +135,7 @@ class _Entry:
             return inside if flag == "true" else "none"
         if isinstance(type_, ty.Option):
             return "none" if next(self.path) == "absent" else self.argument(type_.item)
-        if union := ty.union(self.spec, type_):
+        if union := ty.union_decl(self.spec, type_):
             return self.case(union, {name: self.argument(ft) for name, ft in union.fields})
         if isinstance(type_, ty.Record):
             return f"{type_.name}({', '.join(self.argument(ft) for _, ft in ty.fields(self.spec, type_))})"

@@ -18,7 +18,7 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.ir import build
-from quorate.language.traverse import free, substitute
+from quorate.language.traverse import free_uids, substitute
 
 _Test: TypeAlias = Callable[[ir.Expr], ir.Expr]
 
@@ -40,7 +40,7 @@ def eliminate_subset(formula: ir.Quantified, analysis: Analysis) -> ir.Expr | No
     """Returns an equivalent formula without one of its bound subsets, or None if no subset has this form."""
     for position, binder in enumerate(formula.binders):
         others = (*formula.binders[:position], *formula.binders[position + 1 :])
-        is_in_domains = any(each.domain and binder.uid in free(each.domain) for each in others)
+        is_in_domains = any(each.domain and binder.uid in free_uids(each.domain) for each in others)
         if not isinstance(binder.type, ty.Set) or binder.domain is None or is_in_domains:
             continue
         is_exists = formula.kind == "exists"
@@ -59,12 +59,12 @@ class _Subset:
         """The formula stating that a set in the domain satisfies the conditions, without a quantifier over sets."""
         match domain:
             case ir.Call():
-                return self.for_greatest(self._analysis.unfolded(domain), conditions)
+                return self.for_greatest(self._analysis.unfold_call(domain), conditions)
             case ir.SetOf((name,), where, ir.Local(uid=uid)) if uid == name.uid and name.domain is not None:
                 own = [substitute(where, {uid: build.use(self._binder)})] if where else []
                 return self.for_greatest(name.domain, [*own, *conditions])
             case ir.Subsets(ir.Node(type=ty.Set(item)) as whole):
-                element = ir.Binder("x", ty.erased(item), whole, domain.span)
+                element = ir.Binder("x", ty.erase_ranges(item), whole, domain.span)
             case _:
                 return None
         limits, others = list[ir.Expr](), list[ir.Expr]()
@@ -80,14 +80,14 @@ class _Subset:
             if limits
             else whole
         )
-        claim = build.all_of(others) if others else build.truth(True, domain.span)
+        claim = build.all_of(others) if others else build.boolean(True, domain.span)
         return ir.LetIn(replace(self._binder, domain=None), greatest, claim, type=ty.Bool(), span=domain.span)
 
     def _is_subset(self, expr: ir.Expr) -> bool:
         return isinstance(expr, ir.Local) and expr.uid == self._binder.uid
 
     def _is_fixed(self, expr: ir.Expr) -> bool:
-        return self._binder.uid not in free(expr)
+        return self._binder.uid not in free_uids(expr)
 
     def _conjuncts(self, formula: ir.Expr) -> Iterator[ir.Expr]:
         parts: list[ir.Expr]
@@ -97,9 +97,9 @@ class _Subset:
             case ir.And(items):
                 parts = [*items]
             case ir.Call():
-                parts = [self._analysis.unfolded(formula)]
+                parts = [self._analysis.unfold_call(formula)]
             case ir.Not(ir.Call() as call):
-                parts = [build.not_(self._analysis.unfolded(call))]
+                parts = [build.not_(self._analysis.unfold_call(call))]
             case ir.Not(ir.Not(operand)):
                 parts = [operand]
             case ir.Not(ir.Or(items)):
@@ -138,7 +138,7 @@ class _Subset:
             case ir.Local():
                 return _Trend.NEVER_FALLS
             case ir.Call():
-                return trend(self._analysis.unfolded(expr))
+                return trend(self._analysis.unfold_call(expr))
             case ir.Not(operand):
                 return trend(operand).opposite
             case ir.And(items) | ir.Or(items):

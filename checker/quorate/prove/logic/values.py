@@ -159,7 +159,7 @@ class Signature:
 
     def objects(self, type_: ty.Set | ty.Map | ty.Seq) -> Objects:
         """The sort whose elements represent the values of a set, map or sequence type. Ranges do not matter."""
-        erased = ty.erased(type_)
+        erased = ty.erase_ranges(type_)
         assert isinstance(erased, ty.Set | ty.Map | ty.Seq)
         known = next((sort for sort in self.reified if sort.type == erased), None)
         if known is None:
@@ -181,7 +181,7 @@ class Signature:
             case ty.Option(item):
                 return 1 + self._combinations(item, of_cases)
             case ty.Record() | ty.Message():
-                cases = union.cases if (union := ty.union(self.spec, type_)) else [self.fields(type_)]
+                cases = union.cases if (union := ty.union_decl(self.spec, type_)) else [self.fields(type_)]
                 return of_cases(math.prod(self._combinations(field, of_cases) for _, field in case) for case in cases)
             case ty.Bool():
                 return 2
@@ -203,7 +203,7 @@ class Signature:
         match type_:
             case ty.Bool() | ty.Int() | ty.Range() | ty.Sort() | ty.Order() | ty.Quorum() | ty.Enum():
                 return t.app(name, args, self.sort(type_))
-            case ty.Record() if union := ty.union(self.spec, type_):
+            case ty.Record() if union := ty.union_decl(self.spec, type_):
                 return valid_case(
                     union, {f: self._unknown(ft, name.part(FieldName(f)), args) for f, ft in union.fields}
                 )
@@ -259,7 +259,7 @@ class Signature:
         Sets, maps and sequences in it are represented by elements.
         """
         match type_, value:
-            case ty.Record(), RecordV(fields) if (union := ty.union(self.spec, type_)) and _has_open_case(fields):
+            case ty.Record(), RecordV(fields) if (union := ty.union_decl(self.spec, type_)) and _has_open_case(fields):
                 tags = (_case(union, position) for position in range(len(union.cases)))
                 return [
                     (t.and_(t.eq(as_term(fields[ty.CASE]), tag), condition), options, args)
@@ -318,7 +318,7 @@ class Signature:
         match type_, value:
             case ((ty.Record() | ty.Message()), RecordV(fields)):
                 parts = {name: self._always_valid(part, fields[name]) for name, part in self.fields(type_)}
-                return valid_case(union, parts) if (union := ty.union(self.spec, type_)) else RecordV(parts)
+                return valid_case(union, parts) if (union := ty.union_decl(self.spec, type_)) else RecordV(parts)
             case ty.Option(item), OptionV(some, inside):
                 return OptionV(some, self._always_valid(item, inside))
             case ty.Map(_, item), MapV(entry):
@@ -365,7 +365,7 @@ class Signature:
                 parts = {name: self.row_pattern(field) for name, field in self.fields(type_)}
                 record = RecordV({name: part.value for name, part in parts.items()})
                 conditions = [part.condition for part in parts.values()]
-                if union := ty.union(self.spec, type_):
+                if union := ty.union_decl(self.spec, type_):
                     conditions += map(t.iff, _flags(record), _flags(valid_case(union, record.fields)))
                 return ValuePattern(tuple(v for p in parts.values() for v in p.variables), record, t.and_(*conditions))
             case ty.Set() | ty.Map() | ty.Seq() | ty.Bag() | ty.Queue():
@@ -388,7 +388,7 @@ class Signature:
             case ty.Option(item):
                 absent = ValuePattern((), OptionV(t.FALSE, self.arbitrary(item)))
                 return [absent, *(ValuePattern(s.variables, OptionV(t.TRUE, s.value)) for s in self.shapes(item))]
-            case ty.Record() if union := ty.union(self.spec, type_):
+            case ty.Record() if union := ty.union_decl(self.spec, type_):
                 return [shape for case in range(len(union.cases)) for shape in self._case_shapes(union, case)]
             case ty.Record() | ty.Message():
                 return _records({name: self.shapes(field) for name, field in self.fields(type_)})

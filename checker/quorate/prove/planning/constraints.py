@@ -17,15 +17,15 @@ from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis, conjuncts
 from quorate.language.analyses.liveness import is_about_steps
 from quorate.language.canonical import canonical_form
-from quorate.language.passes.unbounded import with_any_bounds
+from quorate.language.passes.unbounded import with_symbolic_bounds
 from quorate.language.traverse import (
     binders,
-    computed_names,
+    computed_binders,
     expressions,
-    freshened,
-    reached,
     statements,
     subterms,
+    walk_with_callees,
+    with_fresh_uids,
 )
 from quorate.support.frozen import frozen
 
@@ -49,10 +49,10 @@ class Constraints:
 
     def applied(self, spec: ir.Spec) -> ir.Spec:
         """The spec in which each step requires the assumed parts, and stays within the bounds of unbounded types."""
-        spec = with_any_bounds(spec)
+        spec = with_symbolic_bounds(spec)
 
         def guarded(action: ir.ActionDecl) -> ir.ActionDecl:
-            return replace(action, body=(*(ir.Require(freshened(x), x.span) for x in self.assumed), *action.body))
+            return replace(action, body=(*(ir.Require(with_fresh_uids(x), x.span) for x in self.assumed), *action.body))
 
         return replace(spec, actions=tuple(map(guarded, spec.actions))) if self.assumed else spec
 
@@ -63,7 +63,7 @@ def constraints_of(spec: ir.Spec) -> Constraints:
         return Constraints()
     analysis = Analysis(spec)
     by_instance = [
-        {canonical_form(part): part for whole in decl.constraints for part in _parts(analysis.inlined(whole))}
+        {canonical_form(part): part for whole in decl.constraints for part in _parts(analysis.inline_calls(whole))}
         for decl in spec.instances
     ]
     parts = {form: part for own in by_instance for form, part in own.items()}
@@ -133,7 +133,7 @@ def _is_plain(x: ir.Expr, guard: ir.Expr, analysis: Analysis) -> bool:
         case ir.Size(ir.Node(type=ty.Set(item))) | ir.Fold("sum", (ir.Binder(type=item), _)):
             return ty.is_flat(item, spec) and not any(isinstance(each, ty.Quorum) for each in ty.types_in(item, spec))
         case _:
-            return isinstance(x, _PLAIN) and analysis.total_root(x)
+            return isinstance(x, _PLAIN) and analysis.is_total_root(x)
 
 
 def _other_uses(analysis: Analysis, name: str) -> Iterator[str]:
@@ -141,12 +141,14 @@ def _other_uses(analysis: Analysis, name: str) -> Iterator[str]:
     spec, depends = analysis.spec, _Dependence(analysis, {name})
     if not any(depends.of_type(v.type) for v in spec.variables):
         yield f"the type of no variable depends on `{name}`"
-    assumed = (x for p in spec.properties if p.kind == "assume" for c in p.clauses for x in _parts(analysis.inlined(c)))
+    assumed = (
+        x for p in spec.properties if p.kind == "assume" for c in p.clauses for x in _parts(analysis.inline_calls(c))
+    )
     rest = (y for x in assumed for y in (_upper_bound(x, {name}) or (name, (x,)))[1])
     uses = [x.span for x in (*rest, *_of_runs(spec)) if depends.of_value(x)]
     uses += [c.span for c in spec.constants if depends.of_type(c.type)]
     yield from (f"line {use.line} depends on `{name}` too" for use in uses)
-    for part in reached(spec, (spec.records, spec.messages, spec.variables, spec.actions)):
+    for part in walk_with_callees(spec, (spec.records, spec.messages, spec.variables, spec.actions)):
         if isinstance(part, ty.Map) and depends.of_type(part.key):
             yield f"the keys of a map depend on `{name}`"
         if isinstance(part, ty.Range) and not (depends.moves(part.low, -1) and depends.moves(part.high, 1)):
@@ -187,7 +189,9 @@ class _Dependence:
             case ir.SizeOf(of):
                 return self.of_type(of)
             case _:
-                return any(b.domain is None and b not in computed_names(x) and self.of_type(b.type) for b in binders(x))
+                return any(
+                    b.domain is None and b not in computed_binders(x) and self.of_type(b.type) for b in binders(x)
+                )
 
     def moves(self, x: ir.Expr, sign: int) -> bool:
         """Whether the form of a number shows that it stays, or moves in this direction, if the constants grow."""
@@ -197,7 +201,7 @@ class _Dependence:
             case ir.Read():
                 return sign > 0
             case ir.Call():
-                return self.moves(self.analysis.unfolded(x), sign)
+                return self.moves(self.analysis.unfold_call(x), sign)
             case ir.Binary("+" | "-" as operator, left, right):
                 return self.moves(left, sign) and self.moves(right, sign if operator == "+" else -sign)
             case ir.Binary("*", left, right):

@@ -18,7 +18,7 @@ from functools import cache
 
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.traverse import expressions, leading, reached, statements
+from quorate.language.traverse import expressions, leading_forall_binders, statements, walk_with_callees
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.definedness import has_value
 from quorate.prove.logic.environment import Environment
@@ -121,7 +121,7 @@ class Guide:
         return frozenset(name for name in spec.folded if name in used and name not in unfolded)
 
     def _calls(self, part: object) -> set[str]:
-        return {each.name for each in reached(self.e.spec, part) if isinstance(each, ir.Call)}
+        return {each.name for each in walk_with_callees(self.e.spec, part) if isinstance(each, ir.Call)}
 
     def _action(self, name: str) -> ir.ActionDecl:
         return next(action for action in self.e.spec.actions if action.qualified == name)
@@ -169,7 +169,7 @@ class Guide:
     def _arbitrary(self, goal: ClauseGoal) -> list[SymbolicValue]:
         """An arbitrary value for each name of the goal's leading `forall`s."""
         label = clause_name(goal.of, goal.clause)
-        names = enumerate(leading(goal.formula))
+        names = enumerate(leading_forall_binders(goal.formula))
         return [self.e.signature.symbol(b.type, Quantified(f"{label} {i}", b.name)) for i, b in names]
 
     def _arguments(
@@ -217,7 +217,7 @@ class Guide:
 
     def _below(self, goal: ClauseGoal, positions: Sequence[int], values: Sequence[SymbolicValue]) -> Term:
         """The goal for all choices that are less at these positions, in lexicographic order."""
-        binders = leading(goal.formula)
+        binders = leading_forall_binders(goal.formula)
 
         def less(env: Environment) -> Term:
             found = t.FALSE

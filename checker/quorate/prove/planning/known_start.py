@@ -9,13 +9,13 @@ from dataclasses import replace
 
 from quorate.language import ir
 from quorate.language.ir import build
-from quorate.language.passes.peeks import peeked
-from quorate.language.traverse import reached
+from quorate.language.passes.peeks import transit_variables_read
+from quorate.language.traverse import walk_with_callees
 
 
 def needs_transit(spec: ir.Spec) -> bool:
     """Whether a safety property or a step cannot be evaluated without the declared network."""
-    safety = tuple(p for p in spec.provable if p.kind != "liveness")
+    safety = tuple(p for p in spec.provable_claims if p.kind != "liveness")
     return counts_copies(spec, safety) or not all(is_step_known(spec, action) for action in spec.actions)
 
 
@@ -33,19 +33,19 @@ def with_known_start(spec: ir.Spec) -> ir.Spec:
 
 
 def counts_copies(spec: ir.Spec, root: object) -> bool:
-    return spec.has_abstract_network and any(isinstance(part, ir.InTransit) for part in reached(spec, root))
+    return spec.has_abstract_network and any(isinstance(part, ir.InTransit) for part in walk_with_callees(spec, root))
 
 
 def is_step_known(spec: ir.Spec, action: ir.ActionDecl) -> bool:
     """Whether the action can be evaluated without the declared network."""
-    return not (spec.has_abstract_network and peeked(spec, action))
+    return not (spec.has_abstract_network and transit_variables_read(spec, action))
 
 
 def with_known_steps(spec: ir.Spec) -> ir.Spec:
     """The spec in which the actions that need the declared network are disabled."""
     if all(is_step_known(spec, action) for action in spec.actions):
         return spec
-    never = (ir.Require(build.truth(False, spec.span), spec.span),)
+    never = (ir.Require(build.boolean(False, spec.span), spec.span),)
     actions = (
         a if is_step_known(spec, a) else replace(a, parameters=(), body=never, ghost_updates=(), fairness=None)
         for a in spec.actions

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.transit import flying, recorded
+from quorate.language.analyses.transit import in_transit_set, sent_sets_covering
 from quorate.language.ir import build
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.environment import Environment
@@ -19,9 +19,9 @@ from quorate.prove.logic.values import MapV, Signature, SymbolicValue
 def were_sent(e: SymbolicEvaluator, v: ir.VariableDecl, env: Environment) -> Term:
     """The formula stating that the messages in a variable are in `sent`. It is proved like a range."""
     found = []
-    for sent in recorded(e.spec, v):
+    for sent in sent_sets_covering(e.spec, v):
         assert sent.message is not None
-        m = ir.Binder("m", ty.Message(sent.message), flying(e.spec, v, sent.message), v.span)
+        m = ir.Binder("m", ty.Message(sent.message), in_transit_set(e.spec, v, sent.message), v.span)
         is_sent = build.compare(build.use(m), "in", ir.Read(sent.name, type=sent.type, span=v.span))
         found.append(e.truth(build.quantified("forall", [m], is_sent), env))
     return t.and_(*found)

@@ -15,11 +15,11 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import has_assertions
 from quorate.language.analyses.ghost_start import ghost_start
-from quorate.language.analyses.transit import recorded
+from quorate.language.analyses.transit import sent_sets_covering
 from quorate.language.canonical import canonical_form
-from quorate.language.control_paths import Path, paths
-from quorate.language.refinement.names import start_of, within_refinement
-from quorate.language.traverse import everything
+from quorate.language.control_paths import Path, control_paths_of
+from quorate.language.refinement.names import initial_property_name, name_in_refinement
+from quorate.language.traverse import walk_parts
 from quorate.prove.counting.small_sorts import small_sorts
 from quorate.prove.counting.thresholds import Threshold
 from quorate.prove.logic import terms as t
@@ -179,11 +179,11 @@ class _Planner:
         self.e, self.wanted, self.left_out = e, wanted, {refusal.form for refusal in refusals}
         self.forms: dict[int, tuple[Part, object]] = {}  # by identity, so it keeps the part alive
         self.refused = unprovable(self.e.analysis, refusals)
-        self.starts = {start_of(r.name) for r in spec.refinements}  # they only have to be true initially
+        self.starts = {initial_property_name(r.name) for r in spec.refinements}  # they only have to be true initially
         self.inherited = {
             name: r.name
             for r in spec.refinements
-            for name in (within_refinement(r.name, each) for each in r.inherited)
+            for name in (name_in_refinement(r.name, each) for each in r.inherited)
             if name in inherited
         }
         self.derived = {p.name for p in spec.proofs} - self.starts
@@ -206,7 +206,9 @@ class _Planner:
         self.partial: dict[tuple[str, int], Assumption] = {}
         """For each clause that some state leaves undefined: the fact that it is defined."""
         self.unknown_steps = {action.qualified for action in spec.actions if not is_step_known(spec, action)}
-        self.reads = {id(clause): self.e.analysis.reads(clause) for p in spec.properties for clause in p.clauses}
+        self.reads = {
+            id(clause): self.e.analysis.variables_read(clause) for p in spec.properties for clause in p.clauses
+        }
 
     def plan(self) -> ProofPlan:
         objects = tuple(Assumption(f"equal {name}", formula) for name, formula in self.e.signature.extensionality())
@@ -218,7 +220,9 @@ class _Planner:
         self.ranges = tuple(self.range_facts())
         self.invariants = tuple(self.clauses())
         self.offered = self.offering(self.invariants) if self.explicit else self.invariants
-        steps = translated((path for action in self.spec.actions for path in paths(self.spec, action)), self.step)
+        steps = translated(
+            (path for action in self.spec.actions for path in control_paths_of(self.spec, action)), self.step
+        )
         self.set_initial_state()
         self.find_partial_clauses()
         self.add_initial_obligations()
@@ -272,7 +276,7 @@ class _Planner:
 
     def sizes(self) -> Iterable[Assumption]:
         """The axioms that every type whose size the spec mentions has an element. The size of an enum is known."""
-        for of in dict.fromkeys(part.of for part in everything(self.spec) if isinstance(part, ir.SizeOf)):
+        for of in dict.fromkeys(part.of for part in walk_parts(self.spec) if isinstance(part, ir.SizeOf)):
             size = t.built_in("size", self.e.signature.sort(of))
             cases = [len(enum.values) for enum in self.spec.enums if ty.Enum(enum.name) == of]
             cases += [nodes for name, nodes in self.spec.fixed_sizes.items() if ty.Sort(name) == of]
@@ -303,7 +307,7 @@ class _Planner:
     def add_range_ends(self) -> None:
         """Add the obligations that the ends of all ranges are defined. An instance needs them for its types."""
         for end in range_ends(self.spec):
-            if not self.e.analysis.total(end):
+            if not self.e.analysis.is_total(end):
                 with placed(end.span):
                     condition = has_value(end, self.here, self.e)
                 name = f"the range in line {end.span.line} is defined"
@@ -377,7 +381,9 @@ class _Planner:
             )
         self.initial = tuple(f for f in self.initial if f.formula.op != "true")
         self.add_ghost_start(env)
-        for v in (v for v in self.spec.variables if recorded(self.spec, v) and range_of(v.name) not in self.refused):
+        for v in (
+            v for v in self.spec.variables if sent_sets_covering(self.spec, v) and range_of(v.name) not in self.refused
+        ):
             with translating(v):
                 name, goal = f"the initial messages of {v.name} were sent", were_sent(self.e, v, env)
             self.add(Obligation(name, "range", v.span, goal, self.initial, about=range_of(v.name), initial=True))
@@ -385,7 +391,9 @@ class _Planner:
     def initially(self) -> tuple[ir.Expr, ...]:
         """The formulas about initial states. One about a ghost variable that is left out may have no solution."""
         ghosts = {v.name for v in self.spec.variables if v.kind == "ghost" and v.initial is None and not self.has(v)}
-        return tuple(f for f in self.spec.initially if self.has(f) and ghosts.isdisjoint(self.e.analysis.reads(f)))
+        return tuple(
+            f for f in self.spec.initially if self.has(f) and ghosts.isdisjoint(self.e.analysis.variables_read(f))
+        )
 
     def add_ghost_start(self, env: Environment) -> None:
         """Add the obligations that the facts about the ghost variables exclude no initial state of the protocol."""
@@ -425,7 +433,7 @@ class _Planner:
                 name = clause_name(p, i) + ("" if p.name in self.starts else " initially")
                 self.add(Obligation(name, "initially", clause.span, goal, self.initial, (), p.name, i, initial=True))
             for i, clause in enumerate(p.clauses):
-                if (p.name, i) in self.partial or (p.name in self.starts and not self.e.analysis.total(clause)):
+                if (p.name, i) in self.partial or (p.name in self.starts and not self.e.analysis.is_total(clause)):
                     self.add_defined(p, i, "initially", env, self.initial, ())
 
     def add_step_obligations(self, step: Transition) -> None:
@@ -464,7 +472,7 @@ class _Planner:
         self, p: ir.Property, step: Transition, where: str, givens: tuple[Assumption, ...], proof: ir.Proof | None
     ) -> None:
         """Add the obligations that a step preserves a property, or satisfies it."""
-        path, start = step.path, tuple(self.starts & {start_of(p.name)})
+        path, start = step.path, tuple(self.starts & {initial_property_name(p.name)})
         known = self.invariants if proof else self.offering(self.invariants, p.name) if p.explicit else self.offered
         if start:
             known += self.offering(self.afterwards(step))
@@ -519,7 +527,7 @@ class _Planner:
         """Find the clauses that can be undefined. Each other one needs a single obligation, which is trivial."""
         for p in self.stated:
             for i, clause in enumerate(p.clauses if self.wanted(p) else ()):
-                if not self.e.analysis.total(clause):
+                if not self.e.analysis.is_total(clause):
                     with translating(p), placed(clause.span):
                         condition = has_value(clause, self.here, self.e)
                     name = f"{clause_name(p, i)} is defined"
@@ -533,7 +541,7 @@ class _Planner:
         env = Environment({}, step.after.state, self.here.state if p.kind == "step" else None)
         for i, clause in enumerate(p.clauses):
             before = self.partial.get((p.name, i))
-            if before is not None or (p.kind == "step" and not self.e.analysis.total(clause)):
+            if before is not None or (p.kind == "step" and not self.e.analysis.is_total(clause)):
                 proofs = (each for each in (*self.spec.proofs, *self.spec.step_proofs) if each.name == p.name)
                 named = self.explicit & {p.name, *(name for each in proofs for name in each.premises)}
                 known = self.offering(self.invariants, *named) if named else self.offered
@@ -566,7 +574,7 @@ class _Planner:
             if p.name in self.inherited and p.name not in self.derived:
                 by = self.inherited[p.name]
                 o = Obligation(f"{p.name} by {by}", "inherited", p.span, t.FALSE, about=p.name, decided="refinement")
-                self.found.append(replace(o, rests_on=(by, start_of(by))))
+                self.found.append(replace(o, rests_on=(by, initial_property_name(by))))
         for name, refusal in self.refused.items():
             self.found.append(Obligation(name, "refused", refusal.why.span or self.spec.span, t.FALSE, about=name))
 

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.traverse import everything
+from quorate.language.traverse import walk_parts
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.values import Signature
 from quorate.prove.planning.assumptions import Assumption
@@ -39,7 +39,7 @@ def compared_quorums(spec: ir.Spec, root: object) -> list[ir.QuorumDecl]:
 
 def _compared(root: object) -> Iterator[ty.Type]:
     """The types whose values are compared, counted, collected or used as keys."""
-    for part in everything(root):
+    for part in walk_parts(root):
         match part:
             case ir.Binary("==" | "!=", left, right) if ir.NoneValue not in (type(left), type(right)):
                 yield left.type

@@ -19,7 +19,7 @@ from functools import cache
 from itertools import islice, permutations
 
 from quorate.language import ir
-from quorate.language.traverse import everything
+from quorate.language.traverse import walk_parts
 from quorate.prove.counting.first_order import has_count
 from quorate.prove.counting.thresholds import parameters
 from quorate.prove.logic import terms as t
@@ -35,7 +35,7 @@ _MOST_SETS, _LARGEST_SET = 4, 40  # of one goal, and the subterms of each; a rin
 
 def with_reach(plan: ProofPlan) -> ProofPlan:
     """The plan in which each obligation has the laws of the graphs that it mentions."""
-    if not any(isinstance(part, ir.Closure) for part in everything(plan.spec)):
+    if not any(isinstance(part, ir.Closure) for part in walk_parts(plan.spec)):
         return plan
     mentioned = cache(lambda formula: tuple(graphs(with_axioms(formula))))
     of_graph, of_ends = cache(lambda g: (*_of_graph(g),)), cache(lambda g: (*_of_ends(g),))

@@ -11,7 +11,7 @@ from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.canonical import canonical_form
 from quorate.language.control_paths import Path
-from quorate.language.traverse import everything
+from quorate.language.traverse import walk_parts
 from quorate.prove.planning.transitions import DEFINEDNESS, Untranslatable, placed, range_of
 from quorate.source import Diagnostic
 from quorate.support.frozen import frozen
@@ -93,11 +93,11 @@ def _affected(analysis: Analysis, part: Part) -> Iterator[str]:
         case ir.VariableDecl():
             unknown = ranged = frozenset({part.name})
         case ir.Node():
-            unknown, ranged = analysis.reads(part), frozenset()
+            unknown, ranged = analysis.variables_read(part), frozenset()
         case _:
             assert_never(part)
     checked = (p for p in spec.properties if p.kind in ("invariant", "lemma", "step"))
-    yield from (p.name for p in checked if any(analysis.reads(clause) & unknown for clause in p.clauses))
+    yield from (p.name for p in checked if any(analysis.variables_read(clause) & unknown for clause in p.clauses))
     yield from (p.name for p in spec.liveness)
     yield from (range_of(v.name) for v in spec.variables if v.name in ranged and _has_range(v.type, spec))
     yield DEFINEDNESS if _is_partial(analysis, part) else described(part)
@@ -108,7 +108,7 @@ def _has_range(type_: ty.Type, spec: ir.Spec) -> bool:
 
 
 def _is_partial(analysis: Analysis, part: Part) -> bool:
-    return not all(analysis.total(each) for each in everything(part) if isinstance(each, ir.Expr))
+    return not all(analysis.is_total(each) for each in walk_parts(part) if isinstance(each, ir.Expr))
 
 
 def described(part: Part) -> str:

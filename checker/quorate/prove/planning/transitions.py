@@ -198,7 +198,7 @@ class _Taking:
         """After `require x is kind`, the later formulas need not distinguish the cases of `x`."""
         match guard:
             case ir.Binary("==", ir.FieldOf(ir.Local(uid=uid) as whole, ty.CASE), ir.Const() as case):
-                union, value = ty.union(self.e.spec, whole.type), self.env.locals[uid]
+                union, value = ty.union_decl(self.e.spec, whole.type), self.env.locals[uid]
                 if union and isinstance(value, RecordV):
                     self.env = self.env.bind(uid, valid_case(union, {**value.fields, ty.CASE: self.e.constant(case)}))
 

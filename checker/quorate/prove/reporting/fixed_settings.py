@@ -6,7 +6,7 @@ from quorate.interpret.replay import span_text
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import conjuncts
-from quorate.language.traverse import reached
+from quorate.language.traverse import walk_with_callees
 
 
 def fixed_settings(spec: ir.Spec) -> dict[str, str]:
@@ -40,7 +40,9 @@ def _fixed_name(spec: ir.Spec, claim: ir.Expr, fixed: dict[str, str]) -> str | N
 
 
 def _is_fixed_value(spec: ir.Spec, value: ir.Expr, fixed: dict[str, str]) -> bool:
-    return all(not isinstance(x, ir.Binder) and _setting_name(x) in (None, *fixed) for x in reached(spec, value))
+    return all(
+        not isinstance(x, ir.Binder) and _setting_name(x) in (None, *fixed) for x in walk_with_callees(spec, value)
+    )
 
 
 def _setting_name(part: object) -> str | None:

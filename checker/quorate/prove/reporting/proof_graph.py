@@ -30,10 +30,10 @@ def proof_graph(spec: ir.Spec, results: Sequence[Discharged]) -> ProofGraph:
     proved. An inherited lemma is never unused, because its own spec may need it.
     """
     rests = needs(results)
-    names = [p.name for p in spec.provable]
+    names = [p.name for p in spec.provable_claims]
     edges = tuple((name, tuple(n for n in names if n in rests.get(name, ()))) for name in names)
     kept: set[str] = set()
-    todo = list(rests.keys() - {p.name for p in spec.provable if p.kind == "lemma"} | requested_invariants(spec))
+    todo = list(rests.keys() - {p.name for p in spec.provable_claims if p.kind == "lemma"} | requested_invariants(spec))
     while todo:
         name = todo.pop()
         if name not in kept:

@@ -7,8 +7,8 @@ from collections.abc import Iterator
 from quorate.interpret.replay import span_text
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.ranges import inhabited
-from quorate.language.traverse import reached
+from quorate.language.analyses.ranges import nonempty_type_conditions
+from quorate.language.traverse import walk_with_callees
 from quorate.verdict import ProofScope
 
 _FAULTS = {
@@ -73,7 +73,9 @@ def _assumptions(spec: ir.Spec) -> Iterator[str]:
 
 def _can_block(spec: ir.Spec, crash: ir.ActionDecl) -> bool:
     """Whether a `pick` can be empty. Only those in the text of the spec can."""
-    picks = (x for x in reached(spec, crash.body) if isinstance(x, ir.Pick) and x.span.text.startswith("pick "))
+    picks = (
+        x for x in walk_with_callees(spec, crash.body) if isinstance(x, ir.Pick) and x.span.text.startswith("pick ")
+    )
     return any(x.where is not None or x.binder.domain is not None or _can_be_empty(spec, x.binder.type) for x in picks)
 
 
@@ -82,7 +84,7 @@ def _can_be_empty(spec: ir.Spec, type_: ty.Type) -> bool:
     open_ = {c.name for c in spec.constants if c.origin is ir.Origin.BOUND}
     return not all(
         isinstance(x, ir.Binary) and isinstance(x.right, ir.Read) and x.right.name in open_
-        for x in map(_for_one_key, inhabited(type_, spec, spec.span))
+        for x in map(_for_one_key, nonempty_type_conditions(type_, spec, spec.span))
     )
 
 

@@ -12,7 +12,7 @@ from functools import partial
 
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.traverse import reached
+from quorate.language.traverse import walk_with_callees
 from quorate.prove.counting.first_order import unknown_totals
 from quorate.prove.counting.small_sorts import has_at_most
 from quorate.prove.counting.sums import totals
@@ -61,7 +61,7 @@ def _size_bounds(plan: ProofPlan, starts: Starts, sorts: Sequence[ty.Sort | ty.O
         return follows(plan, starts.facts, t.le(t.built_in("size", sort), t.integer(most)))
 
     spec = starts.spec
-    counted = {x.of for x in reached(spec, (spec.properties, spec.initially)) if isinstance(x, ir.SizeOf)}
+    counted = {x.of for x in walk_with_callees(spec, (spec.properties, spec.initially)) if isinstance(x, ir.SizeOf)}
     for sort in (sort for sort in sorts if sort in counted and is_size_bound(sort, _HIGHEST_LIMIT)):
         if (most := bisect_left(range(_HIGHEST_LIMIT), True, key=partial(is_size_bound, sort))) >= _SEVERAL:
             yield f"size({sort.name}) <= {most}"

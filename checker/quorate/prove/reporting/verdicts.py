@@ -32,7 +32,7 @@ def verdict(plan: ProofPlan, remarks: Remarks, results: Sequence[Discharged], ac
         known.get(o) or Discharged(o, "unknown", reason=plan.refused.get(o.about, "it has no result"))
         for o in plan.obligations
     )
-    safety = (p for p in plan.spec.provable if isinstance(p, ir.Property))
+    safety = (p for p in plan.spec.provable_claims if isinstance(p, ir.Property))
     properties = tuple(_property(p, results, p.name in accepted.proved) for p in safety)
     properties = tuple(
         replace(p, status=Status.HOLDS, message=_MAY_BE_UNDEFINED) if p.name in accepted.until_undefined else p
@@ -146,5 +146,5 @@ def _notes(plan: ProofPlan, remarks: Remarks) -> Iterable[str]:
         yield f"{name} is not enabled in any state that satisfies the properties"
     if remarks.is_partial:
         yield "the test for steps that are never enabled has ended at its limit of work"
-    if plan.spec.provable and not stated(plan.spec) and not plan.spec.liveness:
+    if plan.spec.provable_claims and not stated(plan.spec) and not plan.spec.liveness:
         yield "there are no invariants, only step properties"

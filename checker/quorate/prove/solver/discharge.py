@@ -16,7 +16,7 @@ from queue import LifoQueue
 from typing import assert_never
 
 from quorate.language import ir
-from quorate.language.traverse import everything
+from quorate.language.traverse import walk_parts
 from quorate.prove.counting.cells import counts_control_states
 from quorate.prove.counting.sums import totals
 from quorate.prove.failures.recall import EarlierFailures, FailureStore
@@ -100,7 +100,7 @@ class Discharger:
         )
         self.refuter = Refuter(plan, options.timeout, options.budget, options.profile)
         self.checks = self.refuter.checks
-        self.counts = any(isinstance(part, ir.Size) for part in everything(plan.spec))
+        self.counts = any(isinstance(part, ir.Size) for part in walk_parts(plan.spec))
         self.children = [SolverProcess(options.profile) for _ in range(options.jobs)]
         self.cut: Cut = ""
         self.stopped = False
@@ -282,7 +282,9 @@ class _Schedule:
 
     @property
     def is_useless(self) -> bool:
-        return self.options.is_abstract and not self.refuted <= {p.name for p in self.discharger.plan.spec.provable}
+        return self.options.is_abstract and not self.refuted <= {
+            p.name for p in self.discharger.plan.spec.provable_claims
+        }
 
     def run_phase(self, phase: Phase, works: list[ObligationWork]) -> list[ObligationWork]:
         """Run a phase on the obligations in parallel, and return those without a result. Raises Stopped."""

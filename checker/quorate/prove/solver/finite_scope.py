@@ -15,7 +15,7 @@ from itertools import islice, product
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.sizes import size_constants
-from quorate.language.traverse import everything
+from quorate.language.traverse import walk_parts
 from quorate.prove.counting.thresholds import COUNTING
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.choices import with_axioms
@@ -326,7 +326,7 @@ def _counted(parts: Sequence[Term]) -> set[Sort]:
 def _beyond(integers: range, spec: ir.Spec) -> set[int]:
     """Integer literals of the spec outside a range, with their neighbours; only the least ones if there are many."""
     named = set[int]()
-    for part in everything((spec.variables, spec.actions, spec.procedures, spec.definitions, spec.properties)):
+    for part in walk_parts((spec.variables, spec.actions, spec.procedures, spec.definitions, spec.properties)):
         match part:
             case ir.Const(value, type=ty.Int()):
                 named.add(int(value))

@@ -22,8 +22,8 @@ from quorate.interpret.instance import Instance, default_instance, instantiate
 from quorate.interpret.interpreter import FailedStep, Interpreter, State
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.passes.unbounded import with_any_bounds
-from quorate.language.traverse import everything
+from quorate.language.passes.unbounded import with_symbolic_bounds
+from quorate.language.traverse import walk_parts
 from quorate.source import SpecError
 from quorate.support.host import IN_BROWSER, thread_time
 
@@ -42,7 +42,7 @@ def cross_check(spec: ir.Spec, proved: Sequence[ir.Property], seconds: float, *,
     The instances are those of the spec, the smallest first, and one with a few elements of each sort. `complete`: all
     obligations are proved, so no operation may be undefined either. Raises FalseProof.
     """
-    instances, end, checked = _instances(with_any_bounds(spec)), thread_time() + seconds, False
+    instances, end, checked = _instances(with_symbolic_bounds(spec)), thread_time() + seconds, False
     for done, instance in enumerate(instances):
         begin, waiting = thread_time(), len(instances) - done
         if waiting == 1 and not checked:  # a pause of the garbage collector can have used up the time
@@ -112,7 +112,7 @@ class _Comparison:
 def _small_instance(spec: ir.Spec) -> Instance:
     """The first of some small instances that satisfies the assumptions. Raises SpecError if none does."""
     assumed = tuple(p for p in spec.properties if p.kind == "assume")
-    named = (int(e.value) for e in everything(assumed) if isinstance(e, ir.Const) and isinstance(e.type, ty.Int))
+    named = (int(e.value) for e in walk_parts(assumed) if isinstance(e, ir.Const) and isinstance(e.type, ty.Int))
     lows = dict.fromkeys((2, 0, *(near for number in named for near in (number, number - 1, -number - 1))))
     choices = [dict.fromkeys(with_integers(c, low, low + 1) for low in lows) for c in spec.constants]
     for constants, size in product(islice(product(*choices), 100), (2, 3, 1, 4)):

@@ -155,7 +155,7 @@ class Interpretation:
         small = [
             each
             for each in self.sampler.types
-            if ty.erased(each) == sort.type and self.domains.size(each) <= _MOST_OBJECTS
+            if ty.erase_ranges(each) == sort.type and self.domains.size(each) <= _MOST_OBJECTS
         ]
         for type_ in small:
             for value in self.domains.values(type_, self.spec.span):
@@ -172,7 +172,7 @@ class Interpretation:
 
     def _sort(self, type_: ty.Set | ty.Map | ty.Seq) -> Objects:
         """The sort of objects for a type. One that no formula mentions gets a number of its own."""
-        erased = ty.erased(type_)
+        erased = ty.erase_ranges(type_)
         assert isinstance(erased, ty.Set | ty.Map | ty.Seq)
         return self._sorts.get(erased) or self._sorts.setdefault(erased, Objects(erased, -1 - len(self._sorts)))
 

@@ -184,8 +184,10 @@ class RankingRules(Rules):
     def _of_source(self, p: RankingValues, strong: ir.StrongStep, source: Claim) -> _Conditions:
         """The conditions that the source has its premise and assumptions, and that its goal enables the step."""
         state, binders = self.state, source.clause.binders
-        own = {(b.name, ty.erased(b.type)): p.names[b.uid] for b in p.claim.clause.binders}
-        shared = {b.uid: own[b.name, ty.erased(b.type)] for b in binders if (b.name, ty.erased(b.type)) in own}
+        own = {(b.name, ty.erase_ranges(b.type)): p.names[b.uid] for b in p.claim.clause.binders}
+        shared = {
+            b.uid: own[b.name, ty.erase_ranges(b.type)] for b in binders if (b.name, ty.erase_ranges(b.type)) in own
+        }
 
         def has_premise(premise: ir.Expr) -> tuple[bool, bool]:
             agreeing = (names for names in p.bindings(binders, state, {}) if shared.items() <= names.items())

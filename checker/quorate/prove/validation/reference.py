@@ -212,7 +212,7 @@ class _Metered(Evaluator):
         whole, subsets = self.compile_set(expr.operand), super()._compile_subsets(expr)
 
         def counted(s: StateValues, e: Env) -> Any:
-            if (size := len(whole(s, e))) > ir.MOST_IN_SUBSETS:
+            if (size := len(whole(s, e))) > ir.MAX_SUBSETS_OPERAND_SIZE:
                 raise TooCostly  # a limit of the interpreter, which proofs do not have
             self.spend(size << size)
             return subsets(s, e)

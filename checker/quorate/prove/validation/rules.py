@@ -68,7 +68,7 @@ class Rules:
         self._tried: Counter[int] = Counter()
         self._asked: Counter[int] = Counter()
         self._made: dict[object, Term | None] = {}
-        self._reads = cache(lambda key: plan.evaluator.analysis.reads(self.situations.clause(key)))
+        self._reads = cache(lambda key: plan.evaluator.analysis.variables_read(self.situations.clause(key)))
         self._laws = cache(self._laws_of_sizes)
         groups = (self.situations.start, self.situations.state, *self.situations.steps)
         self._partial = {(o.about, o.clause) for each in groups for o in each.goals if o.kind == "defined"}

@@ -16,8 +16,8 @@ from quorate.interpret.instance import Instance, Valuation, default_instance
 from quorate.interpret.interpreter import State
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.transit import recorded
-from quorate.language.traverse import everything
+from quorate.language.analyses.transit import sent_sets_covering
+from quorate.language.traverse import walk_parts
 from quorate.prove.logic.evaluate import counted_type
 from quorate.source import SpecError
 from quorate.support.work import Meter
@@ -41,14 +41,16 @@ class Sampler:
 
     def __init__(self, spec: ir.Spec, chance: Random, meter: Meter) -> None:
         self.spec, self.chance, self.meter = spec, chance, meter
-        parts = [*everything(replace(spec, instances=()))]
+        parts = [*walk_parts(replace(spec, instances=()))]
         literals = {int(e.value) for e in parts if isinstance(e, ir.Const) and isinstance(e.type, ty.Int | ty.Range)}
         self.integers = sorted({*range(-2, 8), *(n + near for n in literals for near in (-1, 0, 1))})
         self.types = [*dict.fromkeys(part for part in parts if isinstance(part, ty.Set | ty.Map | ty.Seq))]
         self.counts = any(isinstance(part, ir.SizeOf) or counted_type(part) for part in parts)
         self.unions = {each.name: ty.case_layouts(each) for each in spec.records if isinstance(each, ir.UnionDecl)}
         self._ranges = [*dict.fromkeys(part for part in parts if isinstance(part, ty.Range))]
-        self._recorded = [(i, spec.variables.index(x)) for i, v in enumerate(spec.variables) for x in recorded(spec, v)]
+        self._recorded = [
+            (i, spec.variables.index(x)) for i, v in enumerate(spec.variables) for x in sent_sets_covering(spec, v)
+        ]
         self._density = 2
 
     # --- instances

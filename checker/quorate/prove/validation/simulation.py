@@ -60,7 +60,7 @@ def _in_turn(parts: Sequence[T], chance: Random) -> Iterator[list[T]]:
 
 def _clauses(declared: ir.Spec, proof: ir.Spec) -> Iterator[_Clause]:
     """The clauses that a proof can claim. Those that read a bag or a queue have no value there."""
-    theirs = {p.name: p.clauses for p in proof.provable if isinstance(p, ir.Property)}
+    theirs = {p.name: p.clauses for p in proof.provable_claims if isinstance(p, ir.Property)}
     for p in declared.properties:
         if p.name in theirs and not counts_copies(proof, theirs[p.name]):
             yield from ((p, *both) for both in zip(p.clauses, theirs[p.name], strict=True))

@@ -11,7 +11,7 @@ from contextlib import closing, suppress
 from itertools import chain, count
 from random import Random
 
-from quorate.language.analyses.transit import stores
+from quorate.language.analyses.transit import transit_variables
 from quorate.prove.planning.obligations import ProofPlan
 from quorate.prove.validation.directed import seeds
 from quorate.prove.validation.rankings import RankingRules
@@ -33,7 +33,7 @@ _DIRECTED = 60_000  # the least units of work for states from the solver, if som
 def usual_work(plan: ProofPlan) -> int:
     """The units of work for the validation in a proof. They grow with the proof, of which they are about a tenth."""
     work = 25_000 + 6_000 * len(plan.transitions) + 1_700 * sum(not o.decided for o in plan.obligations)
-    return min(_MOST, work * (_IN_TRANSIT if stores(plan.spec) else 1))
+    return min(_MOST, work * (_IN_TRANSIT if transit_variables(plan.spec) else 1))
 
 
 def validate(plan: ProofPlan, seed: int = 0, work: int | None = None, *, text: bool = False) -> Validation:

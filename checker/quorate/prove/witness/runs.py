@@ -21,9 +21,9 @@ from quorate.interpret.domains import Domains, Value
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.ranges import inhabited
+from quorate.language.analyses.ranges import nonempty_type_conditions
 from quorate.language.ir import build
-from quorate.language.passes.pipelines import for_fair_graphs
+from quorate.language.passes.pipelines import prepare_for_fair_graphs
 from quorate.prove.kernel import Lack
 from quorate.prove.liveness.ends import Ends, conditions_of, premise_of
 from quorate.prove.logic.environment import Environment
@@ -87,7 +87,7 @@ class _RunSearch:
     def _searched(self, proposal: Proposal) -> _Found:
         meter, failure = Meter(_WORK), _Found.REJECTED
         with suppress(*UNCONFIRMED):
-            spec = for_fair_graphs(self.plan.spec, proposal.decl)
+            spec = prepare_for_fair_graphs(self.plan.spec, proposal.decl)
             interpreter = proposal.interpreter(spec, meter, _WORLDS)
             failure = _Found.UNDECIDED
             is_assumed = interpreter.predicate(self.property_.assumed)
@@ -138,7 +138,9 @@ class _RunSearch:
         spec, clause = self.plan.spec, self.clause
         if self.ends.observed:
             return False  # the state may need an end
-        has_names = not any(b.domain is not None or inhabited(b.type, spec, b.span) for b in clause.binders)
+        has_names = not any(
+            b.domain is not None or nonempty_type_conditions(b.type, spec, b.span) for b in clause.binders
+        )
         is_trivial = has_names and all(map(_is_true, (*conditions_of(spec, clause), *self.property_.assumed)))
         if is_trivial and not self.ends.spared:
             return True  # each initial state is one

@@ -7,9 +7,9 @@ from contextlib import suppress
 from dataclasses import replace
 
 from quorate.language import ir
-from quorate.language.analyses.ranges import inhabited
+from quorate.language.analyses.ranges import nonempty_type_conditions
 from quorate.language.canonical import canonical_form
-from quorate.language.traverse import reached
+from quorate.language.traverse import walk_with_callees
 from quorate.prove.planning.obligations import ProofPlan
 from quorate.prove.solver.cache import Hint, HintCache, seal
 from quorate.prove.witness.existence import exists
@@ -84,13 +84,15 @@ def _start_of(spec: ir.Spec) -> ir.Spec:
     chosen: list[ir.ConstantDecl | ir.VariableDecl] = [v for v in spec.variables if v.initial is None]
     chosen += spec.constants
     assumed = [p for p in spec.properties if p.kind == "assume"]
-    if possible := tuple(formula for each in chosen for formula in inhabited(each.type, spec, each.span)):
+    if possible := tuple(
+        formula for each in chosen for formula in nonempty_type_conditions(each.type, spec, each.span)
+    ):
         assumed.append(ir.Property("assume", spec.span, "assume", possible))
     values = [(decl.constants, decl.quorums) for decl in spec.instances]
     roots: list[object] = [assumed, spec.initially, spec.records, spec.messages, values]
     unread: dict[str, object] = {each.name: each for each in (*spec.constants, *spec.variables)}
     while roots:
-        names = {part.name for part in reached(spec, roots.pop()) if isinstance(part, ir.Read)}
+        names = {part.name for part in walk_with_callees(spec, roots.pop()) if isinstance(part, ir.Read)}
         roots += [unread.pop(name) for name in names & unread.keys()]
     return replace(
         spec,

@@ -32,7 +32,7 @@ def equalities(spec: ir.Spec, message: str, values: Sequence[ir.Expr | None]) ->
     """The conditions that the fields of the handled message have these values. None matches any value."""
     for (name, type_), value in zip(ty.fields(spec, ty.Message(message)), values, strict=False):
         if value is not None:
-            own = ir.FieldOf(handled(message, value.span), name, type=ty.erased(type_), span=value.span)
+            own = ir.FieldOf(handled(message, value.span), name, type=ty.erase_ranges(type_), span=value.span)
             yield build.compare(own, "==", value)
 
 
@@ -46,7 +46,7 @@ def for_inputs(action: ir.ActionDecl, owner: int | None) -> ir.ActionDecl:
             is_member = build.compare(build.use(node), "in", node.domain)
             only = ir.SetOf((replace(node, domain=only),), is_member, build.use(node), type=only.type, span=node.span)
         parameters[owner] = replace(node, domain=only)
-    if action.handles:
+    if action.is_handler:
         assert action.message is not None
         parameters[-1] = replace(parameters[-1], domain=_only(handled(action.message, action.span)))
     return replace(action, parameters=tuple(parameters), fairness=None)
@@ -114,7 +114,7 @@ class Alone:
                 return any(map(self._reads_centre, expressions(statement)))
 
     def _reads_centre(self, expr: ir.Expr) -> bool:
-        return not self.analysis.reads(expr) <= self.local
+        return not self.analysis.variables_read(expr) <= self.local
 
 
 def _alone(procedure: str) -> str:
@@ -122,5 +122,5 @@ def _alone(procedure: str) -> str:
 
 
 def _stop(span: Span) -> tuple[ir.Statement, ...]:
-    false = build.truth(False, span)
+    false = build.boolean(False, span)
     return ir.Within(false, CENTRE, span), ir.Require(false, span)

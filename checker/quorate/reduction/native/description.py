@@ -114,7 +114,7 @@ class Description:
         action, owner = self.spec.actions[number], self.split.owners[number]
         nodes = 1 << len(self.nodes) if owner is None else self._nodes_of([action.parameters[owner].type])
         kinds = [variable.message for variable in sent_variables(self.spec)]
-        kind = kinds.index(action.message) if action.handles else NO_KIND
+        kind = kinds.index(action.message) if action.is_handler else NO_KIND
         return library.ActionRow(nodes, kind, self.program.shared[number], number in self.split.delayable)
 
     def _part(self, number: int) -> library.PartRow:

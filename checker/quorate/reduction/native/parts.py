@@ -10,7 +10,7 @@ from quorate.language.analyses.expressions import Analysis
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
 from quorate.language.ir import build
-from quorate.language.traverse import children, free
+from quorate.language.traverse import children, free_uids
 from quorate.search.engine import GOALS
 from quorate.search.problem import Problem
 from quorate.support.frozen import frozen
@@ -41,13 +41,15 @@ def parts_of(analysis: Analysis, local: frozenset[str], problem: Problem, *, who
         for clause in goal.clauses if is_divided else (build.all_of(goal.clauses),):
             keys = _Keys(analysis, local)
             keys.add_decisive(clause, not goal.is_violation, frozenset())
-            yield GoalPart(number, clause, analysis.reads(clause), None if whole or keys.is_open else len(keys.found))
+            yield GoalPart(
+                number, clause, analysis.variables_read(clause), None if whole or keys.is_open else len(keys.found)
+            )
 
 
 def keys_of(analysis: Analysis, local: frozenset[str], expr: ir.Expr) -> list[ir.Expr] | None:
     """The keys at which an expression reads local variables, or None unless its free names determine them."""
     keys = _Keys(analysis, local)
-    keys.add_all((expr,), free(expr))
+    keys.add_all((expr,), free_uids(expr))
     return None if keys.is_open else [*keys.found]
 
 
@@ -75,20 +77,22 @@ class _Keys:
                 self.add_decisive(operand, not value, chosen)
             case ir.Call(arguments=arguments):
                 self.add_all(arguments, chosen)
-                self.add_decisive(self.analysis.unfolded(expr), value, chosen)
+                self.add_decisive(self.analysis.unfold_call(expr), value, chosen)
             case _:
                 self.add_all((expr,), chosen)
 
     def add_all(self, exprs: Sequence[ir.Expr], chosen: frozenset[int]) -> None:
         for expr in exprs:
-            if self.is_open or not self.analysis.reads(expr) & self.local:
+            if self.is_open or not self.analysis.variables_read(expr) & self.local:
                 continue
             match expr:
-                case ir.At(ir.Read() | ir.Old(ir.Read()), key) if free(key) <= chosen and not self.analysis.reads(key):
+                case ir.At(ir.Read() | ir.Old(ir.Read()), key) if free_uids(
+                    key
+                ) <= chosen and not self.analysis.variables_read(key):
                     self.found[key] = None
                 case ir.Read():
                     self.is_open = True
                 case ir.Call(arguments=arguments):
-                    self.add_all((*arguments, self.analysis.unfolded(expr)), chosen)
+                    self.add_all((*arguments, self.analysis.unfold_call(expr)), chosen)
                 case _:
                     self.add_all(children(expr), chosen)

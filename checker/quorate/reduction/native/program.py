@@ -171,16 +171,16 @@ def _tests(spec: ir.Spec, variable: ir.VariableDecl, split: Split) -> Iterator[G
     message, span = handled(decl.name, decl.span), decl.span
 
     def matches(patterns: Iterable[Observed]) -> ir.Expr:
-        each = (build.all_of([build.truth(True, span), *equalities(spec, decl.name, p.fields)]) for p in patterns)
-        return build.any_of([build.truth(False, span), *each])
+        each = (build.all_of([build.boolean(True, span), *equalities(spec, decl.name, p.fields)]) for p in patterns)
+        return build.any_of([build.boolean(False, span), *each])
 
-    roles = {action.parameters[0].type for action in spec.actions if action.handles and action.message == decl.name}
-    addressed = build.truth(True, span)
+    roles = {action.parameters[0].type for action in spec.actions if action.is_handler and action.message == decl.name}
+    addressed = build.boolean(True, span)
     if decl.receiver is not None and roles == {decl.receiver}:
         addressed = build.compare(build.receiver(decl, message), "==", acting(decl.receiver, span))
     patterns = [each for each in split.observed if each.message == decl.name]
     lifetime = split.lifetime(decl.name)
-    lives = (test or build.truth(True, span) for test in (lifetime.at_node, lifetime.in_centre))
+    lives = (test or build.boolean(True, span) for test in (lifetime.at_node, lifetime.in_centre))
     for condition in (addressed, matches(patterns), matches(each for each in patterns if each.exact), *lives):
         yield Goal(decl.name, "probe", (condition,), span)
 

@@ -19,9 +19,9 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.constructs import groups
-from quorate.language.constructs.allowlist import named
+from quorate.language.constructs.allowlist import constructs_of
 from quorate.language.ir import build
-from quorate.language.traverse import binders, children, free, freshened, rebuild, substitute, with_binders
+from quorate.language.traverse import binders, children, free_uids, rebuild, substitute, with_binders, with_fresh_uids
 from quorate.reduction.native.parts import keys_of
 from quorate.source import Span
 from quorate.support.frozen import frozen
@@ -29,14 +29,16 @@ from quorate.support.frozen import frozen
 _Aggregate: TypeAlias = ir.Quantified | ir.SetOf | ir.Fold
 _A = TypeVar("_A", bound=_Aggregate)
 
-_AGGREGATES = named(ir.Quantified, kind="forall exists") | named(ir.SetOf) | named(ir.Fold, kind="sum")
+_AGGREGATES = (
+    constructs_of(ir.Quantified, kind="forall exists") | constructs_of(ir.SetOf) | constructs_of(ir.Fold, kind="sum")
+)
 """Loops that combine their elements by an associative and commutative operation."""
 
-_LOOPS = _AGGREGATES | named(ir.MapOf) | named(ir.Extreme, kind="max min")
+_LOOPS = _AGGREGATES | constructs_of(ir.MapOf) | constructs_of(ir.Extreme, kind="max min")
 """Functions of the values that their operands have for each choice of the names."""
 
-_OPERATIONS = groups.TOTAL | groups.PARTIAL | named((ir.And, ir.Or, ir.If, ir.SentMatch))
-_OPERATIONS |= named(ir.Binary, operator="=>")
+_OPERATIONS = groups.TOTAL | groups.PARTIAL | constructs_of((ir.And, ir.Or, ir.If, ir.SentMatch))
+_OPERATIONS |= constructs_of(ir.Binary, operator="=>")
 """Functions of their operands."""
 
 
@@ -99,20 +101,20 @@ class _Summariser:
         return any(expr is not None and self.keys(expr) != [] for expr in exprs)
 
     def variables(self, expr: ir.Expr) -> list[ir.Read]:
-        reads = self.analysis.reads(expr) & self.local
+        reads = self.analysis.variables_read(expr) & self.local
         return [ir.Read(v.name, type=v.type, span=expr.span) for v in self.analysis.spec.variables if v.name in reads]
 
     def keys(self, expr: ir.Expr) -> list[ir.Expr] | None:
         """The nodes that the expression reads, if the names around it determine them."""
         keys = keys_of(self.analysis, self.local, expr)
-        if keys is None or not all(map(self.analysis.total, keys)):
+        if keys is None or not all(map(self.analysis.is_total, keys)):
             return None
         return [key for key in keys if not any(_is_use(key, name) for name in self.chosen)]
 
     def opened(self, expr: ir.Expr) -> ir.Expr:
         """An equal expression that is not a call, and in which `x in {n in S | p}` is `n in S where p`, if possible."""
-        if isinstance(expr, ir.Call) and all(map(self.analysis.total, expr.arguments)):
-            return self.opened(self.analysis.unfolded(expr))
+        if isinstance(expr, ir.Call) and all(map(self.analysis.is_total, expr.arguments)):
+            return self.opened(self.analysis.unfold_call(expr))
         if isinstance(expr, _Aggregate) and _AGGREGATES.has_root(expr) and len(_names(expr)) == 1:
             name, *accumulator = expr.binders
             match name.domain and self.opened(name.domain):
@@ -126,7 +128,7 @@ class _Summariser:
 
     def choosing(self, formula: ir.Expr, value: bool) -> ir.Expr:
         """The formula with only chosen nodes for the names of which one choice gives it this value, as in parts.py."""
-        formula = freshened(self.opened(formula))  # a copy of it elsewhere has no chosen names
+        formula = with_fresh_uids(self.opened(formula))  # a copy of it elsewhere has no chosen names
         match formula:
             case ir.Quantified(kind, names, _, body) if (kind == "exists") is value and not self.aggregated(formula):
                 types = {read.type.key for read in self.variables(formula) if isinstance(read.type, ty.Map)}
@@ -155,7 +157,7 @@ class _Summariser:
                 names = (replace(name, domain=name.domain and build.old(name.domain)) for name in term.names)
                 yield replace(term, names=tuple(names), value=build.old(term.value))
         elif isinstance(expr, ir.Call):
-            for each in (*expr.arguments, self.analysis.unfolded(expr)):
+            for each in (*expr.arguments, self.analysis.unfold_call(expr)):
                 yield from self.terms(each)
         elif _OPERATIONS.has_root(expr):
             for operand in children(expr):
@@ -168,7 +170,7 @@ class _Summariser:
     def terms_of_loop(self, loop: ir.Expr) -> Iterator[Term]:
         names = _names(loop)
         for operand in _operands(loop):
-            if free(operand) <= free(loop):
+            if free_uids(operand) <= free_uids(loop):
                 yield from self.terms(operand)
             elif self.reads_nodes(*(name.domain for name in names)):
                 yield from self.all_values(operand)
@@ -208,7 +210,7 @@ class _Summariser:
     def surely(self, formula: ir.Expr, value: bool) -> ir.Expr:
         """A condition under which the formula is defined and has this value, for any values of the open nodes."""
         formula = self.opened(formula)
-        keys, never = self.keys(formula), build.truth(False, formula.span)
+        keys, never = self.keys(formula), build.boolean(False, formula.span)
         match formula if keys is None or len(keys) > 1 else None:
             case ir.Not(operand):
                 return self.surely(operand, not value)
@@ -221,7 +223,7 @@ class _Summariser:
             case ir.And(items) | ir.Or(items):
                 rest = self.surely(items[-1], value)
                 for item in reversed(items[:-1]):
-                    passed = () if self.analysis.total(item) else (self.surely(item, not value),)
+                    passed = () if self.analysis.is_total(item) else (self.surely(item, not value),)
                     rest = build.any_of([self.surely(item, value), build.all_of([*passed, rest])])
                 return rest
             case ir.Quantified(kind, names, where, body) if not self.reads_nodes(*(name.domain for name in names)):
@@ -229,7 +231,7 @@ class _Summariser:
                     body = build.compare(where, "=>", body) if kind == "forall" else build.all_of([where, body])
                 if (kind == "forall") is value:
                     return build.quantified("forall", names, self.surely(body, value))
-                is_total = self.analysis.total(formula)
+                is_total = self.analysis.is_total(formula)
                 return build.quantified("exists", names, self.surely(body, value)) if is_total else never
             case _ if keys is not None:
                 return build.all_of([*map(_is_fixed, keys), formula if value else build.not_(formula)])

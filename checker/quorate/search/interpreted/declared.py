@@ -17,7 +17,7 @@ from quorate.interpret.metered import MeteredInterpreter
 from quorate.interpret.replay import NotARun
 from quorate.interpret.restored_runs import first_states, instance_from_origin, overlay_known, trace_columns
 from quorate.language import ir
-from quorate.language.passes.pipelines import as_declared
+from quorate.language.passes.pipelines import prepare_without_reductions
 from quorate.search.answer import ERROR, Answer, End
 from quorate.search.engine import ReducedAnswer
 from quorate.search.interpreted.sample import LEAST_WORK_UNITS, SampledSteps
@@ -39,13 +39,15 @@ def sample_declared(
     """
     found = {each.subject for each in answer.found}
     found.update(answer.unconfirmed if isinstance(answer, ReducedAnswer) else ())
-    if answer.end is not End.COMPLETE or ERROR in found or (answer.view is not None and answer.view.doubt):
+    if answer.end is not End.COMPLETE or ERROR in found or (answer.view is not None and answer.view.unsoundness_reason):
         return
     found.update(i for i, goal in enumerate(question.goals) if goal.kind == "probe")
     with suppress(SpecError):  # a variable that the search leaves out can be too large
         if REPEATED_LIES not in agenda:
             decl = question.interpreter.instance.decl
-            question = replace(question, interpreter=Interpreter(instantiate(as_declared(spec, decl), decl)))
+            question = replace(
+                question, interpreter=Interpreter(instantiate(prepare_without_reductions(spec, decl), decl))
+            )
             found.update(() if has_all_errors and NO_ERRORS in agenda else (ERROR,))
         sample = SampledSteps(question, found, _WORK)
         with sample.exploring():

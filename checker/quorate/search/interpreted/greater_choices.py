@@ -16,7 +16,7 @@ from typing import cast, get_args
 from quorate.interpret.expansion import Expansion
 from quorate.interpret.instance import Instance, instantiate
 from quorate.interpret.interpreter import Interpreter, State
-from quorate.language.analyses.unbounded import given_bounds
+from quorate.language.analyses.unbounded import instance_type_bounds
 from quorate.language.passes.unbounded import without_guessed_cuts
 from quorate.search.answer import DEADLOCK, Answer, End
 from quorate.search.capabilities import Preserves
@@ -38,7 +38,7 @@ def deadlock_doubt(
 ) -> str | None:
     """Why the search may have missed a deadlock. None if it has not. Raises one of `STOPS`."""
     instance = problem.interpreter.instance
-    limits = [each for each in given_bounds(instance.spec, instance.decl) if answer.bounds.get(each)]
+    limits = [each for each in instance_type_bounds(instance.spec, instance.decl) if answer.bounds.get(each)]
     if not limits or (spec := without_guessed_cuts(instance.spec)) == instance.spec:
         return None
     instance = replace(instance, spec=spec)
@@ -83,7 +83,7 @@ def _excludes_deadlocks(answer: Answer) -> bool:
 
 def _larger(instance: Instance, more: int) -> Interpreter | None:
     """The interpreter with greater bounds, unless these are too large."""
-    bounds = {each.name: str(each.most + more) for each in given_bounds(instance.spec, instance.decl)}
+    bounds = {each.name: str(each.most + more) for each in instance_type_bounds(instance.spec, instance.decl)}
     with suppress(SpecError):
         return Interpreter(instantiate(instance.spec, instance.decl, bounds))
     return None

@@ -13,7 +13,7 @@ from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter
 from quorate.language import ir
 from quorate.language.passes.history import HistoryErrors
-from quorate.language.passes.pipelines import for_instance, for_safety
+from quorate.language.passes.pipelines import prepare_for_instance, prepare_for_safety
 from quorate.search.answer import ERROR, End
 from quorate.search.interpreted.search import Limits, search
 from quorate.search.problem import Options
@@ -27,7 +27,7 @@ def interpreter_of(spec: ir.Spec, decl: ir.InstanceDecl, options: Options) -> tu
     It has the history variables on which an error can depend only if there is an error.
     """
     kept = () if isinstance(options.unread_ghosts, str) else options.unread_ghosts
-    small, whole = for_instance(spec, decl, kept=kept), for_instance(spec, decl, HistoryErrors.ALL)
+    small, whole = prepare_for_instance(spec, decl, kept=kept), prepare_for_instance(spec, decl, HistoryErrors.ALL)
     usual = Interpreter(instantiate(small, decl))
     if not (others := _missing(small, whole)):
         return usual, ()
@@ -53,13 +53,13 @@ def stored_for_errors(spec: ir.Spec, decl: ir.InstanceDecl, options: Options) ->
     A search for only some of the properties that stores these looks for the same errors in steps.
     """
     stored = interpreter_of(spec, decl, options)[0].spec.variables
-    needed = for_instance(spec, replace(decl, only=()), HistoryErrors.ALL).variables
+    needed = prepare_for_instance(spec, replace(decl, only=()), HistoryErrors.ALL).variables
     return frozenset(v.name for v in stored).intersection(v.name for v in needed)
 
 
 def unchecked_history(spec: ir.Spec, decl: ir.InstanceDecl, searched: ir.Spec) -> tuple[str, ...]:
     """The notes for a search that has only the variables of `searched`, and does not look for the other errors."""
-    others = _missing(searched, for_safety(spec, decl, HistoryErrors.ALL))
+    others = _missing(searched, prepare_for_safety(spec, decl, HistoryErrors.ALL))
     return (_note(others, "were not looked for"),) if others else ()
 
 

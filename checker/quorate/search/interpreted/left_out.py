@@ -45,7 +45,7 @@ def left_out(problem: Problem, options: Options) -> Answer:
     if outside is None or not checked or problem.starts:
         return Answer(End.COMPLETE, 0, 0, 0, 0, (), (), {}, ())
     analysis = Analysis(outside.spec)
-    read = frozenset[str]().union(*(analysis.reads(clause) for goal in checked for clause in goal.clauses))
+    read = frozenset[str]().union(*(analysis.variables_read(clause) for goal in checked for clause in goal.clauses))
     watches = [watch(outside, goal) if goal in checked else Watch() for goal in problem.goals]
     limits = Limits(budget=options.budget, deadlock=False)
     model = GivenModel(_LeftOut(problem.interpreter, outside, read).initial, lambda _: Expansion(()), lambda _: True)

@@ -18,7 +18,7 @@ from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.language import ir
 from quorate.language.analyses.expressions import Analysis
-from quorate.language.passes.pipelines import for_instance
+from quorate.language.passes.pipelines import prepare_for_instance
 from quorate.search.answer import DEADLOCK, ERROR, Answer, End, Found
 from quorate.search.capabilities import Preserves
 from quorate.search.check import Extent, to_verdict
@@ -90,7 +90,7 @@ def simulate(
     """
     options = options or Options()
     with guard_recursion(spec):
-        question = problem(Interpreter(instantiate(for_instance(spec, decl), decl)), options)
+        question = problem(Interpreter(instantiate(prepare_for_instance(spec, decl), decl)), options)
         samples: list[WalkSample] = []
 
         def walk() -> Answer:

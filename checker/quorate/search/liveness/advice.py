@@ -7,7 +7,7 @@ from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import EnabledStep, Interpreter, State
 from quorate.interpret.runs import Run
 from quorate.language import ir
-from quorate.language.passes.recurrences import is_added
+from quorate.language.passes.recurrences import is_recurrence_action
 from quorate.language.passes.slow_steps import is_slow
 from quorate.search.liveness.ignored_messages import describe_ignored
 from quorate.search.liveness.replay import Loop, Violation
@@ -24,7 +24,9 @@ def advice(interpreter: Interpreter, loop: Loop, violation: Violation, run: Run 
     taken = {group for found, after in edges for step, group in found.steps if step.state == after}
     stops = len(loop.states) == 1
     steps = [(step, group) for found in loop.enabled for step, group in found.steps]
-    added = {n for n, a in enumerate(interpreter.spec.actions) if a.origin is ir.Origin.FAULTS_END or is_added(a)}
+    added = {
+        n for n, a in enumerate(interpreter.spec.actions) if a.origin is ir.Origin.FAULTS_END or is_recurrence_action(a)
+    }
     steps = [(step, group) for step, group in steps if step.action not in added]
     allowed = [(step, group) for step, group in steps if _fits_assumptions(step, violation)]
     if not stops and _prolongs_round(interpreter.spec, loop):
@@ -116,7 +118,7 @@ def _prolongs_round(spec: ir.Spec, loop: Loop) -> bool:
     is_synchronous = spec.network is not None and spec.network.synchronous
     return (
         is_synchronous
-        and any(a.handles for a in actions)
+        and any(a.is_handler for a in actions)
         and all(a.origin is not ir.Origin.NEXT_ROUND for a in actions)
     )
 
@@ -146,7 +148,7 @@ def _names(interpreter: Interpreter, loop: Loop, steps: list[EnabledStep]) -> tu
 def step_name(interpreter: Interpreter, state: State, step: EnabledStep) -> str:
     """The step as traces name it: `enter(p0)`, `s0 grant(c0)`, or `c0 on Grant` without the message."""
     action, domains = interpreter.spec.actions[step.action], interpreter.domains(state)
-    chosen = step.choices[: len(action.parameters) - (action.handles or action.releases)]
+    chosen = step.choices[: len(action.parameters) - (action.is_handler or action.sends_queued_message)]
     values = [show(to_value(domains, binder.type, value)) for binder, value in chosen]
     node = f"{values.pop(0)} " if action.role and values else ""
     return f"`{node}{action.label}" + (f"({', '.join(values)})`" if values else "`")

@@ -15,7 +15,7 @@ from quorate.bounds import Bound
 from quorate.interpret.replay import span_place, span_text
 from quorate.language import ir
 from quorate.language.passes import fair_loss
-from quorate.language.passes.recurrences import as_stated
+from quorate.language.passes.recurrences import without_violation_tick
 from quorate.search.answer import TooManyStates
 from quorate.search.liveness.assumptions import assumptions, fair_actions, listed
 from quorate.search.liveness.diagnosis import Diagnosis
@@ -68,7 +68,7 @@ def check_liveness(
     relied = assumptions(unlimited, [(p, fair_actions(unlimited, p)) for p in unlimited.liveness if p.name in holding])
     vacuous = tuple(clause for part in parts for clause in part.vacuous)
     cut, states = parts[-1].cut if parts else "", sum(part.states for part in parts)
-    has_own = fair_loss.has_more_steps(spec) or any(
+    has_own = fair_loss.fair_runs_have_extra_steps(spec) or any(
         v.kind == "observer" for each in graphs for v in each.spec.variables
     )
     has_own |= any(property_.slow for property_ in unlimited.liveness)
@@ -251,7 +251,7 @@ class _Checker:
         """The result for a property that no run violates. It is unknown if a bound disables a step of each run."""
         if self.property_.clauses[0].form == "always":
             return _holds(self.property_, "", all_runs=all_runs)
-        property_ = as_stated(self.property_)
+        property_ = without_violation_tick(self.property_)
         unused = [c for c in property_.clauses if c.premise is not None and not self.runs.begins(c)]
         self.vacuous += (Clause(span_text(clause.span), (), span_place(clause.span)) for clause in unused)
         limited = not all_runs and self.runs.limited() and self.runs.find(Question(property_, None)) is None

@@ -13,11 +13,11 @@ from quorate.interpret.replay import span_text
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.endless import node_orders
-from quorate.language.analyses.liveness import originals
-from quorate.language.passes.limits import LIMITED
-from quorate.language.passes.recurrences import as_stated, is_added
+from quorate.language.analyses.liveness import original_action_numbers
+from quorate.language.passes.limits import ACTION_KINDS_BY_LIMIT
+from quorate.language.passes.recurrences import is_recurrence_action, without_violation_tick
 from quorate.language.passes.slow_steps import is_slow
-from quorate.language.traverse import reached
+from quorate.language.traverse import walk_with_callees
 from quorate.search.liveness.disproving.confirmation import Confirmation
 from quorate.search.liveness.fair_steps import FairSteps
 from quorate.search.liveness.graphs import smallest_graphs
@@ -116,7 +116,7 @@ class Diagnosis:
                 steps = FairSteps.of(graph.spec, decl)
                 spec = steps.interpreter.spec
                 with closing(graph.fair_runs(steps, runs_of)) as runs:
-                    if not vacuity(runs, as_stated(spec.liveness[0])):
+                    if not vacuity(runs, without_violation_tick(spec.liveness[0])):
                         return True
                     if runs.meets_bound(None) or not scope.bounds_only_stop_steps(spec, decl):
                         return None
@@ -156,12 +156,12 @@ class Diagnosis:
 
     def _stops(self, cuts: Iterable[CutStep], met: Iterable[Bound] = ()) -> tuple[Stop, ...]:
         spec = self.confirmation.steps.interpreter.spec
-        first, real_ends = originals(spec), {EndOf(name) for name in node_orders(spec)}
+        first, real_ends = original_action_numbers(spec), {EndOf(name) for name in node_orders(spec)}
         steps: dict[Bound, dict[str, None]] = {bound: {} for bound in met}
         for cut in sorted(cuts, key=lambda cut: cut.action):
             names, action = steps.setdefault(cut.bound, {}), spec.actions[cut.action]
-            if not is_added(spec.actions[first[action.qualified]]):  # a tick is not a step of the spec
-                names[action.family] = None
+            if not is_recurrence_action(spec.actions[first[action.qualified]]):  # a tick is not a step of the spec
+                names[action.family_name] = None
         bounds = sorted(steps.keys() - real_ends, key=str)
         return tuple(Stop(bound, (*steps[bound],), self._larger(bound)) for bound in bounds)
 
@@ -173,7 +173,7 @@ class Diagnosis:
         if isinstance(bound, Limit):
             if name == "crashes" and any(action.kind == "stop" for action in spec.actions):
                 return None
-            return NO_LIMIT if name in LIMITED else 2 * bound.most + 1
+            return NO_LIMIT if name in ACTION_KINDS_BY_LIMIT else 2 * bound.most + 1
         if any(ty.Order(name) in ty.types_in(constant.type, spec) for constant in spec.constants):
             return None  # it may need an entry for each element
         return 2 * self.confirmation.steps.interpreter.instance.valuations[0].domains.sizes[name]
@@ -181,7 +181,7 @@ class Diagnosis:
     def _constants(self, property_: ir.Liveness) -> Iterator[LargeConstant]:
         """Yield the numbers in the steps, the types of variables, and the property."""
         spec, worlds = self.confirmation.bounds.spec, self.confirmation.steps.interpreter.instance.valuations
-        for part in reached(spec, (spec.actions, spec.variables, property_)):
+        for part in walk_with_callees(spec, (spec.actions, spec.variables, property_)):
             match part:
                 case ir.Read(origin=ir.Origin.BOUND):
                     pass

@@ -13,7 +13,7 @@ from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import CutStep, EnabledStep, FailedStep, Interpreter, State
 from quorate.language import ir
 from quorate.language.analyses.endless import node_orders
-from quorate.language.analyses.liveness import fair_leaders
+from quorate.language.analyses.liveness import fairness_representatives
 from quorate.language.passes.limits import with_limits
 from quorate.support.frozen import frozen
 
@@ -53,7 +53,7 @@ class FairSteps:
     def __init__(self, interpreter: Interpreter) -> None:
         self.interpreter = interpreter
         self._fairness = [action.fairness for action in interpreter.spec.actions]
-        self._leaders = fair_leaders(interpreter.spec)
+        self._leaders = fairness_representatives(interpreter.spec)
         self._real_ends = {EndOf(name) for name in node_orders(interpreter.spec)}
         self._ignored = [i for i, v in enumerate(interpreter.spec.variables) if v.kind in ("ghost", "limit")]
 

@@ -10,8 +10,8 @@ from quorate.language.analyses.liveness import checked_liveness
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
 from quorate.language.passes import fair_loss, observers, slow_steps
-from quorate.language.passes.pipelines import for_fair_graphs, for_liveness
-from quorate.language.passes.resending import can_resend
+from quorate.language.passes.pipelines import prepare_for_fair_graphs, prepare_for_liveness
+from quorate.language.passes.resending import resending_preserves_verdict
 from quorate.search.liveness.bound_names import computes_integers, with_exact_ranges
 from quorate.search.liveness.fair_steps import FairSteps
 from quorate.search.liveness.questions import FairRuns, RunsOf
@@ -51,7 +51,7 @@ def graphs_of(
     spec: ir.Spec, decl: ir.InstanceDecl, *, resending: bool = False
 ) -> tuple[ir.Spec, list[ir.Spec], list[PropertyResult]]:
     """The spec of the fair runs, the specs that have its clauses between them, and results for the other clauses."""
-    unlimited = for_fair_graphs(spec, decl, resending=resending)
+    unlimited = prepare_for_fair_graphs(spec, decl, resending=resending)
     observable, refused = _observable(unlimited, decl)
     return unlimited, list(observers.split_liveness(observable)), refused
 
@@ -59,8 +59,8 @@ def graphs_of(
 def smallest_graphs(spec: ir.Spec, decl: ir.InstanceDecl) -> tuple[ir.Spec, list[Graph], list[PropertyResult]]:
     """`graphs_of` for a search of all states."""
     unlimited, recorded, refused = graphs_of(spec, decl)
-    small = for_liveness(spec, decl) if fair_loss.needs_losses(spec) else replace(spec, liveness=())
-    able = tuple(p for p in small.liveness if can_resend(small, decl, p))
+    small = prepare_for_liveness(spec, decl) if fair_loss.needs_losses(spec) else replace(spec, liveness=())
+    able = tuple(p for p in small.liveness if resending_preserves_verdict(small, decl, p))
     if not able or any(variable.kind == "ghost" for variable in small.variables):
         return unlimited, [*map(Graph, recorded)], refused
     others = tuple(p for p in small.liveness if p not in able)
@@ -74,8 +74,8 @@ def _obstacle(spec: ir.Spec, decl: ir.InstanceDecl) -> str | None:
     """The first construct that the check does not handle, or one of the translations that the spec needs."""
     tests: list[Callable[[ir.Spec, ir.InstanceDecl], str | None]] = [ALLOWED.obstacle]
     tests += [fair_loss.ALLOWED.obstacle] * fair_loss.needs_losses(spec)
-    tests += [observers.obstacle] * any(map(observers.is_observed, spec.liveness))
-    return next(filter(None, (test(spec, decl) for test in tests)), None) or slow_steps.obstacle(spec)
+    tests += [observers.observers_obstacle] * any(map(observers.property_needs_observers, spec.liveness))
+    return next(filter(None, (test(spec, decl) for test in tests)), None) or slow_steps.slow_steps_obstacle(spec)
 
 
 def _observable(spec: ir.Spec, decl: ir.InstanceDecl) -> tuple[ir.Spec, list[PropertyResult]]:

@@ -16,7 +16,7 @@ from quorate.interpret.replay import TraceWriter, consumed_message
 from quorate.interpret.runs import Run
 from quorate.interpret.witness import bindings
 from quorate.language import ir
-from quorate.language.analyses.liveness import originals
+from quorate.language.analyses.liveness import original_action_numbers
 from quorate.search.liveness.assumptions import listed
 
 _MAX_KINDS = 3  # that a text names
@@ -67,7 +67,9 @@ def _refusing_handlers(
     """
     spec = interpreter.spec
     cut = {spec.actions[step.action].qualified for step in interpreter.steps(state) if isinstance(step, CutStep)}
-    handlers = [action for number in originals(spec).values() if (action := spec.actions[number]).kind == "on"]
+    handlers = [
+        action for number in original_action_numbers(spec).values() if (action := spec.actions[number]).kind == "on"
+    ]
     kinds = Counter(handler.message for handler in handlers)
     for handler in handlers:
         is_plain = kinds[handler.message] == 1 and not spec.network_of(handler.message).fair
@@ -81,7 +83,9 @@ def _refusing_handlers(
 def _has_no_effect(interpreter: Interpreter, start: State, before: State, step: EnabledStep) -> bool:
     """Whether a handler changes no variable of the spec, and sends nothing, not even a message that was sent before."""
     variables, kind = interpreter.spec.variables, interpreter.spec.actions[step.action].message
-    own = (n for n, each in enumerate(variables) if not each.of_network and each.kind not in ("limit", "observer"))
+    own = (
+        n for n, each in enumerate(variables) if not each.is_network_state and each.kind not in ("limit", "observer")
+    )
     if any(before[number] != step.state[number] for number in own):
         return False
     others = {number for number, each in enumerate(variables) if each.message not in (None, kind)}

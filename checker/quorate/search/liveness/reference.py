@@ -36,7 +36,7 @@ class ReferenceRuns:
         """Raise Undefined if an assumption is undefined in some state, whichever states a question will look at."""
         spec = self._interpreter.spec
         for property_ in spec.liveness:
-            if not all(map(Analysis(spec).total, property_.assumed)):
+            if not all(map(Analysis(spec).is_total, property_.assumed)):
                 holds = self._predicate(property_.assumed, {})
                 for number in range(self.states):
                     holds(number)
@@ -46,7 +46,7 @@ class ReferenceRuns:
         if found is not None and question.clause is not None:
             analysis = Analysis(self._interpreter.spec)
             for clause in property_.clauses:  # a violation must not hide that another clause or choice is undefined
-                if not analysis.total(clause.premise, clause.goal, *(b.domain for b in clause.binders)):
+                if not analysis.is_total(clause.premise, clause.goal, *(b.domain for b in clause.binders)):
                     list(self._runs(replace(question, clause=clause)))
         return found
 

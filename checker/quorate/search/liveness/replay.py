@@ -15,7 +15,7 @@ from quorate.interpret.replay import NotARun, consumed_message
 from quorate.interpret.runs import Run
 from quorate.language import ir
 from quorate.language.passes.fair_loss import needs_losses
-from quorate.language.passes.links import flying_name, is_fair_at_times, is_fair_set
+from quorate.language.passes.links import has_state_dependent_fairness, is_fair_set, transit_variable_name
 from quorate.search.liveness.fair_steps import Enabled, FairSteps, Group
 from quorate.support.frozen import frozen
 
@@ -76,15 +76,19 @@ def check_steps(interpreter: Interpreter, run: Run) -> None:
 def _takes_lost_message(spec: ir.Spec, before: State, step: EnabledStep) -> bool:
     """Whether the message is not in transit. This reads the state, as guards of fair-lossy links are generated."""
     action = spec.actions[step.action]
-    if (taken := consumed_message(action, step)) is None or not needs_losses(spec) or is_fair_at_times(spec, action):
+    if (
+        (taken := consumed_message(action, step)) is None
+        or not needs_losses(spec)
+        or has_state_dependent_fairness(spec, action)
+    ):
         return False
     kind, message = taken
     if not is_fair_set(spec.network_of(kind)):
         return False
     values = {v.name: value for v, value in zip(spec.variables, before, strict=False)}
-    if flying_name(kind) in values:
-        return message not in values[flying_name(kind)]
-    return message not in values[flying_name(kind, action.role)][step.choices[0][1]]
+    if transit_variable_name(kind) in values:
+        return message not in values[transit_variable_name(kind)]
+    return message not in values[transit_variable_name(kind, action.role)][step.choices[0][1]]
 
 
 def loop_of(

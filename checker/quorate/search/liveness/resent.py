@@ -18,8 +18,8 @@ from quorate.interpret.replay import NotARun, consumed_message
 from quorate.interpret.runs import Run
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.passes.links import flying_name
-from quorate.language.traverse import written
+from quorate.language.passes.links import transit_variable_name
+from quorate.language.traverse import assigned_variables
 from quorate.search.liveness.fair_steps import FairSteps
 from quorate.search.liveness.labelling import labelled
 from quorate.search.liveness.questions import FoundRun, Lead, Question, RunsOf, Undefined
@@ -153,17 +153,19 @@ class _Losses:
 
     def _sent(self, step: EnabledStep) -> set[_Copy]:
         action = self._spec.actions[step.action]
-        is_added = action.origin is ir.Origin.RESENDING or written(self._spec, action).isdisjoint(self._links)
+        is_added = action.origin is ir.Origin.RESENDING or assigned_variables(self._spec, action).isdisjoint(
+            self._links
+        )
         return set() if is_added else self._in_transit(step.state)
 
     def _received(self, step: EnabledStep) -> set[_Copy]:
         action = self._spec.actions[step.action]
-        if not action.handles or (received := consumed_message(action, step)) is None:
+        if not action.is_handler or (received := consumed_message(action, step)) is None:
             return set()
         kind, message = received
-        if flying_name(kind) in self._links:
-            return {(flying_name(kind), None, message)}
-        name = flying_name(kind, action.role)
+        if transit_variable_name(kind) in self._links:
+            return {(transit_variable_name(kind), None, message)}
+        name = transit_variable_name(kind, action.role)
         return {(name, step.choices[0][1], message)} if name in self._links else set()
 
     def _is_idle(self, recorded: State) -> bool:

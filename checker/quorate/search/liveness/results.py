@@ -14,9 +14,9 @@ from quorate.interpret.replay import NotARun, span_place, span_text, trace_from_
 from quorate.interpret.runs import Run
 from quorate.interpret.slicing.results import add_key_steps
 from quorate.language import ir
-from quorate.language.analyses.liveness import originals
+from quorate.language.analyses.liveness import original_action_numbers
 from quorate.language.passes.observers import CHOSEN
-from quorate.language.passes.recurrences import is_added
+from quorate.language.passes.recurrences import is_recurrence_action
 from quorate.search.liveness.replay import check_steps
 from quorate.support.frozen import frozen
 from quorate.verdict import Clause, Cut, PropertyResult, Status
@@ -102,10 +102,10 @@ def violated(
 
 def declared_steps(spec: ir.Spec, steps: Sequence[EnabledStep]) -> list[EnabledStep]:
     """The steps without the ticks of `language.passes.recurrences`, and without the parameters that it adds."""
-    first, found = originals(spec), []
+    first, found = original_action_numbers(spec), []
     for step in steps:
         action = spec.actions[step.action]
-        if not is_added(action):
+        if not is_recurrence_action(action):
             found.append(step)
         elif (original := first[action.qualified]) != step.action:
             choices = tuple(each for each in step.choices if each[0] not in action.fair_parameters)

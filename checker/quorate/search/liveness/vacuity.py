@@ -7,7 +7,7 @@ from dataclasses import replace
 from quorate.interpret.interpreter import Interpreter
 from quorate.interpret.runs import Run
 from quorate.language import ir
-from quorate.language.passes.recurrences import is_added
+from quorate.language.passes.recurrences import is_recurrence_action
 from quorate.search.liveness.advice import step_name
 from quorate.search.liveness.questions import FairRuns, Question
 from quorate.verdict.notes import Note, NoteKind, note_text
@@ -41,7 +41,7 @@ def _has_fair_run(runs: FairRuns, property_: ir.Liveness) -> bool:
 
 def contradiction(runs: FairRuns, spec: ir.Spec, property_: ir.Liveness) -> str:
     """The reason why there is no result, if all fair runs repeat a fair step that is assumed to stop. Or else empty."""
-    fair = {action.qualified for action in spec.actions if action.fairness and not is_added(action)}
+    fair = {action.qualified for action in spec.actions if action.fairness and not is_recurrence_action(action)}
     both = [name for name in property_.excluded if name in fair]
     if not both or _has_fair_run(runs, property_):
         return ""
@@ -57,7 +57,7 @@ def dead_end_note(runs: FairRuns, interpreter: Interpreter, property_: ir.Livene
     actions = interpreter.spec.actions
     if not property_.assumed and not any(a.fairness and a.qualified in property_.excluded for a in actions):
         return ""  # a fair run goes on from each state
-    if any(map(is_added, actions)) and runs.limited():
+    if any(map(is_recurrence_action, actions)) and runs.limited():
         return ""  # a step that is assumed to recur cannot do so within the bounds
     if runs.dead_end(Question(property_, None)) is None:
         return ""
@@ -65,7 +65,9 @@ def dead_end_note(runs: FairRuns, interpreter: Interpreter, property_: ir.Livene
     if (path := next(filter(None, paths), None)) is None:
         return ""
     run = Run.from_states(interpreter, path)
-    names = [step_name(interpreter, run.start, step) for step in run.steps if not is_added(actions[step.action])]
+    names = [
+        step_name(interpreter, run.start, step) for step in run.steps if not is_recurrence_action(actions[step.action])
+    ]
     shown = names if len(names) <= _MOST_STEPS else [f"{len(names) - _MOST_STEPS} steps", *names[-_MOST_STEPS:]]
     where = f"after {', '.join(shown)}" if shown else "in an initial state"
     return (

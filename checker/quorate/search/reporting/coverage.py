@@ -10,7 +10,7 @@ from quorate.interpret.interpreter import Interpreter, State
 from quorate.interpret.replay import span_place, span_text
 from quorate.language import ir
 from quorate.language.analyses.written_branches import WrittenBranch, WrittenBranches
-from quorate.language.passes.branches import Marked
+from quorate.language.passes.branches import SpecWithBranchFlags
 from quorate.search.answer import ERROR, Answer, End
 from quorate.verdict.coverage import BranchCoverage, Coverage
 
@@ -18,9 +18,9 @@ from quorate.verdict.coverage import BranchCoverage, Coverage
 class BranchRecorder:
     """Expands states like the interpreter, and keeps the numbers of the branches that were `taken`."""
 
-    def __init__(self, interpreter: Interpreter, marks: Marked) -> None:
+    def __init__(self, interpreter: Interpreter, marks: SpecWithBranchFlags) -> None:
         self.taken: set[int] = set()
-        spec = replace(marks.spec, actions=tuple(filter(marks.flags, marks.spec.actions)))
+        spec = replace(marks.spec, actions=tuple(filter(marks.flags_of_action, marks.spec.actions)))
         instance = instantiate(marks.spec, interpreter.instance.decl)
         self._real, self._marked = interpreter, Interpreter(replace(instance, spec=spec))
         self._cleared = (False,) * len(marks.branches)
@@ -32,7 +32,7 @@ class BranchRecorder:
         return self._real.expand(state)
 
 
-def coverage_of(spec: ir.Spec, searched: Marked, answer: Answer) -> Coverage:
+def coverage_of(spec: ir.Spec, searched: SpecWithBranchFlags, answer: Answer) -> Coverage:
     """The coverage of all branches of the spec. Those without an exact flag in the search are not measured."""
     taken = {searched.branches[number] for number in answer.branches}
     measured = (set(searched.branches) - searched.inexact) | taken

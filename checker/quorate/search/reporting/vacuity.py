@@ -14,7 +14,7 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.ir.build import all_of, quantified, set_of
-from quorate.language.traverse import freshened
+from quorate.language.traverse import with_fresh_uids
 from quorate.source import Span
 from quorate.support.frozen import frozen
 
@@ -49,7 +49,7 @@ def probes(spec: ir.Spec) -> tuple[Probe, ...]:
 def _of_items(name: str, items: Sequence[ir.Expr], around: _Around, analysis: Analysis) -> Iterator[Probe]:
     """The probes of a conjunction. An item that is only defined if those before it hold has these in its probes."""
     for i, item in enumerate(items):
-        if i == 0 or analysis.total(item):
+        if i == 0 or analysis.is_total(item):
             yield from _probes(name, item, around, analysis)
         else:
             yield from _probes(name, item, lambda e, before=items[:i]: around(all_of((*before, e))), analysis)  # type: ignore[misc]
@@ -85,4 +85,4 @@ def _bound(definition: ir.DefinitionDecl, arguments: tuple[ir.Expr, ...], body: 
         return body
     pairs = zip(definition.parameters, arguments, strict=True)
     binders = [replace(p, domain=set_of(ty.Set(a.type), (a,), a.span)) for p, a in pairs]
-    return freshened(quantified("exists", binders, body))  # an argument may call the same definition
+    return with_fresh_uids(quantified("exists", binders, body))  # an argument may call the same definition

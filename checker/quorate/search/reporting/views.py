@@ -28,7 +28,7 @@ _STEP = 20  # the work to record a step
 
 def with_hidden_findings(problem: Problem, answer: Answer) -> Answer:
     """The answer with notes about its view, and with the findings that the view is seen to hide."""
-    if answer.view is None or answer.view.doubt is None or answer.end not in (End.COMPLETE, End.DEPTH):
+    if answer.view is None or answer.view.unsoundness_reason is None or answer.end not in (End.COMPLETE, End.DEPTH):
         return answer
     if ERROR in (known := {each.subject for each in answer.found}):
         return answer
@@ -48,7 +48,7 @@ def with_hidden_findings(problem: Problem, answer: Answer) -> Answer:
     if first.differing is not None:
         action = problem.interpreter.spec.actions[first.differing].qualified
         seen.append(f"the view merges states that behave differently: `{action}` takes them to different views")
-    doubt = f"the view is an assumption: {answer.view.doubt}"
+    doubt = f"the view is an assumption: {answer.view.unsoundness_reason}"
     return replace(answer, found=tuple(found), notes=(*answer.notes, doubt, *seen), view_hides=bool(seen))
 
 
@@ -110,7 +110,7 @@ def under_view(verdict: Verdict, answer: Answer) -> Verdict:
     """The verdict with the view of its search. If that is an assumption, each claim about all states names it."""
     if answer.view is None:
         return verdict
-    verdict = replace(verdict, view=answer.view.text, assumes_view=answer.view.doubt is not None)
+    verdict = replace(verdict, view=answer.view.text, assumes_view=answer.view.unsoundness_reason is not None)
     results = (
         replace(p, message=", ".join(filter(None, (p.message, verdict.assumption))))
         if p.status in (Status.HOLDS, Status.UNREACHED)

@@ -10,7 +10,7 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.ir import build
-from quorate.language.traverse import bottom_up, freshened, substitute, subterms
+from quorate.language.traverse import rewrite_bottom_up, substitute, subterms, with_fresh_uids
 
 
 def expand(formula: ir.Expr, analysis: Analysis, is_kept: Callable[[str], bool]) -> ir.Expr:
@@ -22,11 +22,11 @@ def expand(formula: ir.Expr, analysis: Analysis, is_kept: Callable[[str], bool])
     def reduce(part: ir.Expr) -> ir.Expr:
         match part:
             case ir.Call(name) if not is_kept(name):
-                return bottom_up(analysis.unfolded(part), reduce)
+                return rewrite_bottom_up(analysis.unfold_call(part), reduce)
             case ir.LetIn(binder, value, body):
-                return bottom_up(substitute(body, {binder.uid: value}), reduce)
+                return rewrite_bottom_up(substitute(body, {binder.uid: value}), reduce)
             case ir.At(ir.MapOf(binder, body), key):
-                return bottom_up(substitute(body, {binder.uid: key}), reduce)
+                return rewrite_bottom_up(substitute(body, {binder.uid: key}), reduce)
             case ir.At(ir.WithAt(whole, changed, value), key):
                 other = reduce(replace(part, operand=whole))
                 return ir.If(build.compare(key, "==", changed), value, other, type=part.type, span=part.span)
@@ -37,12 +37,12 @@ def expand(formula: ir.Expr, analysis: Analysis, is_kept: Callable[[str], bool])
             case ir.If(ir.Const(truth), then, otherwise):
                 return then if truth else otherwise
             case ir.Quantified("forall", where=None) if cases := _split_cases(part, analysis.spec):
-                return build.all_of([bottom_up(case, reduce) for case in cases])
+                return build.all_of([rewrite_bottom_up(case, reduce) for case in cases])
             case ir.Binary("==" | "!=" as sign, ir.Const(left), ir.Const(right)):
-                return build.truth((left == right) == (sign == "=="), part.span)
+                return build.boolean((left == right) == (sign == "=="), part.span)
         return part
 
-    return bottom_up(formula, reduce)
+    return rewrite_bottom_up(formula, reduce)
 
 
 def _split_cases(formula: ir.Quantified, spec: ir.Spec) -> list[ir.Expr]:
@@ -52,7 +52,7 @@ def _split_cases(formula: ir.Quantified, spec: ir.Spec) -> list[ir.Expr]:
     uses -= Counter(part.key.uid for part in parts if isinstance(part, ir.At) and isinstance(part.key, ir.Local))
     for binder in formula.binders:
         if binder.domain is None and uses[binder.uid] and (cases := [*_cases(binder, spec)]):
-            return [freshened(substitute(_with_names(formula, binder, new), {binder.uid: x})) for new, x in cases]
+            return [with_fresh_uids(substitute(_with_names(formula, binder, new), {binder.uid: x})) for new, x in cases]
     return []
 
 
@@ -68,11 +68,11 @@ def _cases(binder: ir.Binder, spec: ir.Spec) -> Iterator[tuple[list[ir.Binder], 
         name = ir.Binder(binder.name, type_.item, None, span)
         yield [name], ir.Lift(build.use(name), type=type_, span=span)
         yield [], ir.NoneValue(type=type_, span=span)
-    elif union := ty.union(spec, type_):
+    elif union := ty.union_decl(spec, type_):
         (_, tag), *options = union.fields
         for position, member in enumerate(union.members.values()):
             name = ir.Binder(binder.name, member, None, span)
-            fields: list[ir.Expr] = [ir.NoneValue(type=ty.erased(option), span=span) for _, option in options]
+            fields: list[ir.Expr] = [ir.NoneValue(type=ty.erase_ranges(option), span=span) for _, option in options]
             is_single = any(ty.Enum(each.name) == member and len(each.values) == 1 for each in spec.enums)
             value = ir.Const(0, type=member, span=span) if is_single else build.use(name)
             fields[position] = ir.Lift(value, type=fields[position].type, span=span)

@@ -13,10 +13,10 @@ from typing import Literal, NamedTuple
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis, conjuncts
-from quorate.language.analyses.unbounded import bounds_in, unbounded_in
-from quorate.language.formula_printer import plain
+from quorate.language.analyses.unbounded import type_bounds_read, unbounded_types_in
+from quorate.language.formula_printer import strip_lift
 from quorate.language.ir import build
-from quorate.language.traverse import bottom_up, children, free, substitute
+from quorate.language.traverse import children, free_uids, rewrite_bottom_up, substitute
 from quorate.tla.proofs.module_terms import keys_of
 
 _Kind = Literal["forall", "exists"]
@@ -36,22 +36,22 @@ class FiniteDomains:
 
     def restrict(self, formula: ir.Expr) -> ir.Expr:
         """Return an equivalent formula. A quantifier stays as it is if no condition limits its values."""
-        return bottom_up(formula, self._restrict_quantifier)
+        return rewrite_bottom_up(formula, self._restrict_quantifier)
 
     def _restrict_quantifier(self, part: ir.Expr) -> ir.Expr:
         if not isinstance(part, ir.Quantified) or not any(map(self._is_infinite, part.binders)):
             return part
         conditions = [*conjuncts(part.where)] if part.where else []
-        used = frozenset[int]().union(*map(free, children(part)))
+        used = frozenset[int]().union(*map(free_uids, children(part)))
         part = replace(part, binders=tuple(x for x in part.binders if x.uid in used or not self._is_infinite(x)))
         if part.kind == "exists":
-            true = build.truth(True, part.span)  # it remains if the sets replace all other conditions
+            true = build.boolean(True, part.span)  # it remains if the sets replace all other conditions
             return self._quantify("exists", part.binders, [*conditions, *conjuncts(part.body), true], None)
         premises, conclusion = _as_implication(part.body)
         return self._quantify("forall", part.binders, [*conditions, *premises], conclusion)
 
     def _is_infinite(self, binder: ir.Binder) -> bool:
-        return binder.domain is None and bool(unbounded_in(binder.type, self._spec))
+        return binder.domain is None and bool(unbounded_types_in(binder.type, self._spec))
 
     def _quantify(
         self, kind: _Kind, pending: Sequence[ir.Binder], conditions: Sequence[ir.Expr], conclusion: ir.Expr | None
@@ -60,7 +60,7 @@ class FiniteDomains:
         if not pending:
             return _guarded(conditions, conclusion)
         uids = {binder.uid for binder in pending}
-        ready = [binder for binder in pending if binder.domain is None or uids.isdisjoint(free(binder.domain))]
+        ready = [binder for binder in pending if binder.domain is None or uids.isdisjoint(free_uids(binder.domain))]
         binder = next((each for each in ready if not self._is_infinite(each)), ready[0])
         before: list[ir.Expr] = []
         if self._is_infinite(binder):
@@ -72,8 +72,8 @@ class FiniteDomains:
             options = ((each, found) for each in ready for found in self._restrictions(each, conditions, uids))
             binder, restriction = next(options, (binder, None))
             if restriction is not None:
-                if not self._analysis.total(restriction.domain):
-                    before = [each for each in conditions[: restriction.last_used] if uids.isdisjoint(free(each))]
+                if not self._analysis.is_total(restriction.domain):
+                    before = [each for each in conditions[: restriction.last_used] if uids.isdisjoint(free_uids(each))]
                 rest = [x for i, x in enumerate(conditions) if i not in restriction.implied and x not in before]
                 conditions = [*_lower_end(binder, restriction.domain), *rest]
                 binder = replace(binder, domain=restriction.domain)
@@ -89,9 +89,12 @@ class FiniteDomains:
         for position, condition in enumerate(conditions):
             sides = children(condition) if isinstance(condition, ir.Binary) and condition.operator == "==" else ()
             for pattern, known in permutations(sides, 2):
-                for tests, value in () if binder.uid in free(known) else self._extract(binder, pattern, known):
-                    earlier, later = conditions[:position], conditions[position + _is_name(plain(pattern), binder) :]
-                    guards = [each for each in earlier if binder.uid not in free(each)]
+                for tests, value in () if binder.uid in free_uids(known) else self._extract(binder, pattern, known):
+                    earlier, later = (
+                        conditions[:position],
+                        conditions[position + _is_name(strip_lift(pattern), binder) :],
+                    )
+                    guards = [each for each in earlier if binder.uid not in free_uids(each)]
                     uses = [*_lower_end(binder, value), *(each for each in earlier if each not in guards), *later]
                     return value, [*guards, *tests, *(substitute(each, {binder.uid: value}) for each in uses)]
         return None
@@ -102,14 +105,14 @@ class FiniteDomains:
         """Yield the finite sets for a name that do not depend on the pending names."""
         for position, condition in enumerate(conditions):
             for pattern, among in _memberships(condition):
-                if pending.isdisjoint(free(among)) and (values := self._matches(binder, pattern, among)):
+                if pending.isdisjoint(free_uids(among)) and (values := self._matches(binder, pattern, among)):
                     is_implied = values is among and isinstance(condition, ir.Binary) and condition.operator == "in"
                     yield _Restriction(values, position, (position,) if is_implied else ())
         if isinstance(binder.type, ty.Range):
             ends = [(i, end) for i, each in enumerate(conditions) for end in _ends(binder, each)]
-            ends = [(i, end) for i, end in ends if pending.isdisjoint(free(end.value))]
+            ends = [(i, end) for i, end in ends if pending.isdisjoint(free_uids(end.value))]
             lows = [(i, end.value) for i, end in ends if not end.is_upper]
-            if not bounds_in(least := binder.type.low):
+            if not type_bounds_read(least := binder.type.low):
                 lows = [(i, x) for i, x in lows if _is_at_least(x, least)] or [(-1, least)]
             for (i, low), (j, high) in zip(lows, ((j, end.value) for j, end in ends if end.is_upper), strict=False):
                 yield _Restriction(ir.Interval(low, high, type=ty.Set(ty.Int()), span=binder.span), max(i, j), (i, j))
@@ -130,7 +133,7 @@ class FiniteDomains:
             yield [], value
         elif isinstance(pattern, ir.Lift):
             exists = build.compare(value, "!=", ir.NoneValue(type=value.type, span=value.span))
-            for tests, part in self._extract(binder, pattern.operand, build.unwrapped(value)):
+            for tests, part in self._extract(binder, pattern.operand, build.unwrap(value)):
                 yield [exists, *tests], part
         elif isinstance(pattern, ir.Construct) and isinstance(pattern.type, ty.Record):
             for (name, _), field in zip(ty.fields(self._spec, pattern.type), pattern.fields, strict=True):
@@ -170,8 +173,12 @@ def _memberships(condition: ir.Expr) -> Iterator[tuple[ir.Expr, ir.Expr]]:
             tests, own = [*conjuncts(body)], {name.uid for name in names}
             for position, test in enumerate(tests):
                 for element, among in _memberships(test):
-                    if isinstance(among, ir.SetLiteral) and len(among.items) == 1 and own.isdisjoint(free(element)):
-                        guards = [each for each in tests[:position] if free(each) <= own]
+                    if (
+                        isinstance(among, ir.SetLiteral)
+                        and len(among.items) == 1
+                        and own.isdisjoint(free_uids(element))
+                    ):
+                        guards = [each for each in tests[:position] if free_uids(each) <= own]
                         where = build.all_of(guards) if guards else None
                         yield element, ir.SetOf(names, where, among.items[0], type=among.type, span=among.span)
 
@@ -184,14 +191,14 @@ def _as_implication(formula: ir.Expr) -> tuple[list[ir.Expr], ir.Expr]:
         case ir.Or((*others, last)):
             return [part for each in others for part in conjuncts(_opposite(each))], last
         case ir.Not() | ir.Binary("!="):
-            return [*conjuncts(_opposite(formula))], build.truth(False, formula.span)
+            return [*conjuncts(_opposite(formula))], build.boolean(False, formula.span)
     return [], formula
 
 
 def _opposite(formula: ir.Expr) -> ir.Expr:
     if isinstance(formula, ir.Binary) and formula.operator in ir.OPPOSITES:
         return replace(formula, operator=ir.OPPOSITES[formula.operator])
-    return build.negated(formula)
+    return build.negate(formula)
 
 
 def _guarded(conditions: Sequence[ir.Expr], conclusion: ir.Expr | None) -> ir.Expr:
@@ -203,7 +210,7 @@ def _guarded(conditions: Sequence[ir.Expr], conclusion: ir.Expr | None) -> ir.Ex
 
 def _lower_end(binder: ir.Binder, domain: ir.Expr) -> list[ir.Expr]:
     """Return the condition that a natural number no longer gets from its type."""
-    if not isinstance(binder.type, ty.Range) or bounds_in(binder.type.low):
+    if not isinstance(binder.type, ty.Range) or type_bounds_read(binder.type.low):
         return []
     if isinstance(domain, ir.Interval) and _is_at_least(domain.low, binder.type.low):
         return []

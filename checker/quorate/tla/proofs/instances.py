@@ -7,7 +7,7 @@ from dataclasses import replace
 from functools import cached_property
 from itertools import chain, count
 
-from quorate.language.element_names import prefixes
+from quorate.language.element_names import element_prefixes
 from quorate.tla.decoding import Decoder
 from quorate.tla.loading import LAST_NUMBER, LoadedModule
 from quorate.tla.proofs.assumptions import unconfigured_constants
@@ -44,7 +44,7 @@ class FoundInstance:
         named = {self._origin.constants[name]: value for name, value in constants.items()}
         new = (ModelValue(word) for n in count(1) if (word := f"{own.word}{n}") not in self._order.words)
         others = chain((x for x in self._order.sorted(elements(own)) if x not in constants.values()), new)
-        for name in (f"{prefixes(written.sorts)[sort]}{number}" for number in range(size)):
+        for name in (f"{element_prefixes(written.sorts)[sort]}{number}" for number in range(size)):
             yield name, named.get(name) or next(others)
 
     @cached_property

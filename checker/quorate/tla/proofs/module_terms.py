@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.ir import build
-from quorate.language.traverse import free
+from quorate.language.traverse import free_uids
 from quorate.support.frozen import frozen
 from quorate.tla.values import Atom
 
@@ -48,7 +48,7 @@ def keys_of(whole: ir.Expr) -> ir.Expr:
     """Return `keys(whole)` for a map whose values are options."""
     key = ir.Binder("key", build.key_type(whole), None, whole.span, sparse=True)
     value = build.at(whole, build.use(key))
-    return build.where(key, build.compare(value, "!=", ir.NoneValue(type=value.type, span=whole.span)))
+    return build.set_where(key, build.compare(value, "!=", ir.NoneValue(type=value.type, span=whole.span)))
 
 
 def keyed_by(expr: ir.Expr) -> ir.Expr | None:
@@ -56,7 +56,7 @@ def keyed_by(expr: ir.Expr) -> ir.Expr | None:
     match expr:
         case ir.SetOf((key,), ir.Binary("!=", ir.At(whole, ir.Local() as used), ir.NoneValue()), ir.Local() as item):
             is_each_key = key.domain is None and isinstance(whole.type, ty.Map) and whole.type.key == key.type
-            return whole if is_each_key and used.uid == item.uid == key.uid not in free(whole) else None
+            return whole if is_each_key and used.uid == item.uid == key.uid not in free_uids(whole) else None
     return None
 
 
@@ -66,7 +66,7 @@ def _truth_of(formula: ir.Expr) -> bool | None:
 
 def negation(formula: ir.Expr) -> ir.Expr:
     truth = _truth_of(formula)
-    return build.negated(formula) if truth is None else build.truth(not truth, formula.span)
+    return build.negate(formula) if truth is None else build.boolean(not truth, formula.span)
 
 
 def conjunction(items: Sequence[ir.Expr]) -> ir.Expr:

@@ -114,7 +114,7 @@ class Notations:
                 return self.of(part)
             case ir.At(whole):
                 return self.of(whole).values
-            case ir.FieldOf(whole) if ty.union(self._spec, whole.type):
+            case ir.FieldOf(whole) if ty.union_decl(self._spec, whole.type):
                 return replace(self.of(whole), sentinel=None)
             case ir.FieldOf(whole, field):
                 return self.of_field(whole.type, field)

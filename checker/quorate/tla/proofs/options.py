@@ -52,7 +52,7 @@ class OptionRemover:
                 return self.rewrite(value, wanted)
             case ir.If(test, then, otherwise):
                 return choice(self.rewrite(test), self.rewrite(then, wanted), self.rewrite(otherwise, wanted))
-            case ir.Construct(values) if ty.union(self._spec, expr.type):
+            case ir.Construct(values) if ty.union_decl(self._spec, expr.type):
                 return self.rewrite(next(x for x in values[1:] if not isinstance(x, ir.NoneValue)), wanted)
             case ir.SetLiteral(items):
                 return rebuild(expr, [self.rewrite(item, wanted.elements) for item in items])
@@ -116,7 +116,7 @@ class OptionRemover:
     def _convert(self, expr: ir.Expr, wanted: Notation) -> ir.Expr:
         match expr.type:
             case ty.Option():
-                value = self.rewrite(build.unwrapped(expr), wanted)
+                value = self.rewrite(build.unwrap(expr), wanted)
                 return choice(self._has_value(expr), value, self._none(expr, wanted))
             case ty.Set(item):
                 element = ir.Binder("x", item, expr, expr.span)
@@ -135,7 +135,7 @@ class OptionRemover:
         if isinstance(expr.type, ty.Seq):
             keys = self._keys(expr)
         elif wanted.is_partial:
-            keys, value = self._keys(expr), build.unwrapped(value)
+            keys, value = self._keys(expr), build.unwrap(value)
         else:
             keys = self._all_values(key)
         self._notations.bound[key.uid] = wanted.keys
@@ -162,7 +162,7 @@ class OptionRemover:
         key = ir.Binder("x", key_type, among, whole.span)
         value = expand(build.at(whole, build.use(key)), Analysis(self._spec), lambda _: True)
         has_value = build.compare(value, "!=", ir.NoneValue(type=value_type, span=whole.span))
-        return self._comprehension(build.where(key, has_value), set_notation(notation.keys))
+        return self._comprehension(build.set_where(key, has_value), set_notation(notation.keys))
 
     # --- bound names
 
@@ -195,12 +195,12 @@ class OptionRemover:
     def _has_value(self, option: ir.Expr) -> ir.Expr:
         match option:
             case ir.Lift() | ir.NoneValue():
-                return build.truth(isinstance(option, ir.Lift), option.span)
+                return build.boolean(isinstance(option, ir.Lift), option.span)
             case ir.If(test, then, otherwise):
                 return choice(self.rewrite(test), self._has_value(then), self._has_value(otherwise))
             case ir.At(whole, key) if (notation := self._notations.of(whole)).is_partial:
                 return self._is_in(self.rewrite(key, notation.keys), self._keys(whole))
-            case ir.FieldOf(whole, member) if union := ty.union(self._spec, whole.type):
+            case ir.FieldOf(whole, member) if union := ty.union_decl(self._spec, whole.type):
                 return self._is_member(whole, [*union.members].index(member))
         return build.compare(self._content(option), "!=", self._none(option, self._notations.of(option)))
 
@@ -215,7 +215,7 @@ class OptionRemover:
                 return self._content(only)
             case ir.If(test, then, otherwise):
                 return choice(self.rewrite(test), self._content(then), self._content(otherwise))
-            case ir.FieldOf(whole) if ty.union(self._spec, whole.type):
+            case ir.FieldOf(whole) if ty.union_decl(self._spec, whole.type):
                 return self.rewrite(whole)
         return self._unconverted(option)
 
@@ -247,7 +247,7 @@ class OptionRemover:
 
     def _is_in(self, element: ir.Expr, whole: ir.Expr) -> ir.Expr:
         is_known = isinstance(element, ir.Local) and self._domains.get(element.uid) == whole
-        return build.truth(True, element.span) if is_known else build.compare(element, "in", whole)
+        return build.boolean(True, element.span) if is_known else build.compare(element, "in", whole)
 
     def _equal(self, left: ir.Expr, right: ir.Expr) -> ir.Expr:
         if isinstance(left, ir.NoneValue) or isinstance(right, ir.NoneValue):
@@ -294,12 +294,12 @@ class OptionRemover:
     def _equal_by_fields(self, value: ir.Expr, record: ir.Construct) -> ir.Expr:
         assert isinstance(record.type, ty.Record)
         pairs = zip(ty.fields(self._spec, record.type), record.fields, strict=True)
-        is_union = ty.union(self._spec, record.type) is not None
+        is_union = ty.union_decl(self._spec, record.type) is not None
         tests = []
         for (name, _), field in pairs:
             own: ir.Expr = ir.FieldOf(value, name, type=field.type, span=value.span)
             if is_union and isinstance(field, ir.Lift):
-                tests.append(self._equal(build.unwrapped(own), field.operand))
+                tests.append(self._equal(build.unwrap(own), field.operand))
             elif not (is_union and isinstance(field, ir.NoneValue)):
                 tests.append(self._equal(own, field))
         return conjunction(tests)
@@ -317,20 +317,20 @@ class OptionRemover:
 
     def _may_clash(self, type_: ty.Type) -> bool:
         """Whether it is a union of values that TLC refuses to compare, such as strings and records."""
-        members = union.members.values() if (union := ty.union(self._spec, type_)) else ()
+        members = union.members.values() if (union := ty.union_decl(self._spec, type_)) else ()
         return len({type(each) for each in members if not self._notations.has_only_model_values(each)}) > 1
 
     def _is_member(self, value: ir.Expr, position: int) -> ir.Expr:
-        union = ty.union(self._spec, value.type)
+        union = ty.union_decl(self._spec, value.type)
         assert union is not None
         if isinstance(value, ir.Construct) and isinstance(case := value.fields[0], ir.Const):
-            return build.truth(case.value == position, value.span)
+            return build.boolean(case.value == position, value.span)
         members = tuple(union.members.values())
         return IsMember(self.rewrite(value), members[position], members, type=ty.Bool(), span=value.span)
 
     def _less(self, left: ir.Expr, right: ir.Expr) -> ir.Expr:
         is_less = build.compare(self._content(left), "<", self._content(right))
-        if_right = choice(self._has_value(left), is_less, build.truth(True, left.span))
+        if_right = choice(self._has_value(left), is_less, build.boolean(True, left.span))
         return conjunction([self._has_value(right), if_right])
 
 
@@ -346,4 +346,4 @@ def _has_narrowed_field(record: ir.Expr) -> bool:
 
 
 def _value_in(option: ir.Expr) -> ir.Expr:
-    return option.operand if isinstance(option, ir.Lift) else build.unwrapped(option)
+    return option.operand if isinstance(option, ir.Lift) else build.unwrap(option)

@@ -16,9 +16,9 @@ from quorate.export.terms import AND, OPEN, OR, Row, Tla, call, head_and_body, i
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import conjuncts
-from quorate.language.analyses.unbounded import bounds_in
+from quorate.language.analyses.unbounded import type_bounds_read
 from quorate.language.ir import build
-from quorate.language.load import as_written
+from quorate.language.load import with_total_maps
 from quorate.tla.proofs.expansion import expand
 from quorate.tla.proofs.finite_domains import FiniteDomains
 from quorate.tla.proofs.module_terms import Domain, Field, IsMember, Sentinel
@@ -43,7 +43,7 @@ class ModulePrinter(TlaExpressions):
         given = {("value", name): word for name, word in words.items()}
         given |= {("type", name): sort.word for name, sort in written.sorts.items()}
         given |= {("taken", word): word for word in self._model.root.names}
-        super().__init__(as_written(spec), Names(self._model.modules.root.name, given))
+        super().__init__(with_total_maps(spec), Names(self._model.modules.root.name, given))
         self._notations = Notations(self.spec, written, translation.ty)
 
     def text(self, formula: ir.Expr) -> str:
@@ -75,8 +75,8 @@ class ModulePrinter(TlaExpressions):
 
     def type_set(self, type_: ty.Type, notation: Notation = PLAIN) -> Tla:
         match type_:
-            case ty.Range(low, high) if bounds_in(high):
-                return Tla("Int" if bounds_in(low) else "Nat")
+            case ty.Range(low, high) if type_bounds_read(high):
+                return Tla("Int" if type_bounds_read(low) else "Nat")
             case ty.Range(low, high):
                 return infix(self._formula(low), "..", self._formula(high))
             case ty.Enum():
@@ -97,7 +97,7 @@ class ModulePrinter(TlaExpressions):
                 return Tla(
                     f"[{self.type_set(key, notation.keys).text} -> {self.type_set(value, notation.values).text}]"
                 )
-            case ty.Record() if union := ty.union(self.spec, type_):
+            case ty.Record() if union := ty.union_decl(self.spec, type_):
                 return _union([self.type_set(member, notation) for member in union.members.values()])
             case ty.Record(name):
                 fields = ty.fields(self.spec, type_)
@@ -131,7 +131,7 @@ class ModulePrinter(TlaExpressions):
                 return _junction(AND if isinstance(expr, ir.And) else OR, [self.term(each, scope) for each in items])
             case ir.Binary("=>", left, right) if self.term(right, scope) == _FALSE:
                 *others, last = conjuncts(left)
-                denial = self.term(build.negated(last), scope)
+                denial = self.term(build.negate(last), scope)
                 return _implication(_junction(AND, [self.term(each, scope) for each in others]), denial)
             case ir.Binary("=>", left, right):
                 return _implication(self.term(left, scope), self.term(right, scope))

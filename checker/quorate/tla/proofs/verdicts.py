@@ -11,8 +11,8 @@ from quorate.interpret.replay import span_place
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis
-from quorate.language.load import expressions_about
-from quorate.language.traverse import everything
+from quorate.language.load import make_expression_reader
+from quorate.language.traverse import walk_parts
 from quorate.source import SpecError
 from quorate.tla.comparison import Misfit
 from quorate.tla.errors import Difference, Refusal
@@ -60,7 +60,7 @@ class ModuleVerdicts:
 
     def formula(self, text: str) -> str:
         """A formula of the translation in TLA+."""
-        return self.printer.text(expressions_about(self.printer.spec, {})(" ".join(text.split()), ty.Bool()))
+        return self.printer.text(make_expression_reader(self.printer.spec, {})(" ".join(text.split()), ty.Bool()))
 
     def verdict(self, found: Verdict, *, has_liveness: bool = True) -> Verdict:
         """Unless it `has_liveness`, such properties are left out, and are not just open."""
@@ -110,8 +110,8 @@ class ModuleVerdicts:
         Other operations can be undefined only in the translation: `EXCEPT` outside the domain, a negative divisor, or
         any that exceeds each bound under a quantifier that is cut.
         """
-        analysis, parts = Analysis(self._spec), everything((self._spec.actions, self._spec.definitions))
-        partial = (each for each in parts if isinstance(each, ir.Expr) and not analysis.total_root(each))
+        analysis, parts = Analysis(self._spec), walk_parts((self._spec.actions, self._spec.definitions))
+        partial = (each for each in parts if isinstance(each, ir.Expr) and not analysis.is_total_root(each))
         is_cut = self._runs.translation.numbers.has_cut_quantifier
         return not is_cut and all(isinstance(each, _UNDEFINED_ALIKE) for each in partial)
 

@@ -6,11 +6,11 @@ import itertools
 import re
 from collections.abc import Callable, Collection, Hashable
 
-from quorate.language.element_names import is_element
-from quorate.language.syntax.keywords import BINARY, CONDITIONAL, PREFIX, TYPES, VALUES, words
+from quorate.language.element_names import is_element_name
+from quorate.language.syntax.keywords import BINARY, CONDITIONAL, PREFIX, TYPES, VALUES, word_set
 
-_FOR_FIELDS = BINARY | PREFIX | CONDITIONAL | VALUES | TYPES | words("old let pick require send skip elif where")
-_RESERVED = _FOR_FIELDS | words(
+_FOR_FIELDS = BINARY | PREFIX | CONDITIONAL | VALUES | TYPES | word_set("old let pick require send skip elif where")
+_RESERVED = _FOR_FIELDS | word_set(
     """size length append max min head tail subsets keys merge updated sum fold reach choose sent flying copies taken
     any is for by from fair strongly sync inherited assert always eventually initially leads to assuming stopped reaches
     synced queued ahead positions moved crashes timeouts partitions messages check view engine expect allow constraint
@@ -53,7 +53,7 @@ class Names:
     def value(self, key: Hashable, word: str) -> str:
         """The name of a value, which must not look like an element of a sort."""
         return self.own(
-            key, f"{word}_value" if key not in self._of and is_element(identifier(word), self.sorts) else word
+            key, f"{word}_value" if key not in self._of and is_element_name(identifier(word), self.sorts) else word
         )
 
     def invented(self, word: str, suffix: str = "") -> str:

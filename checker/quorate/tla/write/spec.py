@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from itertools import combinations
 
-from quorate.language.element_names import prefixes
+from quorate.language.element_names import element_prefixes
 from quorate.source import Span
 from quorate.tla.resolve.expressions import Level
 from quorate.tla.translate import logic
@@ -83,7 +83,9 @@ class _Writer:
             labels = self._types.atoms.keys() - actions.keys()
             actions[names.own(id(case), case.word, may_share=labels)] = case
         ordered = {name: model.order.sorted(elements(sort)) for name, sort in sorts.items()}
-        self._elements = {item: f"{prefixes(sorts)[name]}{i}" for name in sorts for i, item in enumerate(ordered[name])}
+        self._elements = {
+            item: f"{element_prefixes(sorts)[name]}{i}" for name in sorts for i, item in enumerate(ordered[name])
+        }
         state = self._section(lambda: self._state(types))
         body = self._section(lambda: self._behaviour([*actions], properties))
         assumptions = self._section(self._assumptions)

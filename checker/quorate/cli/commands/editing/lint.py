@@ -36,13 +36,13 @@ def command(
     Warnings do not change the exit code.
     """
     from quorate.cli.output.outline import module_outline_text, outline_document, outline_text
-    from quorate.language.lint import advice
+    from quorate.language.lint import heuristic_warnings
 
     choice = ModuleChoice(
         of_modules["configs"], of_modules["libraries"], of_modules["without"], retranslate=retranslate
     )
     found = read_with_modules(files, choice, console, needs_config=False)
-    remarks = (*found.warnings, *(each for _, loaded in found.loaded for each in advice(loaded.written)))
+    remarks = (*found.warnings, *(each for _, loaded in found.loaded for each in heuristic_warnings(loaded.written)))
     code = Exit.USAGE if found.errors else Exit.OK
     console.diagnose((*found.errors, *remarks))
     document = outline_document(found, (*found.errors, *remarks), code) if outline else None

@@ -11,9 +11,9 @@ from quorate.infer.clauses.grammar.operators import Operators
 from quorate.language import control_paths as cp
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.transit import copies_of, counted, matching
+from quorate.language.analyses.transit import count_expression, in_transit_copies_of, in_transit_with_fields
 from quorate.language.ir import build
-from quorate.language.traverse import reached, subterms
+from quorate.language.traverse import subterms, walk_with_callees
 
 _MAX_PAIRS, _FEW_TAGS = 60, 4
 
@@ -33,7 +33,9 @@ class Quantities:
         self._start = {terms.intern(terms.make.read(v)): terms.intern(v.initial) for v in spec.variables if v.initial}
         self._parts = list(self._state_parts())
         integers = [each for each in self._parts if each.term.type == ty.Int()]
-        self.numbers = [each for each in integers if each.term.variables or terms.analysis.reads(each.term.expr)]
+        self.numbers = [
+            each for each in integers if each.term.variables or terms.analysis.variables_read(each.term.expr)
+        ]
         self.indices = {each.term for each in self.numbers if operators.usage.is_index(each.term.expr)}
         """The numbers that name places. They are not added up, and no size or sum bounds them."""
         self._amounts = [each for each in self.numbers if each.term not in self.indices]
@@ -79,7 +81,9 @@ class Quantities:
             if term.type == ty.Option(ty.Int()):
                 yield GuardedTerm(terms.content(term), (*guards, terms.is_present(term)))
             match term:
-                case Term("in", (Term(ir.Local, type=ty.Record()) as item, _)) if not ty.union(terms.spec, item.type):
+                case Term("in", (Term(ir.Local, type=ty.Record()) as item, _)) if not ty.union_decl(
+                    terms.spec, item.type
+                ):
                     yield from (GuardedTerm(field, (*guards, term)) for field in terms.fields(item) if not members)
 
     def _tests(self, term: Term) -> Iterator[Term]:
@@ -123,20 +127,22 @@ class Quantities:
                 for field in chosen:
                     given[field] = self._key_variable(field.type, [*given.values()])
                 for case in (given, *({**given, x: tag} for x in fields for tag in self._tag_values(x.type))):
-                    pattern = matching(terms.spec, kind.name, (case[x].expr if x in case else None for x in fields))
-                    yield GuardedTerm(terms.intern(counted(pattern)))
+                    pattern = in_transit_with_fields(
+                        terms.spec, kind.name, (case[x].expr if x in case else None for x in fields)
+                    )
+                    yield GuardedTerm(terms.intern(count_expression(pattern)))
                 tests = (member, *(terms.compare(x, "==", given[x]) for x in fields if x in given))
                 yield from (GuardedTerm(self._sum_or_size(m, tests, x)) for x in fields if x.type == ty.Int())
 
     def totals(self) -> Iterator[GuardedTerm]:
         """The sizes and sums that change in a step that counts, as bags and queues do. No message is free in them."""
         terms, written = self._terms, set[str]()
-        for path in (path for action in terms.spec.actions for path in cp.paths(terms.spec, action)):
+        for path in (path for action in terms.spec.actions for path in cp.control_paths_of(terms.spec, action)):
             values = tuple(x.value for x in (*path.items, *path.updates) if isinstance(x, cp.Define | cp.Update))
             if any(_is_counting_operation(part) for value in values for part in _reached_subterms(terms, value)):
                 written |= path.writes
         found = (x for x in self._totals() if not any(isinstance(key.type, ty.Message) for key in x.variables))
-        changed = (self._with_first_keys(x) for x in found if written & terms.analysis.reads(x.expr))
+        changed = (self._with_first_keys(x) for x in found if written & terms.analysis.variables_read(x.expr))
         return map(GuardedTerm, dict.fromkeys(changed))
 
     def _with_first_keys(self, total: Term) -> Term:
@@ -165,7 +171,7 @@ class Quantities:
 
     def finer_totals(self) -> Iterator[GuardedTerm]:
         """The sizes and sums with two tests of one key, which read different variables."""
-        reads = self._terms.analysis.reads
+        reads = self._terms.analysis.variables_read
         tests = [each[0] for each in self._filters() if len(each) == 1 and len(each[0].variables) == 1]
         pairs = [
             (a, b) for a, b in combinations(tests, 2) if a.variables == b.variables and reads(a.expr) != reads(b.expr)
@@ -199,7 +205,7 @@ class Quantities:
         bound, rest = {x: terms.intern(make.reference(binder))}, [each for each in tests if each is not member]
         where = terms.substitute(terms.all_of(rest), bound).expr if rest else None
         if x.type in self._operators.in_transit:
-            copies = terms.intern(counted(copies_of(terms.spec, x.expr)))
+            copies = terms.intern(count_expression(in_transit_copies_of(terms.spec, x.expr)))
             number = copies if number is None else terms.arithmetic(copies, "*", number)
         if number is None:
             group = ir.SetOf((binder,), where, bound[x].expr, type=ty.Set(binder.type), span=make.span)
@@ -227,7 +233,7 @@ def _is_in_transit(test: Term) -> bool:
 
 def _reached_subterms(terms: Terms, value: ir.Expr) -> Iterator[ir.Expr]:
     """Yield the parts of a value and of the definitions that it calls, without the bounds of their types."""
-    called = {part.name for part in reached(terms.spec, value) if isinstance(part, ir.Call)}
+    called = {part.name for part in walk_with_callees(terms.spec, value) if isinstance(part, ir.Call)}
     for whole in (value, *(terms.analysis.definitions[name].body for name in called)):
         yield from subterms(whole)
 

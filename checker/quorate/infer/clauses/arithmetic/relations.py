@@ -169,8 +169,8 @@ class Relations:
         long = (side for form in chain(*known) if len(form) > _LONGEST_BOUND for side in (form, negate_form(form)))
         for form, premises in product(islice(long, _MAX_LONG), self._literals):
             self._tick()
-            reads = {name for sign, x in form if sign > 0 for name in self._terms.analysis.reads(x.expr)}
-            entries = [x for x in self._entries if self._terms.analysis.reads(x.expr) <= reads]
+            reads = {name for sign, x in form if sign > 0 for name in self._terms.analysis.variables_read(x.expr)}
+            entries = [x for x in self._entries if self._terms.analysis.variables_read(x.expr) <= reads]
             amounts = [*dict.fromkeys((*entries, *(x for sign, x in form if sign > 0)))]
             for first in (x for x in amounts if x in self._numbers or x in entries):
                 start = ((1, first), *(each for each in form if each[0] < 0))

@@ -10,7 +10,14 @@ from quorate.infer.clauses.derivation.facts import Fact
 from quorate.infer.clauses.derivation.terms import Term, Terms
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.transit import copies_of, counted, flying, on_link, positions, stores
+from quorate.language.analyses.transit import (
+    count_expression,
+    in_transit_copies_of,
+    in_transit_on_link,
+    in_transit_set,
+    positions_expression,
+    transit_variables,
+)
 
 _ORDERS: tuple[ir.BinaryOperator, ...] = ("!=", "<", "<=")
 _MAX_FACTS = 1_000  # for one kind of messages
@@ -35,16 +42,23 @@ def stored_queue_facts(terms: Terms, found: Quantities) -> Iterator[Fact]:
 def stream_facts(terms: Terms, found: Quantities) -> Iterator[Fact]:
     """Facts that give a field of a message by its position in its queue, the state of its ends, and the answers."""
     spec, one = terms.spec, terms.constant(ty.Int(), 1)
-    kinds, tables = stores(spec), [terms.intern(terms.make.read(constant)) for constant in spec.constants]
+    kinds, tables = transit_variables(spec), [terms.intern(terms.make.read(constant)) for constant in spec.constants]
     for kind, store in kinds.items():
         if store.kind == "channels":
             m, i = terms.universal(ty.Message(kind)), terms.universal(ty.Int())
-            own = terms.intern(positions(copies_of(spec, m.expr)))
-            premises = terms.compare(m, "in", terms.intern(flying(spec, store, kind))), terms.compare(i, "in", own)
+            own = terms.intern(positions_expression(in_transit_copies_of(spec, m.expr)))
+            premises = (
+                terms.compare(m, "in", terms.intern(in_transit_set(spec, store, kind))),
+                terms.compare(i, "in", own),
+            )
             *fields, sender, receiver = terms.fields(m)
             numbers = [*_terms_at_link_ends(terms, found.numbers, (sender, receiver))]
             answers = (d.name for d in spec.messages if (d.sender, d.receiver) == (receiver.type, sender.type))
-            back = [terms.intern(counted(on_link(spec, x, receiver.expr, sender.expr))) for x in answers if x in kinds]
+            back = [
+                terms.intern(count_expression(in_transit_on_link(spec, x, receiver.expr, sender.expr)))
+                for x in answers
+                if x in kinds
+            ]
             places = [terms.arithmetic(number, "+", i) for number in (*numbers, *back)]
             places += [i, *(terms.arithmetic(place, "-", one) for place in places)]
             items = [terms.at(x.parts[0], place) for x, place in product(numbers, places) if x.operation is ir.Length]
@@ -64,7 +78,7 @@ def _has_key(table: Term, key: Term) -> bool:
 
 
 def _term_and_fields(terms: Terms, term: Term) -> list[Term]:
-    is_record = isinstance(term.type, ty.Record) and not ty.union(terms.spec, term.type)
+    is_record = isinstance(term.type, ty.Record) and not ty.union_decl(terms.spec, term.type)
     return [term, *(terms.fields(term) if is_record else ())]
 
 

@@ -40,7 +40,7 @@ def place_value_pairs(terms: Terms, place: Term, value: Term) -> Iterator[tuple[
     if value.operation is ir.Lift:
         yield from place_value_pairs(terms, terms.content(place), value.parts[0])
     elif value.operation is ir.Construct:
-        is_union = ty.union(terms.spec, value.type) is not None
+        is_union = ty.union_decl(terms.spec, value.type) is not None
         for part, item in zip(terms.fields(place), value.parts, strict=True):
             if not (is_union and item.operation is ir.NoneValue):  # the case says that it lacks this field
                 yield from place_value_pairs(terms, part, item)

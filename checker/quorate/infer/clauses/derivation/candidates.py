@@ -17,10 +17,10 @@ from quorate.infer.clauses.derivation.terms import Term, Terms
 from quorate.language import control_paths as cp
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.transit import flying, stores
+from quorate.language.analyses.transit import in_transit_set, transit_variables
 from quorate.language.ir import build
-from quorate.language.load import reloaded
-from quorate.language.traverse import free, freshened
+from quorate.language.load import reload_with_warnings
+from quorate.language.traverse import free_uids, with_fresh_uids
 from quorate.prove.planning.known_start import with_known_steps
 
 _ROUNDS = 2
@@ -42,15 +42,19 @@ _Test = Callable[[ir.Expr], bool]
 def derived_clauses(terms: Terms, admits: _Test, fitted: Iterable[Fact], at_start: _Test) -> list[Conjecture]:
     """The derived clauses and the `fitted` facts that pass a test, the cheapest first.
 
-    `at_start` tests a formula in an initial state.
+    `initial_conditions` tests a formula in an initial state.
     """
     of_steps = own = _Derivation(terms, admits, {})
-    if kinds := stores(spec := terms.spec):  # what is true when a message is sent may stay true while it is in transit
+    if kinds := transit_variables(
+        spec := terms.spec
+    ):  # what is true when a message is sent may stay true while it is in transit
         remembered = {v.message for v in spec.variables if v.kind == "sent"}
-        simple = with_known_steps(reloaded(spec, "set").written)
+        simple = with_known_steps(reload_with_warnings(spec, "set").written)
         sets = {v.name: v.message for v in simple.variables if v.kind == "flying" or v.message not in remembered}
         sets = {name: kind for name, kind in sets.items() if kind in kinds}
-        of_steps = _Derivation(Terms(simple), admits, {x: flying(spec, kinds[k], k) for x, k in sets.items() if k})
+        of_steps = _Derivation(
+            Terms(simple), admits, {x: in_transit_set(spec, kinds[k], k) for x, k in sets.items() if k}
+        )
     return sorted((*of_steps.clauses(), *own.fitted_clauses(fitted, at_start)), key=lambda clause: clause.cost)
 
 
@@ -92,7 +96,7 @@ class _Derivation:
                 if fact not in found:
                     found.add(fact)
                     cost = _SIZE_COST * sum(term.size for term in fact.terms) + _ROUND_COST * number
-                    formula = freshened(self._formula(fact))
+                    formula = with_fresh_uids(self._formula(fact))
                     yield Conjecture(f"derived {len(found):05}", formula, cost, is_derived=True)
             if len(self._truths) > _MAX_TESTS:
                 return
@@ -109,12 +113,16 @@ class _Derivation:
                 is_late, cost = not is_exact, _LOSS_FACTOR * cost if is_exact else cost
             cost *= _LATE_FACTOR if is_late else _EQUATION_FACTOR if is_exact else 1
             yield Conjecture(
-                f"fitted {number:05}", freshened(self._formula(fact)), cost, is_derived=not is_late, is_fitted=True
+                f"fitted {number:05}",
+                with_fresh_uids(self._formula(fact)),
+                cost,
+                is_derived=not is_late,
+                is_fitted=True,
             )
 
     def _write_sites(self, antecedents: Antecedents) -> dict[Antecedent, list[WriteSite]]:
         sites = defaultdict(list)
-        paths = (path for action in self._spec.actions for path in cp.paths(self._spec, action))
+        paths = (path for action in self._spec.actions for path in cp.control_paths_of(self._spec, action))
         for path in islice(paths, _MAX_PATHS):
             step = Step(self._terms, path)
             for write in step.writes:
@@ -152,6 +160,6 @@ class _Derivation:
                     premises.append(premise)
         inner = fact_body(Fact(tuple(premises), fact.claim))
         binders = [*plain.values(), *members]
-        if not any(member.domain and free(member.domain) for member in members):
+        if not any(member.domain and free_uids(member.domain) for member in members):
             binders = [*members, *plain.values()]
         return build.quantified("forall", binders, inner) if binders else inner

@@ -52,7 +52,9 @@ class WriteSite:
         for claim in true:
             match claim:
                 case Term("==", (Term(expr=ir.FieldOf(field=ty.CASE), parts=(x,)), Term(expr=ir.Const(case)))):
-                    is_union = x in self.step.unknowns and (union := ty.union(terms.spec, x.type)) and union.untagged
+                    is_union = (
+                        x in self.step.unknowns and (union := ty.union_decl(terms.spec, x.type)) and union.untagged
+                    )
                     pairs = [(x, self.step.unknown_member(x.type, case))] if is_union else []
                 case Term("==" | "<=" as how, (a, b)) if how == "==" or terms.compare(b, "<=", a) in true:
                     pairs = [(b, a), (a, b)]

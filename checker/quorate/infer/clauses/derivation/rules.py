@@ -90,7 +90,7 @@ class AntecedentRules:
         """The negations of the claims of one writer that no step changes: equal nodes, and facts about constants."""
         for claim in claims:
             is_alias = claim.operation == "==" and all(side in self._parts for side in claim.parts)
-            is_fixed = claim.reads and not self._terms.analysis.reads(claim.expr)
+            is_fixed = claim.reads and not self._terms.analysis.variables_read(claim.expr)
             if is_fixed or (is_alias and isinstance(claim.parts[0].type, ty.Sort)):
                 yield (self._terms.negated(claim),)
 
@@ -131,7 +131,7 @@ class AntecedentRules:
         if antecedent.member is None:
             return
         item, tagged = self._member_as_case(antecedent.member), {tag.parts[0] for tag in antecedent.tags}
-        is_record = isinstance(item.type, ty.Message | ty.Record) and not ty.union(terms.spec, item.type)
+        is_record = isinstance(item.type, ty.Message | ty.Record) and not ty.union_decl(terms.spec, item.type)
         parts = [*antecedent.place.variables, *(terms.fields(item) if is_record else [item])]
         parts = [each for each in parts if item is antecedent.member or each not in tagged]
         parts = [each for each in parts if not isinstance(each.type, ty.Map | ty.Seq | ty.Set | ty.Bool)]
@@ -149,7 +149,7 @@ class AntecedentRules:
 
     def _member_as_case(self, member: Term) -> Term:
         """Return the member of a set as a value of the case that the antecedent has, if it belongs to a union of types."""
-        union, terms = ty.union(self._terms.spec, member.type), self._terms
+        union, terms = ty.union_decl(self._terms.spec, member.type), self._terms
         if union is not None and union.untagged and self._antecedent.tags:
             case = self._antecedent.tags[0].parts[1].expr
             assert isinstance(case, ir.Const)

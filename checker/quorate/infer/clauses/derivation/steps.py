@@ -52,7 +52,7 @@ class Step:
 
     def new_unknown(self, type_: ty.Type) -> Term:
         terms = self.terms
-        if isinstance(type_, ty.Message | ty.Record) and not ty.union(terms.spec, type_):
+        if isinstance(type_, ty.Message | ty.Record) and not ty.union_decl(terms.spec, type_):
             return terms.record(type_, [self.new_unknown(part) for _, part in ty.fields(terms.spec, type_)])
         self.unknowns.add(found := terms.variable(type_))
         if isinstance(type_, ty.Quorum):
@@ -62,7 +62,7 @@ class Step:
 
     def unknown_member(self, type_: ty.Type, case: int) -> Term:
         """Return an unknown value of one member of a union."""
-        terms, union = self.terms, ty.union(self.terms.spec, type_)
+        terms, union = self.terms, ty.union_decl(self.terms.spec, type_)
         assert union is not None
         fields = [terms.constant(union.fields[0][1], case)]
         for position, member in enumerate(union.members.values()):
@@ -73,7 +73,7 @@ class Step:
     def _term(self, expr: ir.Expr, values: dict[Term, Term] | None = None) -> Term:
         terms = self.terms
         found = terms.substitute(
-            terms.intern(terms.analysis.inlined(expr, terms.analysis.is_arithmetic)), values or self._values
+            terms.intern(terms.analysis.inline_calls(expr, terms.analysis.is_arithmetic)), values or self._values
         )
         return found if found.size <= _LARGEST else self.new_unknown(found.type)
 

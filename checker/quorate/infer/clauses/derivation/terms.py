@@ -92,14 +92,14 @@ class Terms:
         self._roots: dict[ir.Expr, int] = {}
         self._made: dict[tuple[int, tuple[Term, ...]], Term] = {}
         self._converted: dict[int, tuple[ir.Expr, Term]] = {}  # by identity, so it keeps the expression alive
-        self._hole = build.truth(True, spec.span)
+        self._hole = build.boolean(True, spec.span)
         self.compare, self.negated, self.needs = cache(self._compare), cache(self._negated), cache(self._needs)
         self._universal, self._bound = (cache(lambda type_, _: self.variable(type_)) for _ in range(2))
-        self.true, self.false = (self.intern(build.truth(value, spec.span)) for value in (True, False))
+        self.true, self.false = (self.intern(build.boolean(value, spec.span)) for value in (True, False))
 
     def intern(self, expr: ir.Expr) -> Term:
         if id(expr) not in self._converted:
-            parts, erased = tuple(map(self.intern, children(expr))), replace(expr, type=ty.erased(expr.type))
+            parts, erased = tuple(map(self.intern, children(expr))), replace(expr, type=ty.erase_ranges(expr.type))
             root = self._roots.setdefault(rebuild(erased, [self._hole] * len(parts)), len(self._roots))
             self._converted[id(expr)] = expr, self._term(erased, root, parts)
         return self._converted[id(expr)][1]
@@ -157,7 +157,7 @@ class Terms:
         return self.intern(build.quantified("exists", [binder], equations.expr))
 
     def _is_plain_record(self, value: Term) -> bool:
-        return value.operation is ir.Construct and not ty.union(self.spec, value.type)
+        return value.operation is ir.Construct and not ty.union_decl(self.spec, value.type)
 
     def arithmetic(self, left: Term, operator: ir.BinaryOperator, right: Term) -> Term:
         return self.intern(ir.Binary(operator, left.expr, right.expr, type=ty.Int(), span=self.make.span))
@@ -175,7 +175,7 @@ class Terms:
         return self.intern(ir.Construct(tuple(each.expr for each in fields), type=type_, span=self.make.span))
 
     def content(self, option: Term) -> Term:
-        return self.intern(build.unwrapped(option.expr))
+        return self.intern(build.unwrap(option.expr))
 
     def lift(self, value: Term) -> Term:
         return self.intern(ir.Lift(value.expr, type=ty.Option(value.type), span=self.make.span))

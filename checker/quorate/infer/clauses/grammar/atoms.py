@@ -97,7 +97,7 @@ class Atoms:
         for term in self._terms:
             is_quorum = term.operator is None and term.type in self._operators.quorums
             if term.type != ty.Bool() and not self._operators.is_message(term.type) and not is_quorum:
-                groups[ty.erased(_strip_option(term.type))][term.cost].append(term)
+                groups[ty.erase_ranges(_strip_option(term.type))][term.cost].append(term)
         simple: list[AtomPattern] = []
         tests = self._choices(self._tests, self._arguments, MAX_ATOM - ATOM)
         for cost in range(MAX_ATOM - ATOM + 1):
@@ -126,9 +126,11 @@ class Atoms:
     def _choices(self, operators: Iterable[Operator], terms: Sequence[Phrase], most: int) -> _Choices:
         by_type: dict[ty.Type, list[Phrase]] = defaultdict(list)
         for term in terms:
-            by_type[ty.erased(_strip_option(term.type))].append(term)
+            by_type[ty.erase_ranges(_strip_option(term.type))].append(term)
         fitting = cache(
-            lambda type_, place: self._arguments_by_cost(type_, place, by_type[ty.erased(_strip_option(type_))], most)
+            lambda type_, place: self._arguments_by_cost(
+                type_, place, by_type[ty.erase_ranges(_strip_option(type_))], most
+            )
         )
         return [(o, [*map(fitting, self._operators.argument_types(o), o.places)]) for o in operators]
 
@@ -155,16 +157,16 @@ class Atoms:
     def _lift_operator(self, type_: ty.Type) -> Operator:
         item, option = self._make.binder(type_), ty.Option(type_)
         return Operator(
-            (item,), ir.Lift(self._make.reference(item), type=ty.erased(option), span=self._make.span), option, 0
+            (item,), ir.Lift(self._make.reference(item), type=ty.erase_ranges(option), span=self._make.span), option, 0
         )
 
     def _unwrap_operator(self, type_: ty.Type) -> Operator:
         option = self._make.binder(type_)
-        item = build.unwrapped(self._make.reference(option))
+        item = build.unwrap(self._make.reference(option))
         return Operator((option,), item, _strip_option(type_), GUARD, self._make.guards(item))
 
     def _empty_value(self, type_: ty.Type) -> Phrase:
-        type_, span = ty.erased(type_), self._make.span
+        type_, span = ty.erase_ranges(type_), self._make.span
         value = build.set_of(type_, (), span) if isinstance(type_, ty.Set) else ir.NoneValue(type=type_, span=span)
         return apply_operator(Operator((), value, type_, 0))
 
@@ -233,7 +235,7 @@ class Atoms:
         sides = self._coerce(type_, a), self._coerce(type_, b)
         compared = (a.operator is None) | (b.operator is None) << len(a.holes)
         return AtomPattern(
-            apply_operator(self._comparison(relation, ty.erased(type_)), sides), (cost, cost), twins, compared
+            apply_operator(self._comparison(relation, ty.erase_ranges(type_)), sides), (cost, cost), twins, compared
         )
 
     # --- quantifiers
@@ -288,7 +290,7 @@ class Atoms:
             formula = atom.phrase.fill_holes(map(make.reference, binders), guards)
             formula = build.all_of((*guards, formula))
             others = tuple(each for each in binders if each is not bound)
-            yield from ((atom.costs[0], others, each) for each in (formula, build.negated(formula)))
+            yield from ((atom.costs[0], others, each) for each in (formula, build.negate(formula)))
 
 
 def _applications(choices: _Choices, cost: int) -> Iterator[Phrase]:

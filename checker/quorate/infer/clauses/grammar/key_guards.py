@@ -9,9 +9,9 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.analyses.preconditions import Preconditions
-from quorate.language.analyses.ranges import within
-from quorate.language.analyses.unbounded import unbounded_in
-from quorate.language.traverse import free
+from quorate.language.analyses.ranges import in_range_conditions
+from quorate.language.analyses.unbounded import unbounded_types_in
+from quorate.language.traverse import free_uids
 
 
 def guard_keys(operator: Operator, analysis: Analysis) -> Operator:
@@ -30,20 +30,24 @@ class _KeyConditions(Preconditions):
         self._spec, self._types = analysis.spec, {each.uid: each.type for each in parameters}
 
     def may_fail(self, expr: ir.Expr) -> bool:
-        return not self.analysis.total(expr)
+        return not self.analysis.is_total(expr)
 
-    def needs(self, operation: ir.Expr) -> tuple[ir.Expr, ...]:
+    def root_conditions(self, operation: ir.Expr) -> tuple[ir.Expr, ...]:
         match operation:
             case ir.At(_, ir.Divide() | ir.Call()):
                 return ()
-            case ir.At(ir.Node(type=ty.Map(ty.Range() as keys)), key) if free(key) <= self._types.keys():
-                return () if unbounded_in(keys) or self._declared_type(key) == keys else within(key, keys, self._spec)
+            case ir.At(ir.Node(type=ty.Map(ty.Range() as keys)), key) if free_uids(key) <= self._types.keys():
+                return (
+                    ()
+                    if unbounded_types_in(keys) or self._declared_type(key) == keys
+                    else in_range_conditions(key, keys, self._spec)
+                )
         return ()
 
-    def unhandled(self, expr: ir.Expr) -> tuple[ir.Expr, ...]:
+    def fallback_conditions(self, expr: ir.Expr) -> tuple[ir.Expr, ...]:
         return ()
 
-    def _folded(self, expr: ir.Fold) -> tuple[ir.Expr, ...]:
+    def _fold_conditions(self, expr: ir.Fold) -> tuple[ir.Expr, ...]:
         return ()
 
     def _declared_type(self, value: ir.Expr) -> ty.Type:

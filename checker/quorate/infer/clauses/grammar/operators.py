@@ -13,9 +13,14 @@ from quorate.infer.clauses.tables import Tables, is_scalar
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis
-from quorate.language.analyses.transit import copies_of, counted, on_link, positions
+from quorate.language.analyses.transit import (
+    count_expression,
+    in_transit_copies_of,
+    in_transit_on_link,
+    positions_expression,
+)
 from quorate.language.ir import build
-from quorate.language.traverse import everything, free, subterms
+from quorate.language.traverse import free_uids, subterms, walk_parts
 
 READ = 3
 """The cost of a variable or a definition. phrases.py explains the unit."""
@@ -119,14 +124,18 @@ class Operators:
         make, stores = self._make, self._tables.stores
         for first, second in itertools.product(self.in_transit, repeat=2):
             binders = make.binder(first), make.binder(second)
-            m, n = (copies_of(self.spec, make.reference(each)) for each in binders)
+            m, n = (in_transit_copies_of(self.spec, make.reference(each)) for each in binders)
             if m.store == n.store and stores[m.kind].kind == "channels":
                 yield Operator(binders, ir.Ahead(m, n, type=ty.Bool(), span=make.span), ty.Bool(), IN_TRANSIT)
             if first == second and stores[m.kind].kind == "flying":
-                is_single = build.compare(counted(m), "<=", make.constant(ty.Int(), 1))
+                is_single = build.compare(count_expression(m), "<=", make.constant(ty.Int(), 1))
                 yield Operator(binders[:1], is_single, ty.Bool(), IN_TRANSIT)
             elif first == second and len(m.fields) > 2:
-                is_last = build.compare(counted(on_link(self.spec, m.kind, *m.fields[-2:])), "in", positions(m))
+                is_last = build.compare(
+                    count_expression(in_transit_on_link(self.spec, m.kind, *m.fields[-2:])),
+                    "in",
+                    positions_expression(m),
+                )
                 yield Operator(binders[:1], is_last, ty.Bool(), 2 * IN_TRANSIT)
 
     def can_quote(self, expr: ir.Expr) -> bool:
@@ -141,19 +150,19 @@ class Operators:
         types = [each.type for each in operator.parameters]
         if not isinstance(operator.expr, ir.Call):
             return types
-        parts = subterms(self._analysis.inlined(operator.expr, self._analysis.is_arithmetic))
+        parts = subterms(self._analysis.inline_calls(operator.expr, self._analysis.is_arithmetic))
         keys = [each.key for each in parts if isinstance(each, ir.At) and isinstance(each.key.type, ty.Int)]
         is_computed = bool(keys) and all(isinstance(each, ir.Divide | ir.Call) for each in keys)
         return [ty.Int() if is_computed and isinstance(each, ty.Range) else each for each in types]
 
     def is_message(self, type_: ty.Type) -> bool:
         """Whether it is a kind of messages, or the union of records that a module of TLA+ has in their place."""
-        union = ty.union(self.spec, type_)
+        union = ty.union_decl(self.spec, type_)
         return isinstance(type_, ty.Message) or (type_ in self.messages and union is not None and union.untagged)
 
     def _has_many_fields(self, kind: ty.Message | ty.Record) -> bool:
         """Whether one variable for an item is better than one for each field."""
-        if union := ty.union(self.spec, kind):
+        if union := ty.union_decl(self.spec, kind):
             return any(isinstance(each, ty.Record) and self._has_many_fields(each) for each in union.members.values())
         return len(ty.fields(self.spec, kind)) > 2
 
@@ -170,7 +179,7 @@ class Operators:
         values += [(ty.Order(order.name), 0, ZERO) for order in spec.orders if order.from_zero]
         values += [(ty.Enum(enum.name), i, 0) for enum in spec.enums for i in range(len(enum.values))]
         values += [(ty.Sort(name), 0, 0) for name in spec.fixed_sizes]
-        written = everything((spec.actions, spec.procedures, spec.definitions, spec.variables))
+        written = walk_parts((spec.actions, spec.procedures, spec.definitions, spec.variables))
         numbers = {
             0,
             *self._tables.landmarks,
@@ -184,13 +193,13 @@ class Operators:
             if each.name in self._names and not is_alias(each):
                 names = [self._make.binder(binder.type) for binder in each.parameters]
                 for arguments in itertools.islice(itertools.product(*map(self._arguments, names)), MAX_CALLS):
-                    call = ir.Call(each.name, arguments, type=ty.erased(each.type), span=self._make.span)
-                    yield Operator(tuple(name for name in names if name.uid in free(call)), call, each.type, READ)
+                    call = ir.Call(each.name, arguments, type=ty.erase_ranges(each.type), span=self._make.span)
+                    yield Operator(tuple(name for name in names if name.uid in free_uids(call)), call, each.type, READ)
 
     def _arguments(self, parameter: ir.Binder) -> list[ir.Expr]:
         """The parameter itself, or for a map the variables of its type, because no other term is a whole map."""
         maps = (v for v in self._stored if isinstance(v.type, ty.Map) and v.role is None)
-        fitting = [self._make.read(v) for v in maps if ty.erased(v.type) == ty.erased(parameter.type)]
+        fitting = [self._make.read(v) for v in maps if ty.erase_ranges(v.type) == ty.erase_ranges(parameter.type)]
         return fitting or [self._make.reference(parameter)]
 
     # --- the parts of values
@@ -203,7 +212,7 @@ class Operators:
     def _inner_operators(self, path: Operator) -> Iterator[Operator]:
         make, type_, span = self._make, path.type, self._make.span
         if isinstance(type_, ty.Option):
-            item = build.unwrapped(path.expr)
+            item = build.unwrap(path.expr)
             guards = (*path.guards, *make.guards(item))
             yield from self._inner_operators(Operator(path.parameters, item, type_.item, path.cost + GUARD, guards))
         elif isinstance(type_, ty.Record):
@@ -212,12 +221,12 @@ class Operators:
             key_type, item_type = ty.component_types(type_)
             key = make.binder(key_type)
             if isinstance(type_, ty.Seq):
-                length = ir.Length(path.expr, type=ty.erased(key_type), span=span)
+                length = ir.Length(path.expr, type=ty.erase_ranges(key_type), span=span)
                 yield self._with_heads(replace(path, expr=length, type=key_type))
                 yield from (
                     self._sequence_member_tests(path, length, item_type) if isinstance(key_type, ty.Range) else ()
                 )
-            entry = ir.At(path.expr, make.reference(key), type=ty.erased(item_type), span=span)
+            entry = ir.At(path.expr, make.reference(key), type=ty.erase_ranges(item_type), span=span)
             guards = (*path.guards, *make.guards(entry))
             yield from self._path_operators(Operator((*path.parameters, key), entry, item_type, path.cost, guards))
         elif isinstance(type_, ty.Set):
@@ -247,7 +256,7 @@ class Operators:
                 )
                 tests = [replace(inner, parameters=(*inner.parameters, value), expr=is_value, type=ty.Bool())]
             for each in (each for each in tests if each.type == ty.Bool()):
-                for test in (each.expr, build.negated(each.expr))[: 1 + isinstance(type_, ty.Set)]:
+                for test in (each.expr, build.negate(each.expr))[: 1 + isinstance(type_, ty.Set)]:
                     some = build.quantified("exists", (item,), build.all_of((*each.guards, test)))
                     yield self._with_heads(Operator(each.parameters, some, ty.Bool(), each.cost, path.guards))
 
@@ -255,11 +264,13 @@ class Operators:
         """Yield `x in s` for a sequence, in the form that the elaborator gives it, and the same for each field."""
         make, span = self._make, self._make.span
         place = make.binder(ty.Int(), ir.Interval(make.constant(ty.Int(), 1), length, type=ty.Set(ty.Int()), span=span))
-        entry = ir.At(path.expr, make.reference(place), type=ty.erased(type_), span=span)
+        entry = ir.At(path.expr, make.reference(place), type=ty.erase_ranges(type_), span=span)
         parts: list[tuple[ir.Expr, ty.Type, int]] = [(entry, type_, path.cost)]
-        if isinstance(type_, ty.Record) and not ty.union(self.spec, type_):
+        if isinstance(type_, ty.Record) and not ty.union_decl(self.spec, type_):
             for name, part in ty.fields(self.spec, type_):
-                parts.append((ir.FieldOf(entry, name, type=ty.erased(part), span=span), part, path.cost + SOME_ENTRY))
+                parts.append(
+                    (ir.FieldOf(entry, name, type=ty.erase_ranges(part), span=span), part, path.cost + SOME_ENTRY)
+                )
         for stored, part, cost in parts:
             value = make.binder(part)
             test = build.quantified("exists", (place,), build.compare(stored, "==", make.reference(value)))
@@ -267,8 +278,8 @@ class Operators:
 
     def _field_operators(self, path: Operator) -> Iterator[Operator]:
         assert isinstance(path.type, ty.Record | ty.Message)
-        make, union, fields = self._make, ty.union(self.spec, path.type), ty.fields(self.spec, path.type)
-        parts = {name: ir.FieldOf(path.expr, name, type=ty.erased(part), span=make.span) for name, part in fields}
+        make, union, fields = self._make, ty.union_decl(self.spec, path.type), ty.fields(self.spec, path.type)
+        parts = {name: ir.FieldOf(path.expr, name, type=ty.erase_ranges(part), span=make.span) for name, part in fields}
         if union is None:
             for name, part in fields:
                 yield from self._path_operators(replace(path, expr=parts[name], type=part))
@@ -279,7 +290,7 @@ class Operators:
             test = build.compare(parts[ty.CASE], "==", make.constant(fields[0][1], number))
             yield self._with_heads(replace(path, expr=test, type=ty.Bool()))
             for name, part in case:
-                value = parts[name] if isinstance(part, ty.Option) else build.unwrapped(parts[name])
+                value = parts[name] if isinstance(part, ty.Option) else build.unwrap(parts[name])
                 inner = Operator(path.parameters, value, part, cost, (*path.guards, test))
                 yield from (
                     self._field_operators(inner)

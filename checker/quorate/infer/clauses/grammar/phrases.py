@@ -13,7 +13,7 @@ from typing import TypeAlias
 
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.transit import flying, stores
+from quorate.language.analyses.transit import in_transit_set, transit_variables
 from quorate.language.ir import build
 from quorate.language.traverse import substitute
 from quorate.support.frozen import frozen_by_identity
@@ -85,25 +85,25 @@ class ExpressionMaker:
         return ir.Binder("x", type_, domain, self.span)
 
     def reference(self, binder: ir.Binder) -> ir.Expr:
-        return ir.Local(binder.name, binder.uid, type=ty.erased(binder.type), span=self.span)
+        return ir.Local(binder.name, binder.uid, type=ty.erase_ranges(binder.type), span=self.span)
 
     def read(self, declared: ir.VariableDecl | ir.ConstantDecl) -> ir.Expr:
         if isinstance(declared.type, ty.Bag):
             kind = ty.show(declared.type.item)
-            return flying(self.spec, stores(self.spec)[kind], kind)
-        return ir.Read(declared.name, type=ty.erased(declared.type), span=self.span)
+            return in_transit_set(self.spec, transit_variables(self.spec)[kind], kind)
+        return ir.Read(declared.name, type=ty.erase_ranges(declared.type), span=self.span)
 
     def constant(self, type_: ty.Type, value: int) -> ir.Expr:
-        return ir.Const(value, type=ty.erased(type_), span=self.span)
+        return ir.Const(value, type=ty.erase_ranges(type_), span=self.span)
 
     def guards(self, expr: ir.Expr) -> tuple[ir.Expr, ...]:
         """When the value of an option or an item of a sequence is defined. There are none for other operations."""
         if isinstance(expr, ir.At) and isinstance(expr.operand.type, ty.Seq):
             index = expr.operand.type.index
-            length = ir.Length(expr.operand, type=ty.erased(index), span=self.span)
+            length = ir.Length(expr.operand, type=ty.erase_ranges(index), span=self.span)
             return build.compare(self.constant(index, 0), "<", expr.key), build.compare(expr.key, "<=", length)
         if not isinstance(expr, ir.Unwrap):
             return ()
-        if isinstance(expr.operand, ir.FieldOf) and ty.union(self.spec, expr.operand.operand.type):
+        if isinstance(expr.operand, ir.FieldOf) and ty.union_decl(self.spec, expr.operand.operand.type):
             return ()  # that depends on the case
         return (build.compare(expr.operand, "!=", ir.NoneValue(type=expr.operand.type, span=self.span)),)

@@ -16,7 +16,7 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis, conjuncts
 from quorate.language.ir import build
-from quorate.language.traverse import bottom_up, children, everything, free, rebuild, substitute, subterms
+from quorate.language.traverse import children, free_uids, rebuild, rewrite_bottom_up, substitute, subterms, walk_parts
 from quorate.support.frozen import frozen
 
 POSSIBLE = 8
@@ -34,7 +34,7 @@ class QuorumKind:
     def holds_in_some_quorum(self, member: ir.Binder, formula: ir.Expr) -> ir.Expr:
         """The formula is true for all members of some quorum. `member` has no domain."""
         if self.is_enough is not None:
-            return substitute(self.is_enough, {self.whole.uid: build.where(member, formula)})
+            return substitute(self.is_enough, {self.whole.uid: build.set_where(member, formula)})
         inside = ir.Binder(member.name, member.type, build.use(self.whole), member.span, uid=member.uid)
         return build.quantified("exists", (self.whole,), build.quantified("forall", (inside,), formula))
 
@@ -45,9 +45,11 @@ class Quorums:
     def __init__(self, make: ExpressionMaker, variables: list[ty.Type]) -> None:
         spec = make.spec
         self._make, self._analysis = make, Analysis(spec)
-        self._variables = {ty.erased(x): x for x in reversed(variables) if isinstance(x, ty.Sort | ty.Order | ty.Range)}
+        self._variables = {
+            ty.erase_ranges(x): x for x in reversed(variables) if isinstance(x, ty.Sort | ty.Order | ty.Range)
+        }
         stated = tuple(p for p in spec.properties if p.kind in ("invariant", "lemma", "step"))
-        written = everything((spec.actions, spec.procedures, spec.definitions, stated))
+        written = walk_parts((spec.actions, spec.procedures, spec.definitions, stated))
         self._parts = [part for part in written if isinstance(part, ir.Expr)]
         self._sets: dict[ty.Type, ir.Binder] = {
             each: make.binder(ty.Set(each)) for each in variables if isinstance(each, ty.Sort)
@@ -60,15 +62,15 @@ class Quorums:
 
     def atoms(self) -> Iterator[Operator]:
         """For each kind: the members of some quorum have done something, or satisfy a guard of a step that does it."""
-        paths = [path for action in self._make.spec.actions for path in cp.paths(self._make.spec, action)]
+        paths = [path for action in self._make.spec.actions for path in cp.control_paths_of(self._make.spec, action)]
         for kind in (*self.declared, *self.counted):
             for member, done in self._member_conditions(kind):
                 if (found := self._abstract_free_names(done)) is None or build.use(member) not in found[1]:
                     continue
-                (deed, parameters), reads = found, self._analysis.reads(done)
+                (deed, parameters), reads = found, self._analysis.variables_read(done)
                 own, others = parameters.pop(build.use(member)), tuple(parameters.values())
                 guards = dict.fromkeys(g for path in paths if not reads.isdisjoint(path.writes) for g in _guards(path))
-                for guard in (each for each in guards if reads.isdisjoint(self._analysis.reads(each))):
+                for guard in (each for each in guards if reads.isdisjoint(self._analysis.variables_read(each))):
                     for can in self._instantiate_guard(guard, own, others):
                         yield Operator(
                             others, kind.holds_in_some_quorum(own, build.any_of((deed, can))), ty.Bool(), POSSIBLE
@@ -90,7 +92,7 @@ class Quorums:
                 continue
             if isinstance(counted.type, ty.Set) and (whole := self._sets.get(counted.type.item)):
                 test = _replace_subterm(test, counted, build.use(whole))
-                if free(test) == {whole.uid} and not self._analysis.reads(test):
+                if free_uids(test) == {whole.uid} and not self._analysis.variables_read(test):
                     yield QuorumKind(counted.type.item, whole, test), counted
 
     def _is_of_a_set(self, call: ir.Call, bodies: dict[str, ir.Expr]) -> bool:
@@ -121,15 +123,21 @@ class Quorums:
 
     def _abstract_free_names(self, formula: ir.Expr) -> tuple[ir.Expr, dict[ir.Expr, ir.Binder]] | None:
         """A formula about the state with a parameter for each free name, or field of one. None if that fails."""
-        outer, parameters = free(formula), dict[ir.Expr, ir.Binder]()
+        outer, parameters = free_uids(formula), dict[ir.Expr, ir.Binder]()
 
         def abstracted(part: ir.Expr) -> ir.Expr:
-            if _is_part_of_name(part) and free(part) <= outer and (type_ := self._variables.get(ty.erased(part.type))):
+            if (
+                _is_part_of_name(part)
+                and free_uids(part) <= outer
+                and (type_ := self._variables.get(ty.erase_ranges(part.type)))
+            ):
                 return self._make.reference(parameters.setdefault(part, self._make.binder(type_)))
             return rebuild(part, [abstracted(each) for each in children(part)])
 
         found = abstracted(formula)
-        return (found, parameters) if self._analysis.reads(found) and free(found).isdisjoint(outer) else None
+        return (
+            (found, parameters) if self._analysis.variables_read(found) and free_uids(found).isdisjoint(outer) else None
+        )
 
     def _instantiate_guard(self, guard: ir.Expr, member: ir.Binder, others: tuple[ir.Binder, ...]) -> Iterator[ir.Expr]:
         """The guard for a member, with some of the other names in place of its own."""
@@ -158,11 +166,11 @@ def size_lower_bound(test: ir.Expr) -> tuple[ir.Expr, ir.Expr] | None:
     counted = [each for each in (*left, *right) if not isinstance(each, ir.Read) or len(left | right) == 1]
     if len(counted) != 1:
         return None
-    return test if (counted[0] in left) == (test.operator in (">", ">=")) else build.negated(test), counted[0]
+    return test if (counted[0] in left) == (test.operator in (">", ">=")) else build.negate(test), counted[0]
 
 
 def _replace_subterm(expr: ir.Expr, old: ir.Expr, new: ir.Expr) -> ir.Expr:
-    return bottom_up(expr, lambda part: new if part == old else part)
+    return rewrite_bottom_up(expr, lambda part: new if part == old else part)
 
 
 def _guards(path: cp.Path) -> Iterator[ir.Expr]:

@@ -10,7 +10,7 @@ from quorate.infer.clauses.grammar.phrases import ExpressionMaker, Operator
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.ir import build
-from quorate.language.traverse import children, everything, free, substitute, subterms
+from quorate.language.traverse import children, free_uids, substitute, subterms, walk_parts
 
 IN_PROPERTY, IN_STEP = 5, 6
 """The cost of an atom of a property or definition, and of a step. It does not grow with the size of the atom."""
@@ -32,12 +32,12 @@ _ORDERINGS = ("<", "<=", ">", ">=")
 class Quotations:
     def __init__(self, operators: Operators, make: ExpressionMaker) -> None:
         self._operators, self._make, spec = operators, make, operators.spec
-        self._declared = {part.uid: part for part in everything(spec) if isinstance(part, ir.Binder)}
+        self._declared = {part.uid: part for part in walk_parts(spec) if isinstance(part, ir.Binder)}
         clauses = [clause for p in spec.properties if p.kind in ("invariant", "lemma", "step") for clause in p.clauses]
         claims = [part for c in clauses for part in (children(c) if isinstance(c, ir.Quantified) else (c,))]
         stated = (*claims, *(each.body for each in spec.definitions))
         self._parts = [(part, IN_PROPERTY) for each in stated for part in subterms(each)]
-        self._parts += [(p, IN_STEP) for p in everything((spec.actions, spec.procedures)) if isinstance(p, ir.Expr)]
+        self._parts += [(p, IN_STEP) for p in walk_parts((spec.actions, spec.procedures)) if isinstance(p, ir.Expr)]
 
     def terms(self) -> Iterator[Operator]:
         """A size that is only compared with a literal is not among them. Solvers find it far harder as a number."""
@@ -48,7 +48,7 @@ class Quotations:
         for part, _ in self._parts:
             if isinstance(part, ir.Size | ir.Binary) and isinstance(part.type, ty.Int) and id(part) not in bounded:
                 yield from (replace(each, head="?") for each in self._as_operator(part, NUMBER))
-            elif isinstance(part, ir.Construct) and ty.union(self._operators.spec, part.type):
+            elif isinstance(part, ir.Construct) and ty.union_decl(self._operators.spec, part.type):
                 yield from self._as_operator(part, CONSTRUCTED)
 
     def atoms(self) -> Iterator[Operator]:
@@ -78,14 +78,14 @@ class Quotations:
     def _as_operator(self, expr: ir.Expr, cost: int) -> Iterator[Operator]:
         """The expression as an operator, if a clause can have it."""
         make, parts = self._make, list(subterms(expr))
-        uids = dict.fromkeys(part.uid for part in parts if isinstance(part, ir.Local) and part.uid in free(expr))
+        uids = dict.fromkeys(part.uid for part in parts if isinstance(part, ir.Local) and part.uid in free_uids(expr))
         parameters = tuple(make.binder(self._declared[uid].type) for uid in uids if uid in self._declared)
         if len(parameters) < len(uids) or any(each.type not in self._operators.variables for each in parameters):
             return
         if not self._operators.can_quote(expr) or any(isinstance(part, _GENERATED) for part in parts):
             return
         names = {uid: make.reference(binder) for uid, binder in zip(uids, parameters, strict=True)}
-        guards = [guard for part in reversed(parts) if free(part) <= uids.keys() for guard in make.guards(part)]
+        guards = [guard for part in reversed(parts) if free_uids(part) <= uids.keys() for guard in make.guards(part)]
         guarded = tuple(dict.fromkeys(substitute(guard, names) for guard in guards))
         yield Operator(parameters, substitute(expr, names), expr.type, cost, guarded, places=("?",) * len(parameters))
 

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from quorate.infer.clauses.grammar.phrases import Head
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.traverse import children, everything
+from quorate.language.traverse import children, walk_parts
 
 _COMPARISONS = ("==", "!=", "<", "<=", ">", ">=", "subset")
 
@@ -21,7 +21,7 @@ class Usage:
         self._copies: set[tuple[Head, Head]] = set()
         self._named: dict[int, list[ir.Expr]] = {}
         self._definitions = {each.name: each for each in spec.definitions}
-        parts = list(everything((spec.actions, spec.procedures, spec.definitions, spec.properties)))
+        parts = list(walk_parts((spec.actions, spec.procedures, spec.definitions, spec.properties)))
         procedures = {each.name: each for each in spec.procedures}
         for part in parts:
             if isinstance(part, ir.Let | ir.LetIn):
@@ -80,7 +80,7 @@ class Usage:
                 return [f"{kind}.{field}"]
             case ir.FieldOf(operand=ir.Local(type=ty.Record(kind), uid=uid), field=field) if uid not in self._named:
                 return [f"{kind}.{field}"]
-            case ir.FieldOf(ir.Unwrap(ir.FieldOf(ir.Local() as item), type=ty.Record(kind)), field) if ty.union(
+            case ir.FieldOf(ir.Unwrap(ir.FieldOf(ir.Local() as item), type=ty.Record(kind)), field) if ty.union_decl(
                 self._spec, item.type
             ):
                 return [f"{kind}.{field}"]
@@ -108,7 +108,7 @@ class Usage:
                 definition = self._definitions[name]
                 yield from ((f"{name}({i})", argument) for i, argument in enumerate(arguments))
                 given = {b.uid: argument for b, argument in zip(definition.parameters, arguments, strict=True)}
-                for part in everything(definition.body) if is_alias(definition) else ():
+                for part in walk_parts(definition.body) if is_alias(definition) else ():
                     for place, key in self.places(part) if isinstance(part, ir.At) else ():
                         yield place, given.get(key.uid, key) if isinstance(key, ir.Local) else key
             case (

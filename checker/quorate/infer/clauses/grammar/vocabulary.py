@@ -22,10 +22,10 @@ from quorate.infer.clauses.wiring import CircuitTranslator
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis
-from quorate.language.analyses.ranges import within
+from quorate.language.analyses.ranges import in_range_conditions
 from quorate.language.formula_printer import FormulaPrinter
 from quorate.language.ir import build
-from quorate.language.traverse import free, freshened, substitute, subterms
+from quorate.language.traverse import free_uids, substitute, subterms, with_fresh_uids
 from quorate.support.frozen import frozen_by_identity
 
 MAX_FAMILIES = 10_000
@@ -79,7 +79,7 @@ class ClauseGrammar:
         self._analysis = analysis
         self.operators = Operators(gates.tables, self._make, usage)
         self._wired: dict[tuple[Phrase, int], tuple[Wires, int, frozenset[str]]] = {}
-        self._reads = cache(lambda operator: analysis.reads(operator.expr))
+        self._reads = cache(lambda operator: analysis.variables_read(operator.expr))
         quoted = Quotations(self.operators, self._make)
         operators = [guard_keys(each, analysis) for each in (*self.operators.all_operators(), *quoted.terms())]
         usable = [each for each in operators if self._is_usable(each)]
@@ -130,7 +130,7 @@ class ClauseGrammar:
         make, messages = self._make, self.operators.sets
         binders = [make.binder(each, make.read(messages[each]) if each in messages else None) for each in types]
         ranges = (each for each in binders if isinstance(each.type, ty.Range))
-        known = [bound for each in ranges for bound in within(make.reference(each), each.type, make.spec)]
+        known = [bound for each in ranges for bound in in_range_conditions(make.reference(each), each.type, make.spec)]
         literals: list[ir.Expr] = []
         for fact in sorted(cube, key=lambda fact: not fact.is_true):
             guards: list[ir.Expr] = []
@@ -139,13 +139,13 @@ class ClauseGrammar:
             )
             guards = [g for g in guards if not (isinstance(g, ir.Binary) and g.operator == "<=" and g.left == g.right)]
             guards = [guard for guard in guards if guard not in known]
-            literals += (*map(build.negated, guards), build.negated(atom) if fact.is_true else atom)
+            literals += (*map(build.negate, guards), build.negate(atom) if fact.is_true else atom)
         for binder in tuple(binders):
             if (shorter := _eliminate_variable(binder, literals)) is not None:
                 literals = shorter
                 binders.remove(binder)
-        clause = build.any_of(list(dict.fromkeys(literals)) or [build.truth(False, make.span)])
-        return freshened(build.quantified("forall", binders, clause) if binders else clause)
+        clause = build.any_of(list(dict.fromkeys(literals)) or [build.boolean(False, make.span)])
+        return with_fresh_uids(build.quantified("forall", binders, clause) if binders else clause)
 
     # --- atoms as circuits
 
@@ -161,7 +161,7 @@ class ClauseGrammar:
                 wiring = wiring.assume(wiring.wire(guard))
             value = wiring.wire(operator.expr)
             if not is_scalar(operator.type):
-                self._gates.equal(ty.erased(operator.type), value, value)
+                self._gates.equal(ty.erase_ranges(operator.type), value, value)
             return True
         return False
 
@@ -183,7 +183,7 @@ class ClauseGrammar:
         if messages is None:
             return gate, TRUE, frozenset()
         slot = self._gates.slot(self._gates.tables.roots[messages.name], (gate,))
-        return slot.item, slot.present, self._analysis.reads(self._make.read(messages))
+        return slot.item, slot.present, self._analysis.variables_read(self._make.read(messages))
 
     def _wire(self, phrase: Phrase, first: int) -> tuple[Wires, int, frozenset[str]]:
         """The value of a phrase with its holes in the registers from `first` on, its guard, and what it reads."""
@@ -243,7 +243,7 @@ def _eliminate_variable(variable: ir.Binder, literals: Sequence[ir.Expr]) -> lis
                 if (
                     is_name
                     and is_total
-                    and variable.uid not in free(term)
+                    and variable.uid not in free_uids(term)
                     and isinstance(variable.type, ty.Sort | ty.Order)
                 ):
                     return [substitute(each, {variable.uid: term}) for each in literals if each is not premise]

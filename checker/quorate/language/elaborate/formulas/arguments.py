@@ -26,34 +26,34 @@ class Arguments:
     scope: Scope | None = None
     notes: tuple[Note, ...] = ()
 
-    def for_fields(self, fields: Sequence[tuple[str, t.Type]], owner: str | None = None) -> _Trees:
+    def match_to_fields(self, fields: Sequence[tuple[str, t.Type]], owner: str | None = None) -> _Trees:
         """One argument for each field, in their order. `owner` is the enum of a case."""
         types = dict(fields)
         for label in self._labels():
             if label.text in types:
                 self.ex.symbols.uses.record(label, owner=owner or self.name, type_=types[label.text])
-        return self._ordered([*types], "field")
+        return self._match_to_names([*types], "field")
 
-    def for_parameters(self, parameters: Sequence[ir.Binder]) -> _Trees:
+    def match_to_parameters(self, parameters: Sequence[ir.Binder]) -> _Trees:
         """One argument for each parameter, in their order."""
         binders = {each.name: each for each in parameters}
         for label in self._labels():
             if binder := binders.get(label.text):
-                self.ex.symbols.uses.local(label, binder.span, binder.type)
-        return self._ordered([each.name for each in parameters], "parameter")
+                self.ex.symbols.uses.record_local(label, binder.span, binder.type)
+        return self._match_to_names([each.name for each in parameters], "parameter")
 
     def _labels(self) -> Iterator[s.Word]:
         return (each.label for each in self.given if isinstance(each, s.Labelled))
 
-    def _ordered(self, names: Sequence[str], what: str) -> _Trees:
+    def _match_to_names(self, names: Sequence[str], what: str) -> _Trees:
         """An argument without a name belongs to the name at its own position."""
         ex, has_labels = self.ex, any(self._labels())
         if len(self.given) != len(names) and self.scope is not None:
-            ex.unmatched(self.given, self.scope)
+            ex.report_argument_errors(self.given, self.scope)
         found: dict[int, s.ExprTree] = {}
         for position, argument in enumerate(self.given):
             if isinstance(argument, s.Labelled):
-                position = self._position(argument.label, names, what)
+                position = self._position_of_label(argument.label, names, what)
             if position in found:
                 message = f"`{self.name}` gets its {what} `{names[position]}` twice"
                 hint = "give each argument its own name, or write them all in order without names"
@@ -66,10 +66,10 @@ class Arguments:
             hint = f"add `{', '.join(f'{name}: …' for name in missing)}`; in a pattern, `_` matches any value"
             ex.report.error("Q0303", message, self.span, hint, *self.notes)
         if len(self.given) != len(names):
-            ex.arity(self.name, names, len(self.given), self.span, *self.notes)
+            ex.fail_wrong_arity(self.name, names, len(self.given), self.span, *self.notes)
         return tuple(found[position] for position in range(len(names)))
 
-    def _position(self, label: s.Word, names: Sequence[str], what: str) -> int:
+    def _position_of_label(self, label: s.Word, names: Sequence[str], what: str) -> int:
         if label.text not in names:
             hint = (
                 f"its {what}s are {', '.join(f'`{name}`' for name in names)}"

@@ -6,15 +6,15 @@ from collections.abc import Callable, Iterable
 from itertools import islice
 
 from quorate.language import ir
-from quorate.language.analyses.expanded_size import MOST_OPERATIONS
+from quorate.language.analyses.expanded_size import MAX_OPERATIONS
 from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.ir import build
-from quorate.language.traverse import free, freshened, subterms
+from quorate.language.traverse import free_uids, subterms, with_fresh_uids
 
-_SMALL = 400  # operations
+_MAX_COPIED_OPERATIONS = 400  # operations
 
 
-def shared(first: ir.Expr, second: ir.Expr, body: Callable[[ir.Expr, ir.Expr], ir.Expr]) -> ir.Expr:
+def share_operands(first: ir.Expr, second: ir.Expr, body: Callable[[ir.Expr, ir.Expr], ir.Expr]) -> ir.Expr:
     """The expression that `body` builds from two operands, which it evaluates in this order, and then uses again.
 
     It gets names for them, unless copies are harmless. Analyses see more in a copy, and equal ranges stay equal.
@@ -26,18 +26,20 @@ def shared(first: ir.Expr, second: ir.Expr, body: Callable[[ir.Expr, ir.Expr], i
 
 def _may_be_copied(expr: ir.Expr) -> bool:
     """Whether the expression is small, and stays so. Each copy of a copy of a name would multiply its expansion."""
-    parts = [*islice(subterms(expr), _SMALL)]
-    return len(parts) < _SMALL and not any(isinstance(part, ir.If | ir.LetIn) and free(part) for part in parts)
+    parts = [*islice(subterms(expr), _MAX_COPIED_OPERATIONS)]
+    return len(parts) < _MAX_COPIED_OPERATIONS and not any(
+        isinstance(part, ir.If | ir.LetIn) and free_uids(part) for part in parts
+    )
 
 
-def copied(ex: Expressions, expr: ir.Expr) -> ir.Expr:
+def copy_expression(ex: Expressions, expr: ir.Expr) -> ir.Expr:
     """The expression with new uids. Reports one that has grown too large, as copies of copies do."""
-    if any(islice(subterms(expr), MOST_OPERATIONS, None)):
-        message = f"this expression expands to more than {MOST_OPERATIONS:,} operations"
+    if any(islice(subterms(expr), MAX_OPERATIONS, None)):
+        message = f"this expression expands to more than {MAX_OPERATIONS:,} operations"
         ex.report.error("Q0417", message, expr.span, "name its operands with `let`")
-    return freshened(expr)
+    return with_fresh_uids(expr)
 
 
-def after(ex: Expressions, earlier: Iterable[ir.Expr], value: ir.Expr) -> ir.Expr:
+def evaluate_partial_operands_first(ex: Expressions, earlier: Iterable[ir.Expr], value: ir.Expr) -> ir.Expr:
     """The value, once the `earlier` operands are evaluated. For a typed form that has them in a later place."""
-    return build.after([copied(ex, each) for each in earlier if not ex.symbols.total(each)], value)
+    return build.evaluate_after([copy_expression(ex, each) for each in earlier if not ex.symbols.is_total(each)], value)

@@ -12,37 +12,37 @@ from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.elaborate.context import Scope
 from quorate.language.elaborate.formulas import printed_values
-from quorate.language.elaborate.formulas.coercions import plain
+from quorate.language.elaborate.formulas.coercions import strip_option
 from quorate.language.elaborate.formulas.expressions import Expressions, TypingRules
-from quorate.language.elaborate.formulas.typing_rules import typed
-from quorate.language.element_names import position, prefixes
+from quorate.language.elaborate.formulas.typing_rules import apply_typing_rule
+from quorate.language.element_names import element_position, element_prefixes
 from quorate.language.syntax import tree as s
 from quorate.source import Span
 
 
-def with_elements(sizes: Mapping[str, int]) -> TypingRules:
+def rules_with_element_literals(sizes: Mapping[str, int]) -> TypingRules:
     """The typing rules, with literals for the elements of an instance with these sizes."""
 
     def rules(ex: Expressions, tree: s.ExprTree, scope: Scope, wanted: t.Type | None) -> ir.Expr:
-        match tree, plain(wanted):
+        match tree, strip_option(wanted):
             case s.Number(span, value), t.Order() as order:
-                return _element(ex, order, value, sizes, span, "")
+                return _element_literal(ex, order, value, sizes, span, "")
             case s.Name(span, text), _ if text not in scope.names and text not in ex.symbols.names:
-                for sort, prefix in prefixes(ex.symbols.sort_names()).items():
-                    if sort in sizes and (place := position(text, prefix)) is not None:
-                        return _element(ex, t.Sort(sort), place, sizes, span, prefix)
+                for sort, prefix in element_prefixes(ex.symbols.sort_names()).items():
+                    if sort in sizes and (place := element_position(text, prefix)) is not None:
+                        return _element_literal(ex, t.Sort(sort), place, sizes, span, prefix)
             case s.MapDisplay(), context:
-                return printed_values.listed_map(ex, tree, scope, context, sizes)
+                return printed_values.elaborate_listed_map(ex, tree, scope, context, sizes)
             case s.SetDisplay(), t.Quorum() as family:
-                return printed_values.quorum(ex, tree, scope, family)
+                return printed_values.elaborate_quorum_literal(ex, tree, scope, family)
             case s.Apply(_, word), t.Message(name) as kind if word.text == name:
-                return printed_values.message(ex, tree, scope, kind)
-        return typed(ex, tree, scope, wanted)
+                return printed_values.elaborate_message_literal(ex, tree, scope, kind)
+        return apply_typing_rule(ex, tree, scope, wanted)
 
     return rules
 
 
-def _element(
+def _element_literal(
     ex: Expressions, of: t.Sort | t.Order, place: int, sizes: Mapping[str, int], span: Span, prefix: str
 ) -> ir.Expr:
     if place >= sizes[of.name]:

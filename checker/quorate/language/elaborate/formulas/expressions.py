@@ -16,17 +16,17 @@ from quorate.language import types as t
 from quorate.language.elaborate.context import (
     MAX_DEPTH,
     Definition,
+    ElaborationFailed,
     EnumValue,
-    Failed,
     NeedsType,
     Note,
     Procedure,
-    Reads,
     Scope,
+    StateAccesses,
     Symbols,
 )
 from quorate.language.elaborate.formulas import members, tested_options
-from quorate.language.elaborate.formulas.coercions import brief, conversion, value_of
+from quorate.language.elaborate.formulas.coercions import conversion_hint, read_type, short_text
 from quorate.language.syntax import tree as s
 from quorate.source import Span, replacing
 
@@ -47,40 +47,45 @@ class Expressions:
     # --- entry points -------------------------------------------------------------------------------
 
     def check(self, tree: s.ExprTree, wanted: t.Type, scope: Scope, *notes: Note) -> ir.Expr:
-        """The expression converted to the wanted type. Reports a type error and raises Failed if it does not fit."""
-        return self.converted(self.complete(lambda: self.infer(tree, scope, wanted)), wanted, *notes)
+        """The expression converted to the wanted type.
 
-    def converted(self, expr: ir.Expr, wanted: t.Type, *notes: Note) -> ir.Expr:
+        Reports a type error and raises ElaborationFailed if it does not fit.
+        """
+        return self.convert_to_type(self.require_known_type(lambda: self.infer(tree, scope, wanted)), wanted, *notes)
+
+    def convert_to_type(self, expr: ir.Expr, wanted: t.Type, *notes: Note) -> ir.Expr:
         """Like `check`, for a typed expression."""
-        result = members.converted(self.symbols, expr, wanted)
-        result = result or members.converted(self.symbols, tested_options.content(self.symbols, expr), wanted)
+        result = members.convert_value(self.symbols, expr, wanted)
+        result = result or members.convert_value(
+            self.symbols, tested_options.unwrap_if_tested(self.symbols, expr), wanted
+        )
         if result is None:
-            hint = conversion(expr.type, wanted, brief(expr.span))
-            self.mismatch(expr, t.show(value_of(wanted)), hint, *notes)
+            hint = conversion_hint(expr.type, wanted, short_text(expr.span))
+            self.fail_type_mismatch(expr, t.show(read_type(wanted)), hint, *notes)
         return result
 
-    def checks(self, pairs: Sequence[tuple[s.ExprTree, t.Type]], scope: Scope, *notes: Note) -> tuple[ir.Expr, ...]:
-        """Each expression converted to its wanted type. All are checked before Failed is raised."""
-        return self.report.each(lambda pair: self.check(pair[0], pair[1], scope, *notes), pairs)
+    def check_each(self, pairs: Sequence[tuple[s.ExprTree, t.Type]], scope: Scope, *notes: Note) -> tuple[ir.Expr, ...]:
+        """Each expression converted to its wanted type. All are checked before ElaborationFailed is raised."""
+        return self.report.run_for_each(lambda pair: self.check(pair[0], pair[1], scope, *notes), pairs)
 
-    def unmatched(self, arguments: Sequence[s.ExprTree], scope: Scope) -> None:
+    def report_argument_errors(self, arguments: Sequence[s.ExprTree], scope: Scope) -> None:
         """Resolve the names in arguments whose number is wrong, and report their own errors."""
         for tree in (each.value if isinstance(each, s.Labelled) else each for each in arguments):
             if not isinstance(tree, s.Wildcard):
-                with suppress(Failed, NeedsType):
-                    self.infer(tree, replace(scope, reads=Reads()))
+                with suppress(ElaborationFailed, NeedsType):
+                    self.infer(tree, replace(scope, reads=StateAccesses()))
 
-    def boolean(self, tree: s.ExprTree, scope: Scope) -> ir.Expr:
+    def check_boolean(self, tree: s.ExprTree, scope: Scope) -> ir.Expr:
         return self.check(tree, t.Bool(), scope)
 
-    def optional(self, tree: s.ExprTree | None, scope: Scope) -> ir.Expr | None:
-        return None if tree is None else self.boolean(tree, scope)
+    def check_optional_boolean(self, tree: s.ExprTree | None, scope: Scope) -> ir.Expr | None:
+        return None if tree is None else self.check_boolean(tree, scope)
 
-    def value(self, tree: s.ExprTree, scope: Scope) -> ir.Expr:
+    def infer_without_context(self, tree: s.ExprTree, scope: Scope) -> ir.Expr:
         """The expression with the type that it has without context."""
-        return self.complete(lambda: self.infer(tree, scope))
+        return self.require_known_type(lambda: self.infer(tree, scope))
 
-    def complete(self, run: Callable[[], ir.Expr]) -> ir.Expr:
+    def require_known_type(self, run: Callable[[], ir.Expr]) -> ir.Expr:
         """The result of `run`. Reports an expression whose type is still unknown."""
         try:
             return run()
@@ -90,7 +95,7 @@ class Expressions:
                 text = missing.instead.text
                 fixes = replacing(missing.span, text, safe=True)
                 self.report.add("Q0302", message, missing.span, f"write `{text}`", fixes=fixes)
-                raise Failed from None
+                raise ElaborationFailed from None
             if isinstance(case := self.symbols.names.get(missing.text), EnumValue):
                 forms = " or ".join(f"`{each.type.name}.{missing.text}`" for each in (case, *case.others))
                 message = f"several enums have `{missing.text}`, and none of them is expected here"
@@ -102,11 +107,11 @@ class Expressions:
 
     # --- common errors ---------------------------------------------------------
 
-    def mismatch(self, expr: ir.Expr, wanted: str, hint: str | None = None, *notes: Note) -> NoReturn:
+    def fail_type_mismatch(self, expr: ir.Expr, wanted: str, hint: str | None = None, *notes: Note) -> NoReturn:
         message = f"expected `{wanted}`, got `{t.show(expr.type)}`"
         self.report.error("Q0301", message, expr.span, hint, *notes)
 
-    def arity(self, name: str, parameters: Sequence[str], given: int, span: Span, *notes: Note) -> NoReturn:
+    def fail_wrong_arity(self, name: str, parameters: Sequence[str], given: int, span: Span, *notes: Note) -> NoReturn:
         """Report a wrong number of arguments. `parameters` has the names of the parameters."""
         listed = ", ".join(f"`{p}`" for p in parameters)
         count = len(parameters)
@@ -119,16 +124,16 @@ class Expressions:
 
     def infer(self, tree: s.ExprTree, scope: Scope, wanted: t.Type | None = None) -> ir.Expr:
         """The typed expression. `wanted` is the expected type, which the result may not have."""
-        self.reach(tree.span, 1)
+        self.record_depth(tree.span, 1)
         if scope.tested and tree in scope.tested:
-            self.symbols.tested.add(tree.span)
+            self.symbols.tested_option_spans.add(tree.span)
         self.depth += 1
         try:
-            return self._rules(self, tree, scope, members.suggested(self.symbols, tree, wanted))
+            return self._rules(self, tree, scope, members.wanted_member_type(self.symbols, tree, wanted))
         finally:
             self.depth -= 1
 
-    def reach(self, span: Span, levels: int) -> None:
+    def record_depth(self, span: Span, levels: int) -> None:
         """Record that operations are nested `levels` deeper at this position. Report the first that is too deep."""
         self.deepest = max(self.deepest, self.depth + levels)
         if self.depth + levels > MAX_DEPTH:
@@ -136,24 +141,24 @@ class Expressions:
                 hint = "shorten the chain of definitions and procedures that use each other"
                 self.report.add("Q0417", f"operations are nested more than {MAX_DEPTH} deep", span, hint)
             self.too_deep = True
-            raise Failed
+            raise ElaborationFailed
 
     @contextmanager
-    def measured(self, unit: Definition | Procedure) -> Iterator[None]:
+    def measure_depth(self, unit: Definition | Procedure) -> Iterator[None]:
         """Measure the depth of a definition or procedure during its elaboration, and record whether it failed."""
-        unit.working = True
+        unit.is_in_progress = True
         outer, self.deepest = self.deepest, self.depth
         try:
             yield
-        except Failed:
+        except ElaborationFailed:
             unit.failed = True
             raise
         finally:
-            unit.working = False
+            unit.is_in_progress = False
             unit.depth = self.deepest - self.depth
             self.deepest = max(outer, self.deepest)
 
-    def doubled(self, scope: Scope, span: Span) -> Scope:
+    def scope_for_duplicated_operand(self, scope: Scope, span: Span) -> Scope:
         """The scope of an expression that will occur twice in the typed form."""
         if scope.copies >= MAX_COPIES:
             message = f"this expression expands to more than {MAX_COPIES} copies of its operands"

@@ -6,7 +6,7 @@ import re
 from collections.abc import Sequence
 
 from quorate.language import types as t
-from quorate.language.elaborate.context import Failed, Scope
+from quorate.language.elaborate.context import ElaborationFailed, Scope
 from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.syntax import tree as s
 from quorate.source import Span, replacing
@@ -47,34 +47,36 @@ ADVICE = {
 }
 """For the calls that no form replaces."""
 
-_KNOWN = {name for names, _, _ in FORMS for name in names.split()} | {*ADVICE}
+_FOREIGN_NAMES = {name for names, _, _ in FORMS for name in names.split()} | {*ADVICE}
 _OPERATOR = re.compile(r"[^\w]|(?:in|is|not|union|minus|intersect|subset)\b")
-_TIGHT = s.Name | s.Number | s.Dot | s.Apply | s.Method | s.Subscript | s.SetDisplay | s.SeqDisplay
+_NEEDS_NO_PARENTHESES = s.Name | s.Number | s.Dot | s.Apply | s.Method | s.Subscript | s.SetDisplay | s.SeqDisplay
 
 
-def report_if_known(
+def report_if_foreign_call(
     ex: Expressions, code: str, message: str, word: s.Word, call: Span, operands: Sequence[s.ExprTree], scope: Scope
 ) -> None:
     """Report an invalid call with its form here, if another language has it for this kind of collection."""
-    if word.text not in _KNOWN or not operands or any(isinstance(each, s.Labelled) for each in operands):
+    if word.text not in _FOREIGN_NAMES or not operands or any(isinstance(each, s.Labelled) for each in operands):
         return
-    type_ = ex.value(operands[0], scope).type
+    type_ = ex.infer_without_context(operands[0], scope).type
     kind = t.Set if isinstance(type_, t.Quorum) else type(type_)
     for names, wanted, form in FORMS:
         if word.text in names.split() and kind is wanted and len(re.findall(r"\{\d\}", form)) == len(operands):
-            text, function = _written(form, call, operands), form.partition("(")[0]
+            text, function = _replacement_text(form, call, operands), form.partition("(")[0]
             hidden = function in ex.symbols.names or function in scope.members
             fixes = replacing(call, text, safe=not hidden)
             ex.report.add(code, message, word.span, f"write `{text}`", fixes=fixes)
-            raise Failed
+            raise ElaborationFailed
     if word.text in ADVICE and kind in (t.Set, t.Seq, t.Map):
         ex.report.error(code, message, word.span, ADVICE[word.text].format(operands[0].span.text))
 
 
-def _written(form: str, call: Span, operands: Sequence[s.ExprTree]) -> str:
+def _replacement_text(form: str, call: Span, operands: Sequence[s.ExprTree]) -> str:
     """The form with these operands, and with the parentheses that an operator needs in the place of the call."""
     is_call = form.endswith(")")
-    text = form.format(*(x.span.text if is_call or isinstance(x, _TIGHT) else f"({x.span.text})" for x in operands))
+    text = form.format(
+        *(x.span.text if is_call or isinstance(x, _NEEDS_NO_PARENTHESES) else f"({x.span.text})" for x in operands)
+    )
     before = call.source.line(call.line)[: call.column - 1]
     rest = (call.source.line(call.end_line)[call.end_column - 1 :], *call.source.lines[call.end_line :])
     after = next(filter(None, (line.partition("#")[0].strip() for line in rest)), "")

@@ -8,43 +8,49 @@ from typing import NoReturn, assert_never
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.elaborate.context import (
-    Broken,
+    BrokenName,
     Definition,
+    ElaborationFailed,
     EnumValue,
-    Failed,
     Member,
     NeedsType,
-    OpenDefinition,
     Procedure,
+    RecursiveDefinition,
     Role,
     Scope,
     TypeName,
 )
 from quorate.language.elaborate.formulas import collections, foreign_calls, members, unions
 from quorate.language.elaborate.formulas.arguments import Arguments
-from quorate.language.elaborate.formulas.binders import check_enumerable, local, self_binder, value_parameters
-from quorate.language.elaborate.formulas.coercions import brief, conversion, fits, plain, value_of
-from quorate.language.elaborate.formulas.copies import after, copied
+from quorate.language.elaborate.formulas.binders import bind_value_parameters, binder_use, check_enumerable, self_binder
+from quorate.language.elaborate.formulas.coercions import (
+    conversion_hint,
+    read_type,
+    short_text,
+    strip_option,
+    types_match,
+)
+from quorate.language.elaborate.formulas.copies import copy_expression, evaluate_partial_operands_first
 from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.formulas.operators import named_type_of
-from quorate.language.elaborate.role_hints import member_outside
+from quorate.language.elaborate.role_hints import member_outside_role_hint
 from quorate.language.elaborate.system import messages
 from quorate.language.elaborate.system.connectivity import Links
 from quorate.language.elaborate.system.disks import Disks
 from quorate.language.elaborate.system.rounds import Rounds
-from quorate.language.elaborate.type_trees import type_of
-from quorate.language.element_names import is_element
+from quorate.language.elaborate.type_trees import elaborate_type
+from quorate.language.element_names import is_element_name
 from quorate.language.name_uses import Alternatives
 from quorate.language.syntax import habits
 from quorate.language.syntax import tree as s
 from quorate.language.syntax.added_invariants import quantifier_hint
-from quorate.language.traverse import freshened, subterms
+from quorate.language.traverse import subterms, with_fresh_uids
 from quorate.source import Span
 
 # --- bare names -------------------------------------------------------------------------------------
 
 
-def name(ex: Expressions, tree: s.Name, scope: Scope, wanted: t.Type | None) -> ir.Expr:
+def elaborate_name(ex: Expressions, tree: s.Name, scope: Scope, wanted: t.Type | None) -> ir.Expr:
     """The value of a name. `wanted` gives `none` and `zero` their type."""
     text, span = tree.text, tree.span
     match text:
@@ -53,23 +59,23 @@ def name(ex: Expressions, tree: s.Name, scope: Scope, wanted: t.Type | None) -> 
         case "none":
             if not isinstance(wanted, t.Option):
                 raise NeedsType(text, span)
-            return ir.NoneValue(type=value_of(wanted), span=span)
+            return ir.NoneValue(type=read_type(wanted), span=span)
         case "zero":
-            return _zero(ex, span, plain(wanted))
+            return _elaborate_zero(ex, span, strip_option(wanted))
     if (bound := scope.names.get(text)) is not None:
-        ex.symbols.uses.local(tree, bound.span, bound.expr.type if bound.expr is not None else None)
+        ex.symbols.uses.record_local(tree, bound.span, bound.expr.type if bound.expr is not None else None)
         if bound.expr is None:
-            raise Failed
+            raise ElaborationFailed
         return replace(bound.expr, span=span)
     if text == "self":
         hint = "`self` is available in the steps and definitions of a role; elsewhere, use a parameter"
         ex.report.error("Q0416", "`self` is not allowed outside of roles", span, hint)
-    if scope.role is not None and (member := ex.symbols.member(tree, scope.role)) is not None:
-        return _member(ex, s.Word(span, text), span, member, scope, scope.node)
-    return _global(ex, tree, scope, wanted)
+    if scope.role is not None and (member := ex.symbols.lookup_member(tree, scope.role)) is not None:
+        return _elaborate_role_member(ex, s.Word(span, text), span, member, scope, scope.node)
+    return _elaborate_global_name(ex, tree, scope, wanted)
 
 
-def _zero(ex: Expressions, span: Span, wanted: t.Type | None) -> ir.Expr:
+def _elaborate_zero(ex: Expressions, span: Span, wanted: t.Type | None) -> ir.Expr:
     match wanted:
         case t.Order(order):
             if not ex.symbols.orders[order].from_zero:
@@ -82,69 +88,71 @@ def _zero(ex: Expressions, span: Span, wanted: t.Type | None) -> ir.Expr:
             raise NeedsType("zero", span)
 
 
-def _global(ex: Expressions, tree: s.Name, scope: Scope, wanted: t.Type | None) -> ir.Expr:
+def _elaborate_global_name(ex: Expressions, tree: s.Name, scope: Scope, wanted: t.Type | None) -> ir.Expr:
     text, span = tree.text, tree.span
     symbol = ex.symbols.resolve(tree)
     match symbol:
         case EnumValue():
-            return _case(ex, span, s.Word(span, text), unions.meant(ex, tree, symbol, wanted), (), scope)
+            return _elaborate_enum_case(
+                ex, span, s.Word(span, text), unions.resolve_case(ex, tree, symbol, wanted), (), scope
+            )
         case ir.ConstantDecl():
-            return ir.Read(type=value_of(symbol.type), span=span, name=text)
+            return ir.Read(type=read_type(symbol.type), span=span, name=text)
         case ir.VariableDecl():
-            scope.reads.mark("state", span)
+            scope.reads.record_access("state", span)
             is_shared = text in ex.symbols.shared
-            scope.reads.mark("ghost" if symbol.kind == "ghost" else "shared" if is_shared else "outside", span)
-            return ir.Read(type=value_of(symbol.type), span=span, name=text)
+            scope.reads.record_access("ghost" if symbol.kind == "ghost" else "shared" if is_shared else "outside", span)
+            return ir.Read(type=read_type(symbol.type), span=span, name=text)
         case Definition():
-            return call(ex, span, symbol, (), scope, node=None)
-        case TypeName(type_, single=True) if not isinstance(plain(wanted), t.Set) and (
-            wanted is not None or ex.symbols.is_node(tree)
+            return elaborate_call(ex, span, symbol, (), scope, node=None)
+        case TypeName(type_, single=True) if not isinstance(strip_option(wanted), t.Set) and (
+            wanted is not None or ex.symbols.is_single_node(tree)
         ):
             is_own = scope.role is not None and scope.role.type == type_ and "self" in scope.names
             return replace(scope.node, span=span) if is_own else ir.Const(0, type=type_, span=span)
         case TypeName(type_):
-            return _all_values(ex, tree, type_, wanted)
+            return _type_as_set(ex, tree, type_, wanted)
         case None if text == "Bool":
-            return _all_values(ex, tree, t.Bool(), wanted)
+            return _type_as_set(ex, tree, t.Bool(), wanted)
         case ir.MessageDecl():
             hint = f"write `sent {text}(…)` for whether it was sent, `sent {text}` for the set of those sent"
             ex.report.error("Q0209", f"`{text}` is a kind of message, not a value", span, hint)
         case Procedure():
-            _no_value(ex, text, span)
+            _fail_procedure_as_value(ex, text, span)
         case None:
-            unknown(ex, s.Word(span, text), "name", scope)
+            fail_undeclared_name(ex, s.Word(span, text), "name", scope)
         case _:
             assert_never(symbol)
 
 
-def _all_values(ex: Expressions, tree: s.Name, type_: t.Type, wanted: t.Type | None) -> ir.Expr:
+def _type_as_set(ex: Expressions, tree: s.Name, type_: t.Type, wanted: t.Type | None) -> ir.Expr:
     """The name of a type as the set of its values."""
-    if isinstance(type_, t.Message) or not isinstance(plain(wanted), t.Set | None):
+    if isinstance(type_, t.Message) or not isinstance(strip_option(wanted), t.Set | None):
         hint = f"name one of its values, with `pick x in {tree.text}` in a step or `exists x in {tree.text}: …`"
         ex.report.error("Q0209", f"`{tree.text}` is a type, not a value", tree.span, hint)
     check_enumerable(ex, type_, tree.span)
     each = ir.Binder("member", type_, None, tree.span)
-    return ir.SetOf((each,), None, local(each, tree.span), type=t.Set(type_), span=tree.span)
+    return ir.SetOf((each,), None, binder_use(each, tree.span), type=t.Set(type_), span=tree.span)
 
 
-def _no_value(ex: Expressions, text: str, span: Span) -> NoReturn:
+def _fail_procedure_as_value(ex: Expressions, text: str, span: Span) -> NoReturn:
     hint = "call it as a statement, or declare an expression with `define`"
     ex.report.error("Q0304", f"`{text}` is a procedure and has no value", span, hint)
 
 
-def unknown(ex: Expressions, word: s.Word, what: str, scope: Scope) -> NoReturn:
+def fail_undeclared_name(ex: Expressions, word: s.Word, what: str, scope: Scope) -> NoReturn:
     """Report an undeclared name. `what` is "name" or "definition"."""
     symbols = ex.symbols
     owner = next((role for role in symbols.roles.values() if word.text in role.members), None)
     sorts = symbols.sort_names()
     otherwise = ""
     if owner is not None:
-        otherwise = member_outside(symbols, owner, word.text, scope)
+        otherwise = member_outside_role_hint(symbols, owner, word.text, scope)
     elif word.text in ("always", "eventually"):
         otherwise = f"`{word.text}` can only start a line of a `liveness` property; within it, write `P leads to Q`"
     elif word.text in symbols.not_values:
         otherwise = f"`{word.text}` is {symbols.not_values[word.text]}, which has no value"
-    elif what == "name" and is_element(word.text, sorts):
+    elif what == "name" and is_element_name(word.text, sorts):
         otherwise = "elements have names only in instances: use a quantifier, or declare a constant"
         if word.span.source.host is not None:
             otherwise = quantifier_hint(word.span.source, sorts, symbols.names)
@@ -154,9 +162,9 @@ def unknown(ex: Expressions, word: s.Word, what: str, scope: Scope) -> NoReturn:
         near = [*scope.names, *(n for n, known in symbols.names.items() if isinstance(known, values))]
     else:
         called = symbols.names.items()
-        near = [*collections.BUILTIN_FUNCTIONS, *collections.DEFAULT_FUNCTIONS]
+        near = [*collections.BUILTIN_FUNCTIONS, *collections.OVERRIDABLE_FUNCTIONS]
         near += [n for n, known in called if isinstance(known, Definition | TypeName)]
-    symbols.unknown(
+    symbols.fail_unknown_name(
         word, what, () if otherwise else [*of_role, *near], "Q0201", otherwise, () if otherwise else habits.VALUES
     )
 
@@ -164,64 +172,77 @@ def unknown(ex: Expressions, word: s.Word, what: str, scope: Scope) -> NoReturn:
 # --- after a dot ------------------------------------------------------------------------------------
 
 
-def dot(ex: Expressions, tree: s.Dot, scope: Scope, wanted: t.Type | None) -> ir.Expr:
+def elaborate_dot(ex: Expressions, tree: s.Dot, scope: Scope, wanted: t.Type | None) -> ir.Expr:
     """A field of a record, message or node, a case of an enum, or the next or previous element of an order.
 
     An option is unwrapped first.
     """
     word, span = tree.name, tree.span
-    if case := ex.symbols.case(word, named_type_of(ex, tree.operand, scope)):
-        return _case(ex, span, word, case, (), scope)
+    if case := ex.symbols.lookup_case(word, named_type_of(ex, tree.operand, scope)):
+        return _elaborate_enum_case(ex, span, word, case, (), scope)
     neighbour = word.text in ("next", "prev")
-    base = ex.infer(tree.operand, scope, plain(wanted)) if neighbour else before_dot(ex, tree.operand, word, scope)
+    base = (
+        ex.infer(tree.operand, scope, strip_option(wanted))
+        if neighbour
+        else elaborate_dot_operand(ex, tree.operand, word, scope)
+    )
     if isinstance(base.type, t.Set | t.Seq | t.Map):
         message = f"a value of type `{t.show(base.type)}` has no field `{word.text}`"
-        foreign_calls.report_if_known(ex, "Q0206", message, word, span, (tree.operand,), scope)
-    return _after_dot(ex, span, unwrapped(base), word, scope)
+        foreign_calls.report_if_foreign_call(ex, "Q0206", message, word, span, (tree.operand,), scope)
+    return _elaborate_name_after_dot(ex, span, unwrap_if_option(base), word, scope)
 
 
-def _after_dot(ex: Expressions, span: Span, base: ir.Expr, word: s.Word, scope: Scope) -> ir.Expr:
+def _elaborate_name_after_dot(ex: Expressions, span: Span, base: ir.Expr, word: s.Word, scope: Scope) -> ir.Expr:
     match base.type:
-        case t.Record() if (union := unions.declared(ex, base.type)) is not None and union.untagged:
-            return _of_members(ex, span, base, word, union, scope)
+        case t.Record() if (union := unions.union_declaration(ex, base.type)) is not None and union.untagged:
+            return _elaborate_union_field(ex, span, base, word, union, scope)
         case t.Record() | t.Message():
-            return field(ex, span, base, word)
+            return elaborate_field(ex, span, base, word)
         case t.Order() if word.text == "next":
             return ir.Next(type=base.type, span=span, operand=base)
         case t.Order() if word.text == "prev":
             return ir.Previous(type=base.type, span=span, operand=base)
         case t.Sort(role) | t.Order(role) if role in ex.symbols.roles:
-            if (moved := _moved(ex, ex.symbols.roles[role], word, scope, base)) is not None:
+            if (moved := _elaborate_moved(ex, ex.symbols.roles[role], word, scope, base)) is not None:
                 return replace(moved, span=span)
-            member = role_member(ex, ex.symbols.roles[role], word)
-            return _member(ex, word, span, member, scope, base)
+            member = require_role_member(ex, ex.symbols.roles[role], word)
+            return _elaborate_role_member(ex, word, span, member, scope, base)
         case _:
-            no_field(ex, base.type, word)
+            fail_no_such_field(ex, base.type, word)
 
 
-def _of_members(ex: Expressions, span: Span, base: ir.Expr, word: s.Word, union: ir.UnionDecl, scope: Scope) -> ir.Expr:
-    """`u.field` for the members that have the field, or `u.Member`. It is undefined for the other members."""
+def _elaborate_union_field(
+    ex: Expressions, span: Span, base: ir.Expr, word: s.Word, union: ir.UnionDecl, scope: Scope
+) -> ir.Expr:
+    """`u.elaborate_field` for the members that have the field, or `u.Member`. It is undefined for the other members."""
     names = {case: _names_after_dot(ex, member) for case, member in union.members.items()}
     having = [case for case in names if word.text in names[case]]
     if (named := unions.member_named(ex, union, word)) is not None:
         if having:
             message = f"`{word.text}` is both a member of `{union.name}` and a field of `{having[0]}`"
             ex.report.error("Q0322", message, word.span, "rename the field")
-        return replace(members.content(ex.symbols, base, named), span=span)
+        return replace(members.project_to_member(ex.symbols, base, named), span=span)
     if not having:
         known = Alternatives(
             [*dict.fromkeys(name for own in (*names.values(), names) for name in own)], owner=union.name
         )
-        ex.symbols.not_among(word, known, "Q0206", f"no member of `{union.name}` has a field `{word.text}`", "")
+        ex.symbols.fail_with_suggestion(
+            word, known, "Q0206", f"no member of `{union.name}` has a field `{word.text}`", ""
+        )
     *others, found = (
-        _after_dot(ex, span, members.content(ex.symbols, copied(ex, base), case), word, scope) for case in having
+        _elaborate_name_after_dot(
+            ex, span, members.project_to_member(ex.symbols, copy_expression(ex, base), case), word, scope
+        )
+        for case in having
     )
     for case, value in zip(having, others, strict=False):
-        if not fits(value.type, found.type):
+        if not types_match(value.type, found.type):
             message = f"the field `{word.text}` has different types in `{case}` and `{having[-1]}`"
-            ex.report.error("Q0322", message, word.span, f"name the member: `{brief(base.span)}.{case}.{word.text}`")
-        type_ = found.type if value.type == found.type else t.erased(found.type)
-        found = ir.If(members.test(ex.symbols, base, case), value, found, type=type_, span=span)
+            ex.report.error(
+                "Q0322", message, word.span, f"name the member: `{short_text(base.span)}.{case}.{word.text}`"
+            )
+        type_ = found.type if value.type == found.type else t.erase_ranges(found.type)
+        found = ir.If(members.is_member_formula(ex.symbols, base, case), value, found, type=type_, span=span)
     return found
 
 
@@ -232,10 +253,10 @@ def _names_after_dot(ex: Expressions, type_: t.Type) -> list[str]:
     return [*(role.members if role else ()), *(("next", "prev") if isinstance(type_, t.Order) else ())]
 
 
-def before_dot(ex: Expressions, tree: s.ExprTree, member: s.Word, scope: Scope) -> ir.Expr:
+def elaborate_dot_operand(ex: Expressions, tree: s.ExprTree, member: s.Word, scope: Scope) -> ir.Expr:
     """The value before a dot. `zero` is the first node of the role that has this member."""
     if not (isinstance(tree, s.Name) and tree.text == "zero"):
-        value = ex.value(tree, scope)
+        value = ex.infer_without_context(tree, scope)
         if isinstance(tree, s.Name) and isinstance(value.type, t.Set) and named_type_of(ex, tree, scope):
             return ex.infer(tree, scope, value.type.item)  # an error, unless an extension makes the role single
         return value
@@ -244,27 +265,27 @@ def before_dot(ex: Expressions, tree: s.ExprTree, member: s.Word, scope: Scope) 
     if len(having) > 1:
         hint = f"write `(min n in {having[0].name})` for the first node of `{having[0].name}`"
         ex.report.error("Q0302", "the type of `zero` is unknown here", tree.span, hint)
-    return ex.check(tree, having[0].type, scope) if having else ex.value(tree, scope)
+    return ex.check(tree, having[0].type, scope) if having else ex.infer_without_context(tree, scope)
 
 
-def _moved(ex: Expressions, role: Role, word: s.Word, scope: Scope, node: ir.Expr) -> ir.Expr | None:
+def _elaborate_moved(ex: Expressions, role: Role, word: s.Word, scope: Scope, node: ir.Expr) -> ir.Expr | None:
     """`n.moved`: whether a node has taken its action in this round. None without rounds, or if the role has this
     field.
     """
-    if word.text != "moved" or word.text in role.members or not Rounds(ex.symbols).exist:
+    if word.text != "moved" or word.text in role.members or not Rounds(ex.symbols).is_synchronous:
         return None
-    _mark_read(node, role, scope, word.span)
-    return Rounds(ex.symbols).has_moved(role, node)
+    _record_node_access(node, role, scope, word.span)
+    return Rounds(ex.symbols).moved_condition(role, node)
 
 
-def unwrapped(expr: ir.Expr) -> ir.Expr:
+def unwrap_if_option(expr: ir.Expr) -> ir.Expr:
     """The value in an option. Other values are returned unchanged."""
     if not isinstance(expr.type, t.Option):
         return expr
-    return ir.Unwrap(type=value_of(expr.type.item), span=expr.span, operand=expr)
+    return ir.Unwrap(type=read_type(expr.type.item), span=expr.span, operand=expr)
 
 
-def no_field(ex: Expressions, type_: t.Type, word: s.Word) -> NoReturn:
+def fail_no_such_field(ex: Expressions, type_: t.Type, word: s.Word) -> NoReturn:
     """Report a field that the value does not have."""
     hint = ""
     match type_:
@@ -276,45 +297,48 @@ def no_field(ex: Expressions, type_: t.Type, word: s.Word) -> NoReturn:
             hint = "select an entry first: `…[k]`"
     message = f"a value of type `{t.show(type_)}` has no field `{word.text}`"
     allowed = [name for name in ("next", "prev") if isinstance(type_, t.Order) and name != word.text]
-    ex.symbols.not_among(word, Alternatives(allowed, owner=t.show(type_)), "Q0206", message, hint)
+    ex.symbols.fail_with_suggestion(word, Alternatives(allowed, owner=t.show(type_)), "Q0206", message, hint)
 
 
 def fields_of(ex: Expressions, type_: t.Record | t.Message) -> tuple[tuple[str, t.Type], ...]:
-    """The fields of a record or message, including `from` and `to`. Raises Failed if the declaration has an error."""
+    """The fields of a record or message, including `from` and `to`.
+
+    Raises ElaborationFailed if the declaration has an error.
+    """
     known = ex.symbols.records if isinstance(type_, t.Record) else ex.symbols.messages
     if (decl := known.get(type_.name)) is None:
-        raise Failed
+        raise ElaborationFailed
     return decl.layout if isinstance(decl, ir.MessageDecl) else decl.fields
 
 
-def field(ex: Expressions, span: Span, base: ir.Expr, word: s.Word) -> ir.Expr:
+def elaborate_field(ex: Expressions, span: Span, base: ir.Expr, word: s.Word) -> ir.Expr:
     """A field of a record or message."""
     assert isinstance(base.type, t.Record | t.Message)
-    if (union := unions.declared(ex, base.type)) is not None:
-        return unions.field(ex, span, base, word, union)
+    if (union := unions.union_declaration(ex, base.type)) is not None:
+        return unions.elaborate_case_field(ex, span, base, word, union)
     fields = dict(fields_of(ex, base.type))
     if word.text in fields:
         ex.symbols.uses.record(word, owner=base.type.name, type_=fields[word.text])
-        return ir.FieldOf(type=value_of(fields[word.text]), span=span, operand=base, field=word.text)
+        return ir.FieldOf(type=read_type(fields[word.text]), span=span, operand=base, field=word.text)
     kind = "record" if isinstance(base.type, t.Record) else "message"
     listed = ", ".join(f"`{n}`" for n in fields)
     otherwise = f"it has {listed}" if listed else "it has no fields"
     if kind == "message" and word.text in ("from", "to"):
         otherwise = f"declare its {'sender' if word.text == 'from' else 'receiver'}: `message … {word.text} …`"
     message = f"the {kind} `{base.type.name}` has no field `{word.text}`"
-    ex.symbols.not_among(word, Alternatives(fields, owner=base.type.name), "Q0206", message, otherwise)
+    ex.symbols.fail_with_suggestion(word, Alternatives(fields, owner=base.type.name), "Q0206", message, otherwise)
 
 
-def role_member(ex: Expressions, role: Role, word: s.Word) -> Member:
-    symbol = ex.symbols.member(word, role)
+def require_role_member(ex: Expressions, role: Role, word: s.Word) -> Member:
+    symbol = ex.symbols.lookup_member(word, role)
     if symbol is not None:
         return symbol
     near = [n for n, known in role.members.items() if not isinstance(known, Procedure)]
     note = ("the role is here", role.item.name.span)
     if word.text in ex.symbols.broken:
-        raise Failed
+        raise ElaborationFailed
     message = f"the role `{role.name}` has no field `{word.text}`"
-    ex.symbols.not_among(word, Alternatives(near, owner=role.name), "Q0206", message, "", note)
+    ex.symbols.fail_with_suggestion(word, Alternatives(near, owner=role.name), "Q0206", message, "", note)
 
 
 def is_self(node: ir.Expr, role: Role | None, scope: Scope) -> bool:
@@ -322,28 +346,30 @@ def is_self(node: ir.Expr, role: Role | None, scope: Scope) -> bool:
     return role is not None and scope.role is role and isinstance(node, ir.Local) and node.name == "self"
 
 
-def _mark_read(node: ir.Expr, role: Role, scope: Scope, span: Span) -> None:
-    scope.reads.mark("state", span)
+def _record_node_access(node: ir.Expr, role: Role, scope: Scope, span: Span) -> None:
+    scope.reads.record_access("state", span)
     if not is_self(node, role, scope):
-        scope.reads.mark("nodes", span)
+        scope.reads.record_access("nodes", span)
 
 
-def _member(ex: Expressions, word: s.Word, span: Span, symbol: Member, scope: Scope, node: ir.Expr) -> ir.Expr:
+def _elaborate_role_member(
+    ex: Expressions, word: s.Word, span: Span, symbol: Member, scope: Scope, node: ir.Expr
+) -> ir.Expr:
     """The field of a node, or the value of a definition without parameters."""
     match symbol:
         case ir.VariableDecl():
             assert isinstance(symbol.type, t.Map) and symbol.role is not None
-            _mark_read(node, ex.symbols.roles[symbol.role], scope, span)
+            _record_node_access(node, ex.symbols.roles[symbol.role], scope, span)
             if symbol.kind == "ghost":
-                scope.reads.mark("ghost", span)
+                scope.reads.record_access("ghost", span)
             whole = ir.Read(type=symbol.type, span=span, name=symbol.name)
-            return ir.At(type=value_of(symbol.type.value), span=span, operand=whole, key=node)
+            return ir.At(type=read_type(symbol.type.value), span=span, operand=whole, key=node)
         case Definition():
-            return call(ex, span, symbol, (), scope, node)
-        case Broken():
-            raise Failed
+            return elaborate_call(ex, span, symbol, (), scope, node)
+        case BrokenName():
+            raise ElaborationFailed
         case Procedure():
-            _no_value(ex, word.text, span)
+            _fail_procedure_as_value(ex, word.text, span)
         case _:
             assert_never(symbol)
 
@@ -351,142 +377,148 @@ def _member(ex: Expressions, word: s.Word, span: Span, symbol: Member, scope: Sc
 # --- with arguments ---------------------------------------------------------------------------------
 
 
-def apply(ex: Expressions, tree: s.Apply, scope: Scope, wanted: t.Type | None) -> ir.Expr:
+def elaborate_application(ex: Expressions, tree: s.Apply, scope: Scope, wanted: t.Type | None) -> ir.Expr:
     """`f(…)`: a built-in function, a definition, or a record."""
     word, span, arguments = tree.name, tree.span, tree.arguments
-    if (built_in := _built_in(ex, word.text, scope)) is not None:
+    if (built_in := _find_built_in(ex, word.text, scope)) is not None:
         run, parameters = built_in
         if len(arguments) != len(parameters):
-            ex.unmatched(arguments, scope)
-            ex.arity(word.text, parameters, len(arguments), span)
-        return run(ex, collections.Use(span, word.text, arguments), scope, wanted)
+            ex.report_argument_errors(arguments, scope)
+            ex.fail_wrong_arity(word.text, parameters, len(arguments), span)
+        return run(ex, collections.BuiltinCall(span, word.text, arguments), scope, wanted)
     symbol = ex.symbols.lookup(word, scope.role)
     if word.text in scope.names:
         message = f"`{word.text}` is a bound name, which does not take arguments"
         ex.report.error("Q0304", message, word.span, f"to read a map or sequence, write `{word.text}[…]`")
     if isinstance(symbol, EnumValue):
-        symbol = unions.meant(ex, word, symbol, wanted)
+        symbol = unions.resolve_case(ex, word, symbol, wanted)
     match symbol:
         case Definition():
             node = scope.node if symbol.role is not None else None
-            return call(ex, span, symbol, arguments, scope, node)
+            return elaborate_call(ex, span, symbol, arguments, scope, node)
         case EnumValue(t.Record()):
-            return _case(ex, span, word, symbol, arguments, scope)
-        case TypeName() if members.of(ex.symbols, symbol.type):
+            return _elaborate_enum_case(ex, span, word, symbol, arguments, scope)
+        case TypeName() if members.union_members(ex.symbols, symbol.type):
             if len(arguments) != 1:
-                ex.arity(word.text, ["value"], len(arguments), span)
+                ex.fail_wrong_arity(word.text, ["value"], len(arguments), span)
             return replace(ex.check(arguments[0], symbol.type, scope), span=span)
-        case TypeName() if unions.declared(ex, symbol.type) is not None:
+        case TypeName() if unions.union_declaration(ex, symbol.type) is not None:
             ex.report.error("Q0304", f"`{word.text}` is an enum", word.span, "write one of its cases")
         case TypeName(t.Record() as type_):
-            return _construct(ex, span, type_, symbol.span, arguments, scope)
-        case Broken():
-            raise Failed
+            return _elaborate_record(ex, span, type_, symbol.span, arguments, scope)
+        case BrokenName():
+            raise ElaborationFailed
         case ir.MessageDecl():
             hint = f"write `sent {word.text}(…)` in a formula, `send {word.text}(…)` in a step"
             ex.report.error("Q0304", f"`{word.text}` is a kind of message, not a value", word.span, hint)
         case Procedure():
-            _no_value(ex, word.text, word.span)
+            _fail_procedure_as_value(ex, word.text, word.span)
         case None if word.text == "reaches" and scope.role is not None:
-            return reaches(ex, span, scope.node, arguments, scope)
+            return elaborate_reaches(ex, span, scope.node, arguments, scope)
         case None if word.text == "queued" and scope.role is not None:
-            scope.reads.mark("state", span)
-            return messages.queued(ex, span, scope.node, arguments)
+            scope.reads.record_access("state", span)
+            return messages.elaborate_queued(ex, span, scope.node, arguments)
         case None if word.text == "copies":
-            return messages.copies(ex, tree, scope)
+            return messages.elaborate_copies(ex, tree, scope)
         case None if word.text == "ahead":
-            return messages.ahead(ex, tree, scope)
+            return messages.elaborate_ahead(ex, tree, scope)
         case None if word.text == "positions":
-            return messages.positions(ex, tree, scope)
+            return messages.elaborate_positions(ex, tree, scope)
         case None if word.text == "synced":
             if len(arguments) != 1:
-                ex.arity("synced", ["expression"], len(arguments), span)
+                ex.fail_wrong_arity("synced", ["expression"], len(arguments), span)
             operand = ex.infer(arguments[0], scope, wanted)
             if scope.recursive is not None and any(isinstance(part, ir.Recur) for part in subterms(operand)):
                 scope.recursive.synced.append(span)
-            return Disks(ex.symbols).synced(operand, span)
+            return Disks(ex.symbols).elaborate_synced(operand, span)
         case None:
-            if word.text not in ex.symbols.broken | ex.symbols.varying:
+            if word.text not in ex.symbols.broken | ex.symbols.variable_and_definition_names:
                 message = f"unknown definition `{word.text}`"
-                foreign_calls.report_if_known(ex, "Q0201", message, word, span, arguments, scope)
-            unknown(ex, word, "definition", scope)
+                foreign_calls.report_if_foreign_call(ex, "Q0201", message, word, span, arguments, scope)
+            fail_undeclared_name(ex, word, "definition", scope)
         case _:
             note = ("it is declared here", symbol.span)
             hint = f"to read a map or sequence, write `{word.text}[…]`"
             ex.report.error("Q0304", f"`{word.text}` does not take arguments", word.span, hint, note)
 
 
-def _built_in(ex: Expressions, name: str, scope: Scope) -> collections.Function | None:
+def _find_built_in(ex: Expressions, name: str, scope: Scope) -> collections.BuiltinFunction | None:
     """The built-in function with this name. A variable `head` does not hide `head(s)`, but a definition does."""
     match scope.members.get(name) or ex.symbols.names.get(name):
-        case Definition() | TypeName(t.Record()) | EnumValue(t.Record()) | Broken():
+        case Definition() | TypeName(t.Record()) | EnumValue(t.Record()) | BrokenName():
             return collections.BUILTIN_FUNCTIONS.get(name)
         case _:
-            return collections.BUILTIN_FUNCTIONS.get(name) or collections.DEFAULT_FUNCTIONS.get(name)
+            return collections.BUILTIN_FUNCTIONS.get(name) or collections.OVERRIDABLE_FUNCTIONS.get(name)
 
 
-def _case(
+def _elaborate_enum_case(
     ex: Expressions, span: Span, word: s.Word, case: EnumValue, arguments: tuple[s.ExprTree, ...], scope: Scope
 ) -> ir.Expr:
     if isinstance(case.type, t.Enum):
         if arguments:
-            ex.arity(word.text, (), len(arguments), span)
+            ex.fail_wrong_arity(word.text, (), len(arguments), span)
         return ir.Const(case.position, type=case.type, span=span)
-    return unions.construct(ex, case, ex.checks(unions.arguments(ex, case, word, arguments, span), scope), span)
+    return unions.construct_case(
+        ex, case, ex.check_each(unions.case_arguments(ex, case, word, arguments, span), scope), span
+    )
 
 
-def _construct(
+def _elaborate_record(
     ex: Expressions, span: Span, type_: t.Record, declared: Span, arguments: tuple[s.ExprTree, ...], scope: Scope
 ) -> ir.Expr:
     fields = fields_of(ex, type_)
     note = (f"`{type_.name}` is declared here", declared)
-    arguments = Arguments(ex, type_.name, arguments, span, scope, (note,)).for_fields(fields)
-    values = ex.checks([(a, wanted) for a, (_, wanted) in zip(arguments, fields, strict=True)], scope, note)
+    arguments = Arguments(ex, type_.name, arguments, span, scope, (note,)).match_to_fields(fields)
+    values = ex.check_each([(a, wanted) for a, (_, wanted) in zip(arguments, fields, strict=True)], scope, note)
     return ir.Construct(type=type_, span=span, fields=values)
 
 
-def method(ex: Expressions, tree: s.Method, scope: Scope) -> ir.Expr:
+def elaborate_method_call(ex: Expressions, tree: s.Method, scope: Scope) -> ir.Expr:
     """`n.d(…)`: a definition of a role, evaluated for a node. `E.c(…)`: a case of an enum."""
-    if case := ex.symbols.case(tree.name, named_type_of(ex, tree.operand, scope)):
-        return _case(ex, tree.span, tree.name, case, tree.arguments, scope)
-    node, word = unwrapped(before_dot(ex, tree.operand, tree.name, scope)), tree.name
-    node = members.as_kind(ex.symbols, node, t.Sort | t.Order)
+    if case := ex.symbols.lookup_case(tree.name, named_type_of(ex, tree.operand, scope)):
+        return _elaborate_enum_case(ex, tree.span, tree.name, case, tree.arguments, scope)
+    node, word = unwrap_if_option(elaborate_dot_operand(ex, tree.operand, tree.name, scope)), tree.name
+    node = members.narrow_to_kind(ex.symbols, node, t.Sort | t.Order)
     role = ex.symbols.role_of(node.type)
     if role is None:
         message = f"a value of type `{t.show(node.type)}` does not have definitions"
-        foreign_calls.report_if_known(ex, "Q0304", message, word, tree.span, (tree.operand, *tree.arguments), scope)
+        foreign_calls.report_if_foreign_call(
+            ex, "Q0304", message, word, tree.span, (tree.operand, *tree.arguments), scope
+        )
         ex.report.error("Q0304", message, word.span, "only nodes of a role have definitions: `n.d(…)`")
     if word.text == "reaches" and word.text not in role.members:
-        return reaches(ex, tree.span, node, tree.arguments, scope)
+        return elaborate_reaches(ex, tree.span, node, tree.arguments, scope)
     if word.text == "queued" and word.text not in role.members:
-        _mark_read(node, role, scope, tree.span)
-        return messages.queued(ex, tree.span, node, tree.arguments)
-    symbol = role_member(ex, role, word)
+        _record_node_access(node, role, scope, tree.span)
+        return messages.elaborate_queued(ex, tree.span, node, tree.arguments)
+    symbol = require_role_member(ex, role, word)
     match symbol:
         case Definition():
-            return call(ex, tree.span, symbol, tree.arguments, scope, node)
-        case Broken():
-            raise Failed
+            return elaborate_call(ex, tree.span, symbol, tree.arguments, scope, node)
+        case BrokenName():
+            raise ElaborationFailed
         case Procedure():
-            _no_value(ex, word.text, word.span)
+            _fail_procedure_as_value(ex, word.text, word.span)
         case _:
             note = ("it is declared here", symbol.span)
             ex.report.error("Q0304", f"`{word.text}` does not take arguments", word.span, f"write `.{word.text}`", note)
 
 
-def reaches(ex: Expressions, span: Span, node: ir.Expr, arguments: tuple[s.ExprTree, ...], scope: Scope) -> ir.Expr:
-    """`n.reaches(m)`: whether the link from one node to another works in the current state."""
+def elaborate_reaches(
+    ex: Expressions, span: Span, node: ir.Expr, arguments: tuple[s.ExprTree, ...], scope: Scope
+) -> ir.Expr:
+    """`n.elaborate_reaches(m)`: whether the link from one node to another works in the current state."""
     if len(arguments) != 1:
-        ex.arity("reaches", ["node"], len(arguments), span)
-    other = unwrapped(ex.value(arguments[0], scope))
+        ex.fail_wrong_arity("reaches", ["node"], len(arguments), span)
+    other = unwrap_if_option(ex.infer_without_context(arguments[0], scope))
     if not isinstance(other.type, t.Sort | t.Order) or other.type.name not in ex.symbols.roles:
         message = f"a value of type `{t.show(other.type)}` is not a node"
         ex.report.error("Q0301", message, other.span, "use an element of a sort that has a `role`")
-    scope.reads.mark("state", span)
-    scope.reads.mark("links", span)
-    if not ex.symbols.total(other):  # the test of a link takes the receiver first
-        other = after(ex, [node], other)
-    found = Links(ex.symbols).reaches(node, other, span)
+    scope.reads.record_access("state", span)
+    scope.reads.record_access("links", span)
+    if not ex.symbols.is_total(other):  # the test of a link takes the receiver first
+        other = evaluate_partial_operands_first(ex, [node], other)
+    found = Links(ex.symbols).reaches_condition(node, other, span)
     if found is None:
         message = f"a `{t.show(node.type)}` always reaches a `{t.show(other.type)}`"
         hint = f"to let links fail, add `fault partition` to `role {t.show(node.type)}`"
@@ -497,7 +529,7 @@ def reaches(ex: Expressions, span: Span, node: ir.Expr, arguments: tuple[s.ExprT
 # --- definitions ------------------------------------------------------------------------------------
 
 
-def call(
+def elaborate_call(
     ex: Expressions,
     span: Span,
     definition: Definition,
@@ -507,49 +539,51 @@ def call(
 ) -> ir.Expr:
     """A call of a definition. `node` is the node for a definition of a role."""
     again = scope.recursive.head if scope.recursive is not None and scope.recursive.definition is definition else None
-    decl = again or define(ex, definition, span)
-    ex.reach(span, definition.depth)
-    scope.reads.add(definition.reads, span)
+    decl = again or elaborate_definition(ex, definition, span)
+    ex.record_depth(span, definition.depth)
+    scope.reads.add_callee_accesses(definition.reads, span)
     if node is not None and (again or definition.reads.state) and not is_self(node, definition.role, scope):
-        scope.reads.mark("nodes", span)
+        scope.reads.record_access("nodes", span)
     first = () if node is None else (node,)
     parameters = decl.parameters[len(first) :]
     note = (f"`{definition.item.name.text}` is declared here", definition.span)
-    arguments = Arguments(ex, definition.item.name.text, arguments, span, scope, (note,)).for_parameters(parameters)
-    values = ex.checks([(a, p.type) for a, p in zip(arguments, parameters, strict=True)], scope, note)
+    arguments = Arguments(ex, definition.item.name.text, arguments, span, scope, (note,)).match_to_parameters(
+        parameters
+    )
+    values = ex.check_each([(a, p.type) for a, p in zip(arguments, parameters, strict=True)], scope, note)
     if again is not None:
-        return ir.Recur((*first, *values), freshened(again.body), type=decl.type, span=span)
+        return ir.Recur((*first, *values), with_fresh_uids(again.body), type=decl.type, span=span)
     return ir.Call(type=decl.type, span=span, name=decl.name, arguments=(*first, *values))
 
 
-def define(ex: Expressions, definition: Definition, use: Span) -> ir.DefinitionDecl:
+def elaborate_definition(ex: Expressions, definition: Definition, use: Span) -> ir.DefinitionDecl:
     """The elaborated definition. Reports recursion at the use that closes the cycle."""
     if definition.decl is not None:
         return definition.decl
     if definition.failed:
-        raise Failed
-    if definition.working:
+        raise ElaborationFailed
+    if definition.is_in_progress:
         note = ("the definition is here", definition.span)
         message = f"`{definition.item.name.text}` is defined in terms of itself"
         hint = "to let a definition call itself directly, give it a type and a line `decreases …`"
         ex.report.error("Q0406", message, use, hint, note)
-    with ex.measured(definition):
+    with ex.measure_depth(definition):
         scope = Scope(role=definition.role, reads=definition.reads)
         node, scope = self_binder(definition.role, scope)
-        parameters, scope = value_parameters(ex, definition.item.parameters, scope)
+        parameters, scope = bind_value_parameters(ex, definition.item.parameters, scope)
         item, parameters = definition.item, (*node, *parameters)
-        result = None if item.result is None else type_of(ex, item.result)
+        result = None if item.result is None else elaborate_type(ex, item.result)
         if item.measure is not None:
-            parameters, body = _recursive(ex, definition, parameters, result, scope)
+            parameters, body = _elaborate_recursive_body(ex, definition, parameters, result, scope)
         else:
-            body = ex.value(item.body, scope) if result is None else ex.check(item.body, result, scope)
+            body = ex.infer_without_context(item.body, scope) if result is None else ex.check(item.body, result, scope)
         role = definition.role.name if definition.role is not None else ""
         ex.symbols.uses.record(item.name, owner=role, type_=body.type)
         definition.decl = ir.DefinitionDecl(definition.qualified, definition.span, parameters, body.type, body)
     return definition.decl
 
 
-def _recursive(
+def _elaborate_recursive_body(
     ex: Expressions, definition: Definition, inner: tuple[ir.Binder, ...], result: t.Type | None, scope: Scope
 ) -> tuple[tuple[ir.Binder, ...], ir.Expr]:
     """The parameters and the body of a definition with a measure. `inner` are the parameters in `scope`."""
@@ -558,14 +592,14 @@ def _recursive(
     if result is None:
         hint = "write it before the `=`, as in `define f(n in Int): Int = …`"
         ex.report.error("Q0302", f"the recursive definition `{item.name.text}` needs a type", item.name.span, hint)
-    measure = ex.value(item.measure, scope)
+    measure = ex.infer_without_context(item.measure, scope)
     if not isinstance(measure.type, t.Int | t.Order):
-        ex.mismatch(measure, "Int", conversion(measure.type, t.Int(), brief(measure.span)))
-    head = ir.DefinitionDecl(definition.qualified, definition.span, inner, value_of(result), measure)
-    body = ex.check(item.body, result, replace(scope, recursive=(opened := OpenDefinition(definition, head))))
-    if opened.synced and Disks(ex.symbols).on_disk(body) != body:
+        ex.fail_type_mismatch(measure, "Int", conversion_hint(measure.type, t.Int(), short_text(measure.span)))
+    head = ir.DefinitionDecl(definition.qualified, definition.span, inner, read_type(result), measure)
+    body = ex.check(item.body, result, replace(scope, recursive=(opened := RecursiveDefinition(definition, head))))
+    if opened.synced and Disks(ex.symbols).with_disk_values(body) != body:
         message = f"`synced` cannot contain a call of `{item.name.text}` within this definition"
         ex.report.error("Q0430", message, opened.synced[0], "write a second definition for the values on the disk")
     outer = tuple(ir.Binder(binder.name, binder.type, None, binder.span) for binder in inner)
-    arguments = tuple(local(binder, binder.span) for binder in outer)
+    arguments = tuple(binder_use(binder, binder.span) for binder in outer)
     return outer, ir.Recursive(arguments, inner, measure, body, type=head.type, span=item.body.span)

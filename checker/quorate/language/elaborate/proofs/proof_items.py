@@ -5,13 +5,13 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 
 from quorate.language import ir
-from quorate.language.elaborate.context import Failed, Scope, Symbols
+from quorate.language.elaborate.context import ElaborationFailed, Scope, Symbols
 from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.proofs.folding import folded_definitions, unfolded_definitions
-from quorate.language.elaborate.proofs.instances import ClauseScopes
-from quorate.language.elaborate.properties import Properties, about_liveness, liveness_names
+from quorate.language.elaborate.proofs.instances import HintElaborator
+from quorate.language.elaborate.properties import Properties, is_liveness_proof, liveness_names
 from quorate.language.elaborate.steps import Steps, parameter_scope
-from quorate.language.elaborate.topological_order import ordered, shown_cycle
+from quorate.language.elaborate.topological_order import format_cycle, sort_topologically
 from quorate.language.syntax import tree as s
 from quorate.language.traverse import statements
 
@@ -32,39 +32,43 @@ class Proofs:
     def symbols(self) -> Symbols:
         return self.expressions.symbols
 
-    def enter(self) -> None:
+    def enter_all(self) -> None:
         heads = (item.extends for item in self.items if isinstance(item, s.SpecHead) and item.extends is not None)
         for word in (word for head in heads for word in head.kept):
             self.symbols.uses.record(word, "property")
         self.folded = folded_definitions(self.symbols, self.items)
-        items = [item for item in self.items if isinstance(item, s.ProofItem) and not about_liveness(item, self.items)]
+        items = [
+            item for item in self.items if isinstance(item, s.ProofItem) and not is_liveness_proof(item, self.items)
+        ]
         found: dict[tuple[str, str], ir.Proof] = {}
         for item in sorted(items, key=lambda item: bool(item.step)):
-            with self.symbols.report.recovering():
-                proof = self._proof(item)
-                if self._is_first(item, found.get((proof.name, proof.action)) or found.get((proof.name, ""))):
+            with self.symbols.report.continue_after_failure():
+                proof = self._elaborate_proof(item)
+                if self._check_is_first_proof(
+                    item, found.get((proof.name, proof.action)) or found.get((proof.name, ""))
+                ):
                     found[proof.name, proof.action] = proof
         by_step = [proof for proof in found.values() if proof.action]
         within = [step for step in self.steps.actions if step.interrupts]
-        same = (replace(p, action=a.qualified) for p in by_step for a in within if a.family == p.action)
+        same = (replace(p, action=a.qualified) for p in by_step for a in within if a.family_name == p.action)
         self.by_step = (*by_step, *same)
         self.derived = tuple(proof for proof in found.values() if not proof.action)
-        _, cycles = ordered({proof.name: proof.premises for proof in self.derived})
+        _, cycles = sort_topologically({proof.name: proof.premises for proof in self.derived})
         for cycle in cycles:
-            hint = f"{shown_cycle(cycle, 'from')}: remove one of these premises"
+            hint = f"{format_cycle(cycle, 'from')}: remove one of these premises"
             self.symbols.report.add("Q0413", f"the proof of `{cycle[0]}` is circular", found[cycle[0], ""].span, hint)
 
-    def _proof(self, item: s.ProofItem) -> ir.Proof:
-        """The proof. Errors in its premises and hints are reported; raises Failed for one in its step."""
-        goal = self._provable(item.name, steps_too=bool(item.step))
-        premises = [(each, self._provable(each.name)) for each in item.premises]
-        action, formulas = self._step(item, goal)
+    def _elaborate_proof(self, item: s.ProofItem) -> ir.Proof:
+        """The proof. Errors in its premises and hints are reported; raises ElaborationFailed for one in its step."""
+        goal = self._resolve_provable_property(item.name, steps_too=bool(item.step))
+        premises = [(each, self._resolve_provable_property(each.name)) for each in item.premises]
+        action, formulas = self._step_and_goal_formulas(item, goal)
         scope = Scope() if action is None else parameter_scope(self.expressions, action, item.names, item.span)
         instances = [(each, p) for each, p in premises if each.arguments is not None and p is not None]
         clauses: tuple[ir.ClauseHints, ...] = ()
         if goal is not None and (instances or item.induction) and not self._has_errors(goal):
             usable = [(each, p) for each, p in instances if not self._has_errors(p)]
-            clauses = ClauseScopes(self.expressions, item, formulas, scope).hints(usable)
+            clauses = HintElaborator(self.expressions, item, formulas, scope).elaborate_hints(usable)
         names = tuple(dict.fromkeys(each.name.text for each in item.premises))
         whole = {each.name.text for each in item.premises if each.arguments is None}
         hints = ir.Hints(
@@ -82,10 +86,12 @@ class Proofs:
         trees = (item for item in self.items if isinstance(item, s.PropertyItem))
         return any(len(tree.clauses) != len(p.clauses) for tree in trees if tree.name and tree.name.text == p.name)
 
-    def _step(self, item: s.ProofItem, goal: ir.Property | None) -> tuple[ir.ActionDecl | None, tuple[ir.Expr, ...]]:
+    def _step_and_goal_formulas(
+        self, item: s.ProofItem, goal: ir.Property | None
+    ) -> tuple[ir.ActionDecl | None, tuple[ir.Expr, ...]]:
         """The step that the proof is about, and the formulas to prove. An `assert` has its own step."""
         is_one = bool(item.step) and item.step[0].text != s.EVERY_STEP
-        named = self.steps.actions[self.steps.find(item.step, "by", self.steps.positions)] if is_one else None
+        named = self.steps.actions[self.steps.resolve_step(item.step, "by", self.steps.positions)] if is_one else None
         if goal is None or goal.asserted is None:
             return named, goal.clauses if goal else ()
         for action, updates in [(named, self.steps.after_any), *((a, a.ghost_updates) for a in self.steps.actions)]:
@@ -96,9 +102,9 @@ class Proofs:
                         span = item.step[0].span.to(item.step[-1].span)
                         self.symbols.report.error("Q0427", message, span, f"write `by {action.qualified}`")
                     return action, (each.value,)
-        raise Failed  # the error in the `assert` is reported
+        raise ElaborationFailed  # the error in the `assert` is reported
 
-    def _is_first(self, item: s.ProofItem, known: ir.Proof | None) -> bool:
+    def _check_is_first_proof(self, item: s.ProofItem, known: ir.Proof | None) -> bool:
         """Whether this is the first proof of the property, or of the property for this step. Reports a second one."""
         if known is not None:
             note = ("the first one is here", known.span)
@@ -106,28 +112,28 @@ class Proofs:
             self.symbols.report.add("Q0202", f"`{item.name.text}` has two proofs", item.name.span, hint, note)
         return known is None
 
-    def _provable(self, word: s.Word, steps_too: bool = False) -> ir.Property | None:
+    def _resolve_provable_property(self, word: s.Word, steps_too: bool = False) -> ir.Property | None:
         """The invariant or lemma with this name. Reports any other name."""
         declared, report = self.properties.declared, self.symbols.report
         known = next((p for p in declared if p.name == word.text), None)
-        with report.recovering():
+        with report.continue_after_failure():
             if word.text in liveness_names(self.items):
                 message = f"`{word.text}` is a liveness property, not an invariant or lemma"
                 report.error("Q0207", message, word.span, "delete it: proofs by induction cannot use it")
             if known is None:
                 near = [p.name for p in declared if p.kind in ("invariant", "lemma")]
-                self.symbols.unknown(word, "invariant or lemma", near, "Q0207")
+                self.symbols.fail_unknown_name(word, "invariant or lemma", near, "Q0207")
             self.symbols.uses.record(word, "property")
             if known.kind in ("invariant", "lemma") or (steps_too and known.kind == "step"):
                 return known
             article = "an" if known.kind == "assume" else "a"
             message = f"`{word.text}` is {article} `{known.kind}`, not an invariant or lemma"
-            hint = _INSTEAD.get(known.kind, "declare a `lemma` instead")
+            hint = _HINT_BY_PROPERTY_KIND.get(known.kind, "declare a `lemma` instead")
             report.add("Q0207", message, word.span, hint, ("it is declared here", known.span))
         return None
 
 
-_INSTEAD = {
+_HINT_BY_PROPERTY_KIND = {
     "assume": "delete it: proofs always use all assumptions",
     "step": "declare a `lemma` instead; a `step` property can only have proofs `by` a step",
 }

@@ -15,11 +15,11 @@ from quorate.language.elaborate.context import Role, Symbols
 from quorate.language.elaborate.system.old_connections import OldConnections
 from quorate.language.elaborate.system.rounds import Rounds
 from quorate.language.ir import build
-from quorate.language.traverse import Body, renamed_body, statements
+from quorate.language.traverse import Body, body_with_fresh_uids, statements
 from quorate.source import Span
 from quorate.support.frozen import frozen
 
-MOST_SYNCS = 32  # in one step; procedures that call each other can multiply them
+MAX_SYNCS = 32  # in one step; procedures that call each other can multiply them
 
 
 @frozen
@@ -29,34 +29,36 @@ class Interruptions:
     symbols: Symbols
     role: Role
 
-    def added_to(self, actions: Sequence[ir.ActionDecl]) -> list[ir.ActionDecl]:
+    def add_crashes_within_steps(self, actions: Sequence[ir.ActionDecl]) -> list[ir.ActionDecl]:
         """The actions, followed by the crashes within those of the role."""
         connections, found = OldConnections(self.symbols, self.role), list(actions)
-        for step, start, fault, where, span in self._places(actions):
-            if connections.exist:
-                connections.check_restart(self.reached(fault.body))
-            found.append(self._interrupted(step, start, connections.kept_in(fault), where, span))
-        if connections.exist and len(found) > len(actions):
-            return [*map(connections.after_break, found), connections.step()]
+        for step, start, fault, where, span in self._crash_points(actions):
+            if connections.crash_breaks_queues:
+                connections.check_restart(self.statements_with_callees(fault.body))
+            found.append(
+                self._interrupted_action(step, start, connections.with_choice_to_keep_queues(fault), where, span)
+            )
+        if connections.crash_breaks_queues and len(found) > len(actions):
+            return [*map(connections.with_no_old_connections_guard, found), connections.break_connections_step()]
         return found
 
-    def _places(
+    def _crash_points(
         self, actions: Sequence[ir.ActionDecl]
     ) -> Iterator[tuple[ir.ActionDecl, Body, ir.ActionDecl, str, Span]]:
         """Each step with its statements before a `sync`, a fault, and the name and position of that `sync`."""
         own = [action for action in actions if action.role == self.role.name and self.role.syncs]
         faults = [action for action in own if action.kind in ("crash", "stop")]
         for step in (action for action in own if action.kind in ("action", "timeout", "on")):
-            starts = list(islice(self._starts(step.body), MOST_SYNCS + 1))
-            if len(starts) > MOST_SYNCS:
-                message = f"`{step.qualified}` has more than {MOST_SYNCS} syncs"
+            starts = list(islice(self._prefixes_before_syncs(step.body), MAX_SYNCS + 1))
+            if len(starts) > MAX_SYNCS:
+                message = f"`{step.qualified}` has more than {MAX_SYNCS} syncs"
                 self.symbols.report.add("Q0430", message, step.span, "split it into several steps")
                 continue
             for number, (start, span) in enumerate(starts, start=1):
                 where = f"in {step.message or step.name}" + (f" at sync {number}" if len(starts) > 1 else "")
                 yield from ((step, start, fault, where, span) for fault in faults)
 
-    def reached(self, body: Iterable[ir.Statement]) -> Iterator[ir.Statement]:
+    def statements_with_callees(self, body: Iterable[ir.Statement]) -> Iterator[ir.Statement]:
         """The statements of a body, and of the procedures that it calls."""
         todo, seen = [body], set(self.role.syncs)
         while todo:
@@ -69,16 +71,18 @@ class Interruptions:
     def is_sync(self, statement: ir.Statement) -> bool:
         return isinstance(statement, ir.Invoke) and statement.procedure in self.role.syncs
 
-    def _starts(self, body: Body) -> Iterator[tuple[Body, Span]]:
+    def _prefixes_before_syncs(self, body: Body) -> Iterator[tuple[Body, Span]]:
         """For each `sync` of a body, the statements that lead to it, and its position."""
         for i, statement in enumerate(body):
             if self.is_sync(statement):
                 yield body[:i], statement.span
-            elif any(map(self.is_sync, self.reached([statement]))):
-                for entry, inner in self._parts(statement):
-                    yield from (((*body[:i], *entry, *start), span) for start, span in self._starts(inner))
+            elif any(map(self.is_sync, self.statements_with_callees([statement]))):
+                for entry, inner in self._nested_bodies(statement):
+                    yield from (
+                        ((*body[:i], *entry, *start), span) for start, span in self._prefixes_before_syncs(inner)
+                    )
 
-    def _parts(self, statement: ir.Statement) -> Iterator[tuple[Body, Body]]:
+    def _nested_bodies(self, statement: ir.Statement) -> Iterator[tuple[Body, Body]]:
         """The bodies in an `if` or a call, each with the statements that enter it."""
         if isinstance(statement, ir.Invoke):
             called = self.symbols.procedure(statement.procedure)
@@ -92,21 +96,21 @@ class Interruptions:
             last = (replace(guard, enters=(statement.span, len(skipped))) for guard in skipped[-1:])
             yield (*skipped[:-1], *last), statement.otherwise
 
-    def _interrupted(
+    def _interrupted_action(
         self, step: ir.ActionDecl, start: Body, fault: ir.ActionDecl, where: str, span: Span
     ) -> ir.ActionDecl:
         node = step.parameters[0]
-        _, moved = Rounds(self.symbols).turn(self.role, build.use(node) if step.kind != "on" else None)
+        _, moved = Rounds(self.symbols).move_guard_and_effect(self.role, build.use(node) if step.kind != "on" else None)
         uids: dict[int, int] = {}
-        choices = renamed_body([ir.Pick(binder, None, span) for binder in step.parameters], uids)
+        choices = body_with_fresh_uids([ir.Pick(binder, None, span) for binder in step.parameters], uids)
         uids[fault.parameters[0].uid] = uids[node.uid]
         return replace(
             fault,
             name=f"{fault.name} {where}",
             span=span,
             parameters=tuple(choice.binder for choice in choices if isinstance(choice, ir.Pick)),
-            body=renamed_body((*start, *moved, *fault.body), uids),
-            ghost_updates=renamed_body(fault.ghost_updates, uids),
+            body=body_with_fresh_uids((*start, *moved, *fault.body), uids),
+            ghost_updates=body_with_fresh_uids(fault.ghost_updates, uids),
             message=step.message,
             interrupts=step.kind,
             within=step.qualified,

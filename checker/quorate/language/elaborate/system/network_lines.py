@@ -7,7 +7,7 @@ from dataclasses import replace
 from typing import Literal
 
 from quorate.language import ir
-from quorate.language.elaborate.context import Failed, Symbols
+from quorate.language.elaborate.context import ElaborationFailed, Symbols
 from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.system import messages
 from quorate.language.name_uses import Alternatives
@@ -26,16 +26,16 @@ def enter_networks(ex: Expressions, items: Sequence[s.NetworkItem], *, for_proof
     for extra in defaults[1:]:
         note = ("the first network is here", defaults[0].span)
         report.add("Q0405", "the network is declared twice", extra.span, Risky("delete one of them"), note)
-    listed = _listed(ex, others)
+    listed = _resolve_listed_kinds(ex, others)
     rest = [name for name in symbols.messages if name not in listed]
     for item in (*defaults[:1], *others):
-        with report.recovering():
-            network = replace(_of_flags(symbols, item), messages=tuple(word.text for word in item.messages))
+        with report.continue_after_failure():
+            network = replace(_network_from_flags(symbols, item), messages=tuple(word.text for word in item.messages))
             if network.synchronous and others:
                 message = "a `synchronous` network must carry all messages, because all nodes share the rounds"
                 report.error("Q0441", message, others[0].span, "keep only one `network` line, without `for`")
-            _check_ends(symbols, network, network.messages or rest)
-            network = _for_proofs(network) if for_proofs else network
+            _check_endpoints(symbols, network, network.messages or rest)
+            network = _network_for_proofs(network) if for_proofs else network
             if item.messages:
                 symbols.other_networks += (network,)
             else:
@@ -46,12 +46,12 @@ def enter_networks(ex: Expressions, items: Sequence[s.NetworkItem], *, for_proof
         report.add("Q0405", message, symbols.messages[rest[0]].span, hint)
 
 
-def _listed(ex: Expressions, items: Sequence[s.NetworkItem]) -> Collection[str]:
+def _resolve_listed_kinds(ex: Expressions, items: Sequence[s.NetworkItem]) -> Collection[str]:
     """The kinds of messages after `for`. Reports unknown and repeated ones."""
     found: dict[str, s.Word] = {}
     for word in (word for item in items for word in item.messages):
-        with ex.report.recovering():
-            messages.declared(ex, word)
+        with ex.report.continue_after_failure():
+            messages.resolve_message(ex, word)
             if (first := found.setdefault(word.text, word)) is not word:
                 inherited = first.span.source is not word.span.source
                 hint = "`replace` the line of the base" if inherited else "name it in only one place"
@@ -60,13 +60,15 @@ def _listed(ex: Expressions, items: Sequence[s.NetworkItem]) -> Collection[str]:
     return found
 
 
-def _of_flags(symbols: Symbols, item: s.NetworkItem) -> ir.Network:
+def _network_from_flags(symbols: Symbols, item: s.NetworkItem) -> ir.Network:
     report = symbols.report
     flags = {word.text for word in item.flags}
     for word in item.flags:
         if word.text not in FLAGS:
             hint = "use one of " + ", ".join(f"`{k}`" for k in FLAGS) + "; TCP is `fifo, breaking`"
-            symbols.not_among(word, Alternatives(FLAGS), "Q0405", f"`{word.text}` is not a property of networks", hint)
+            symbols.fail_with_suggestion(
+                word, Alternatives(FLAGS), "Q0405", f"`{word.text}` is not a property of networks", hint
+            )
     span = item.flags[0].span.to(item.flags[-1].span)
     if "synchronous" in flags:
         if len(flags) > 1:
@@ -96,7 +98,7 @@ def _of_flags(symbols: Symbols, item: s.NetworkItem) -> ir.Network:
     return ir.Network(kind, fair or "lossy" in flags, span, "breaking" in flags, fair=fair)
 
 
-def _check_ends(symbols: Symbols, network: ir.Network, kinds: Collection[str]) -> None:
+def _check_endpoints(symbols: Symbols, network: ir.Network, kinds: Collection[str]) -> None:
     """Report messages without a receiver if the network does not duplicate, and without a sender if it is fifo."""
     if network.kind == "set":
         return
@@ -112,10 +114,10 @@ def _check_ends(symbols: Symbols, network: ir.Network, kinds: Collection[str]) -
             message = f"in this network, the message `{name}` needs {needs}"
             symbols.report.add("Q0411", message, decl.span, f"declare it as `{form}`", note)
     if lacking:
-        raise Failed
+        raise ElaborationFailed
 
 
-def _for_proofs(network: ir.Network) -> ir.Network:
+def _network_for_proofs(network: ir.Network) -> ir.Network:
     """The network that proofs use: the set of all messages sent, or for rounds the set of those in transit."""
     if network.synchronous:
         return replace(network, kind="round", abstract=True)

@@ -31,90 +31,90 @@ _Names: TypeAlias = Mapping[int, _Changes]
 
 def report_misused_sent(symbols: Symbols, parameters: Iterable[ir.Binder], body: Iterable[ir.Statement]) -> None:
     """Report each statement of a node that can notice that a message was not sent."""
-    _Walk(symbols).body((*(ir.Pick(each, None, each.span) for each in parameters), *body), {})
+    _MonotonicityChecker(symbols).check_body((*(ir.Pick(each, None, each.span) for each in parameters), *body), {})
 
 
-def _opposite(changes: _Changes) -> _Changes:
+def _reverse_directions(changes: _Changes) -> _Changes:
     return {_Change.SHRINKS if change is _Change.GROWS else _Change.GROWS: use for change, use in changes.items()}
 
 
-def _joined(*parts: _Changes) -> _Changes:
+def _union_of_changes(*parts: _Changes) -> _Changes:
     return {change: use for part in reversed(parts) for change, use in part.items()}
 
 
-def _arbitrary(*parts: _Changes) -> _Changes:
-    return _joined(*parts, *map(_opposite, parts))
+def _in_both_directions(*parts: _Changes) -> _Changes:
+    return _union_of_changes(*parts, *map(_reverse_directions, parts))
 
 
-class _Walk:
+class _MonotonicityChecker:
     def __init__(self, symbols: Symbols) -> None:
         self.symbols = symbols
         self.calls: dict[object, _Changes] = {}
         self.visited = {name for role in symbols.roles.values() for name in role.syncs}
 
-    def body(self, body: Iterable[ir.Statement], names: _Names) -> None:
+    def check_body(self, body: Iterable[ir.Statement], names: _Names) -> None:
         for statement in body:
-            found = _joined(*(self.changes(each, names) for each in expressions(statement)))
+            found = _union_of_changes(*(self.possible_changes(each, names) for each in expressions(statement)))
             match statement:
                 case ir.Let(binder, value) if not ir.is_assertion(value):
                     names = {**names, binder.uid: found}
                 case ir.Require() | ir.Pick():
                     hint = "more messages must not disable a step: record in a field what the node has sent or received"
-                    self.report(found, "a node cannot know that a message was not sent", hint)
+                    self.report_if_shrinks(found, "a node cannot know that a message was not sent", hint)
                 case _:
                     hint = "test it with `require`, choose a message with `pick`, or store received messages in a field"
-                    self.report(_arbitrary(found), "a node can use `sent` only in a guard", hint)
+                    self.report_if_shrinks(_in_both_directions(found), "a node can use `sent` only in a guard", hint)
             if isinstance(statement, ir.Choice):
                 for inner in (*(block for _, block in statement.branches), statement.otherwise):
-                    self.body(inner, names)
+                    self.check_body(inner, names)
             elif isinstance(statement, ir.Invoke) and statement.procedure not in self.visited:
                 self.visited.add(statement.procedure)
-                self.body(self.symbols.procedure(statement.procedure).body, {})
+                self.check_body(self.symbols.procedure(statement.procedure).body, {})
 
-    def report(self, changes: _Changes, message: str, hint: str) -> None:
+    def report_if_shrinks(self, changes: _Changes, message: str, hint: str) -> None:
         if (use := changes.get(_Change.SHRINKS)) is not None:
             self.symbols.report.add("Q0402", message, use.at, hint, *use.notes)
 
-    def changes(self, expr: ir.Expr, names: _Names) -> _Changes:
-        parts = [self.changes(child, names) for child in children(expr)]
+    def possible_changes(self, expr: ir.Expr, names: _Names) -> _Changes:
+        parts = [self.possible_changes(child, names) for child in children(expr)]
         match expr:
             case ir.Read(origin=ir.Origin.SENT):
                 return {_Change.GROWS: Access(expr.span, expr.span)}
             case ir.Local():
                 return names.get(expr.uid, {})
             case ir.Call():
-                return self.call(expr, parts)
+                return self.possible_changes_of_call(expr, parts)
             case ir.And() | ir.Or() | ir.Size() | ir.Subsets() | ir.Quantified("exists"):
-                return _joined(*parts)
+                return _union_of_changes(*parts)
             case ir.Not():
-                return _opposite(parts[0])
+                return _reverse_directions(parts[0])
             case ir.Quantified("forall"):
-                return _joined(*map(_opposite, parts[:-1]), parts[-1])
+                return _union_of_changes(*map(_reverse_directions, parts[:-1]), parts[-1])
             case ir.SetOf():
-                return _joined(*parts[:-1], _arbitrary(parts[-1]))
+                return _union_of_changes(*parts[:-1], _in_both_directions(parts[-1]))
             case ir.SentMatch():
-                return _joined(parts[0], _arbitrary(*parts[1:]))
+                return _union_of_changes(parts[0], _in_both_directions(*parts[1:]))
             case ir.If() | ir.Binary("in"):
-                return _joined(_arbitrary(parts[0]), *parts[1:])
+                return _union_of_changes(_in_both_directions(parts[0]), *parts[1:])
             case ir.Binary("union" | "intersect" | "+"):
-                return _joined(*parts)
+                return _union_of_changes(*parts)
             case ir.Binary("*", left, right) if _is_natural(left) and _is_natural(right):
-                return _joined(*parts)
+                return _union_of_changes(*parts)
             case ir.Fold("sum", body=ir.Binary(right=term)) if _is_natural(term):
-                return _joined(*parts)
+                return _union_of_changes(*parts)
             case ir.Binary("minus" | "-" | ">" | ">=") | ir.Binary("!=", _, ir.SetLiteral(())):
-                return _joined(parts[0], _opposite(parts[1]))
+                return _union_of_changes(parts[0], _reverse_directions(parts[1]))
             case ir.Binary("=>" | "subset" | "<" | "<=") | ir.Binary("==", _, ir.SetLiteral(())):
-                return _joined(_opposite(parts[0]), parts[1])
+                return _union_of_changes(_reverse_directions(parts[0]), parts[1])
             case _:
-                return _arbitrary(*parts)
+                return _in_both_directions(*parts)
 
-    def call(self, call: ir.Call, arguments: list[_Changes]) -> _Changes:
+    def possible_changes_of_call(self, call: ir.Call, arguments: list[_Changes]) -> _Changes:
         key = (call.name, *(frozenset(each.items()) for each in arguments))
         if key not in self.calls:
             called = self.symbols.definition(call.name)
             names = {binder.uid: each for binder, each in zip(called.parameters, arguments, strict=True)}
-            self.calls[key] = self.changes(called.body, names)
+            self.calls[key] = self.possible_changes(called.body, names)
         return {change: Access(call.span, use.origin) for change, use in self.calls[key].items()}
 
 

@@ -18,34 +18,34 @@ from dataclasses import replace
 
 from quorate.language import ir
 from quorate.language import types as t
-from quorate.language.analyses.counters import Field, Place, idle_increments, incremented
-from quorate.language.analyses.enabled import consumes
+from quorate.language.analyses.counters import MessageField, Place, increment_operand, unobserved_increments
+from quorate.language.analyses.enabled import always_consumes_message
 from quorate.language.analyses.expressions import Analysis
-from quorate.language.analyses.liveness import watched_steps
+from quorate.language.analyses.liveness import monitored_steps
 from quorate.language.ir import build
-from quorate.language.traverse import children, freshened, rebuild, rewritten, subterms, written
+from quorate.language.traverse import assigned_variables, children, map_statements, rebuild, subterms, with_fresh_uids
 
 _COUNTED = "has stored a counter"
 
 
-def without_counters(spec: ir.Spec) -> ir.Spec:
+def with_saturating_counters(spec: ir.Spec) -> ir.Spec:
     """The spec in which these counters stop."""
     (property_,) = spec.liveness
-    idle = idle_increments(spec)
+    idle = unobserved_increments(spec)
     differing = set[Place]().union(*idle.values())
-    if not idle or watched_steps(property_):
+    if not idle or monitored_steps(property_):
         return spec
-    kinds = {place.kind for place in differing if isinstance(place, Field)}
-    flag = ir.VariableDecl(_COUNTED, spec.span, t.Bool(), build.truth(False, spec.span), "state")
+    kinds = {place.kind for place in differing if isinstance(place, MessageField)}
+    flag = ir.VariableDecl(_COUNTED, spec.span, t.Bool(), build.boolean(False, spec.span), "state")
 
     def stopping(expr: ir.Expr) -> ir.Expr:
         changed = rebuild(expr, [*map(stopping, children(expr))])
-        if id(expr) not in idle or (operand := incremented(spec, changed)) is None:
+        if id(expr) not in idle or (operand := increment_operand(spec, changed)) is None:
             return changed
         compared = sorted((each for each in idle[id(expr)] if isinstance(each, ir.Node)), key=repr)
-        if not (passed := [build.compare(freshened(operand), ">", each) for each in compared]):
+        if not (passed := [build.compare(with_fresh_uids(operand), ">", each) for each in compared]):
             return operand
-        return ir.If(build.all_of(passed), freshened(operand), changed, type=expr.type, span=expr.span)
+        return ir.If(build.all_of(passed), with_fresh_uids(operand), changed, type=expr.type, span=expr.span)
 
     def changed(statement: ir.Statement) -> Iterator[ir.Statement]:
         match statement:
@@ -53,7 +53,7 @@ def without_counters(spec: ir.Spec) -> ir.Spec:
                 yield replace(statement, value=stopping(value))
                 built = (part.type for part in subterms(value) if isinstance(part, ir.Construct))
                 if variable in differing or not {*map(t.Message, kinds)}.isdisjoint(built):
-                    yield build.negate_once(flag)
+                    yield build.toggle_flag_once(flag)
             case ir.Let(_, value):
                 yield replace(statement, value=stopping(value))
             case ir.Invoke(_, arguments):
@@ -61,26 +61,30 @@ def without_counters(spec: ir.Spec) -> ir.Spec:
             case _:
                 yield statement
 
-    wider = replace(rewritten(spec, changed), variables=(*spec.variables, flag))
-    merged = [action for action in wider.actions if action.handles and action.message in kinds]
-    unfair = [action for action in merged if _may_lose(spec, action)]
+    approximation = replace(map_statements(spec, changed), variables=(*spec.variables, flag))
+    merged = [action for action in approximation.actions if action.is_handler and action.message in kinds]
+    unfair = [action for action in merged if _may_lose_messages(spec, action)]
     dropped = (each for action in unfair for each in action.fairness_conditions)
-    if any(f.choice or not Analysis(spec).total(f.where, f.outcome) for f in dropped) or (unfair and property_.slow):
+    if any(f.choice or not Analysis(spec).is_total(f.where, f.outcome) for f in dropped) or (unfair and property_.slow):
         return spec
     slow = {each.action for each in property_.slow}
-    for action in (each for each in wider.actions if each.fairness and flag.name in written(wider, each)):
+    for action in (
+        each for each in approximation.actions if each.fairness and flag.name in assigned_variables(approximation, each)
+    ):
         is_noticed = action.qualified in property_.excluded or (slow and action.qualified not in slow)
-        if is_noticed and not consumes(wider, action):
+        if is_noticed and not always_consumes_message(approximation, action):
             return spec
-    return replace(wider, actions=tuple(replace(a, fairness=None) if a in unfair else a for a in wider.actions))
+    return replace(
+        approximation, actions=tuple(replace(a, fairness=None) if a in unfair else a for a in approximation.actions)
+    )
 
 
-def _may_lose(spec: ir.Spec, handler: ir.ActionDecl) -> bool:
+def _may_lose_messages(spec: ir.Spec, handler: ir.ActionDecl) -> bool:
     """Whether messages can leave the network again and again, other than by a step that counts for their fairness."""
     network = spec.network_of(handler.message)
     if network.kind == "set":
         return network.fair  # there, one real message can also become two, which would both have to arrive
-    takers = (a for a in spec.actions if a.receives and a.message == handler.message and a.kind != "lose")
+    takers = (a for a in spec.actions if a.takes_message and a.message == handler.message and a.kind != "lose")
     always_counts = all(a.kind == "on" and not any(f.where or f.outcome for f in a.fairness_conditions) for a in takers)
     is_lossy = network.lossy and f"lose {handler.message}" not in spec.liveness[0].excluded
     return is_lossy or not always_counts or network.breaking or network.synchronous

@@ -159,7 +159,7 @@ def _subsets(lower: Lowering, whole: Lowered, name_hint: str) -> tuple[list[Open
     assert isinstance(shape, sh.Collection)
     let_whole, whole = named(whole, "items")
     let_count, count = named(count_of(whole), "size")
-    few = lower.checked(c.operation("<=", count.term, ir.MOST_IN_SUBSETS), count)
+    few = lower.checked(c.operation("<=", count.term, ir.MAX_SUBSETS_OPERAND_SIZE), count)
     end, chosen, rest = (c.Name(name, c.WORD) for name in ("subsets", "chosen", "rest"))
 
     def fill(row: c.Name) -> c.Body:

@@ -68,7 +68,7 @@ class Lowering(ABC):
 
     def total(self, *exprs: ir.Expr | None) -> bool:
         """Whether the expressions are defined in all states."""
-        return self.encoding.analysis.total(*exprs)
+        return self.encoding.analysis.is_total(*exprs)
 
     def is_inlined(self, call: ir.Call) -> bool:
         """Whether the body of the definition takes the place of a call."""

@@ -8,11 +8,11 @@ from functools import cached_property
 from quorate.interpret.domains import Domains, Value
 from quorate.interpret.instance import Instance
 from quorate.language import types as ty
-from quorate.language.analyses.expanded_size import Expansion, Uses
+from quorate.language.analyses.expanded_size import ExpandedSizes, UseCounts
 from quorate.language.analyses.expressions import Analysis
-from quorate.language.analyses.protection import Protection
+from quorate.language.analyses.protection import GuardedDefinedness
 from quorate.language.passes.sparse_maps.selection import why_not_sparse
-from quorate.language.traverse import everything
+from quorate.language.traverse import walk_parts
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler import shapes as sh
 from quorate.native.compiler.lower.subroutines import Subroutines
@@ -28,12 +28,16 @@ MOST_STATE_BYTES = 512 << 10
 """Compiled code has several states on the stack of a thread, which usually has 8 MiB."""
 
 
-class _LoweredSizes(Expansion):
+class _LoweredSizes(ExpandedSizes):
     """Sizes in which the test of a key is one operation, since `sparse_maps` does not expand its definition."""
 
-    def definition(self, name: str) -> Uses:
+    def definition_use_counts(self, name: str) -> UseCounts:
         declared = self.declared[name]
-        return Uses([declared.parameters[0].uid]) if declared.operation == "key" else super().definition(name)
+        return (
+            UseCounts([declared.parameters[0].uid])
+            if declared.operation == "key"
+            else super().definition_use_counts(name)
+        )
 
 
 @frozen
@@ -48,11 +52,11 @@ class Encoding:
     subroutines: Subroutines | None = None  # without them, all calls and branches are expanded
 
     @cached_property
-    def protection(self) -> Protection:
-        return Protection(self.analysis)
+    def protection(self) -> GuardedDefinedness:
+        return GuardedDefinedness(self.analysis)
 
     @cached_property
-    def sizes(self) -> Expansion:
+    def sizes(self) -> ExpandedSizes:
         return _LoweredSizes(self.analysis.spec)
 
     def shape_of(self, type_: ty.Type) -> sh.Shape | None:
@@ -146,7 +150,7 @@ def encoding_of(instance: Instance, capacity: int, shorter: Sequence[tuple[str, 
     domains = instance.valuations[0].domains
     if any(world.domains is not domains for world in instance.valuations):
         raise sh.Unsupported("the ranges of integers depend on a constant that the instance leaves open")
-    for part in everything(instance.spec):
+    for part in walk_parts(instance.spec):
         if type(part) is ty.Map and not ty.is_flat(part.key, instance.spec):  # not every code is a key
             why = why_not_sparse(instance.spec, part.key)
             cause = f"{why[0]} ({why[1].source.name}:{why[1].line})" if why else f"`{ty.show(part)}` is not sparse"

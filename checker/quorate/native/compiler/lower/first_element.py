@@ -29,7 +29,9 @@ def first(lower: Lowering, expr: ir.First) -> Lowered:
     if not sh.is_wide(shape.item) and all(isinstance(part, _ORDERED) for part in sh.parts(shape.item)):
         return after(let, _least(lower, expr, whole))
     own, rival = (ir.Binder(name, expr.type, whole, span) for name in ("candidate", "rival"))
-    beaten = build.quantified("exists", [rival], ValueOrder(spec, span).before(build.use(rival), build.use(own)))
+    beaten = build.quantified(
+        "exists", [rival], ValueOrder(spec, span).precedes_formula(build.use(rival), build.use(own))
+    )
     key = ir.Const(0, type=ty.Int(), span=span)
     return after(let, lower.value(ir.Extreme("min", own, build.not_(beaten), key, type=expr.type, span=span)))
 

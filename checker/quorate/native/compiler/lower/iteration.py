@@ -94,7 +94,7 @@ def _counted(lower: Lowering, binder: ir.Binder) -> tuple[list[Opening], int]:
         openings = choices(lower, binder)
         shape = lower.names[binder.uid].shape
         if isinstance(binder.domain, ir.Subsets):
-            return openings, 1 << min(ir.MOST_IN_SUBSETS, _capacity(shape))
+            return openings, 1 << min(ir.MAX_SUBSETS_OPERAND_SIZE, _capacity(shape))
         return openings, sh.size(shape)
     whole = lower.set_value(binder.domain)  # a list limits the number of elements only if it is really built
     openings, lower.names[binder.uid] = items(whole, binder.name, lower.encoding.least_shape(binder.type))

@@ -13,7 +13,7 @@ from typing import TypeAlias
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import has_range
-from quorate.language.traverse import free, subterms
+from quorate.language.traverse import free_uids, subterms
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler import shapes as sh
 from quorate.native.compiler.lower.choices import Opening, all_choices, choices, exists, items, nested
@@ -92,7 +92,7 @@ class _Plan:
         while self.left:
             if not self.take_messages():
                 unbound = self.unbound
-                at = next(i for i, b in enumerate(self.left) if b.domain is None or not free(b.domain) & unbound)
+                at = next(i for i, b in enumerate(self.left) if b.domain is None or not free_uids(b.domain) & unbound)
                 self.openings += choices(self.lower, self.left.pop(at))
             self.test()
 
@@ -110,7 +110,7 @@ class _Plan:
         if self.may_fail:
             return
         unbound = self.unbound
-        ready = [guard for guard in self.pending if not free(guard) & unbound]
+        ready = [guard for guard in self.pending if not free_uids(guard) & unbound]
         self.pending = [guard for guard in self.pending if guard not in ready]
         self.openings += [c.When(self.lower.condition(guard), ()) for guard in sorted(ready, key=_cost)]
 
@@ -151,7 +151,7 @@ class _Plan:
         shape = self.lower.encoding.shape_of(whole.type)
         if not isinstance(shape, sh.Collection) or has_range(whole.type, self.lower.encoding.analysis.spec):
             return None
-        names = None if free(whole) & self.unbound else self.names_in(pattern, shape.item)
+        names = None if free_uids(whole) & self.unbound else self.names_in(pattern, shape.item)
         spared = 1
         for binder in self.left:
             part = self.lower.encoding.shape_of(binder.type)
@@ -180,7 +180,7 @@ class _Plan:
             case ir.Construct(fields=fields) if isinstance(shape, sh.Tuple):
                 return self.names_in(fields, shape)
             case _:
-                return None if free(pattern) & self.unbound else frozenset()
+                return None if free_uids(pattern) & self.unbound else frozenset()
 
     def match(self, pattern: _Pattern, value: Lowered) -> None:
         """Test that the value matches the pattern, and bind the unbound names in the pattern."""
@@ -188,18 +188,18 @@ class _Plan:
             assert isinstance(value.shape, sh.Tuple)
             names, unbound = [name for name, _ in value.shape.fields], self.unbound
             given = [(name, each) for name, each in zip(names, pattern, strict=True) if each is not None]
-            for name, each in sorted(given, key=lambda pair: not free(pair[1]).isdisjoint(unbound)):  # tests first
+            for name, each in sorted(given, key=lambda pair: not free_uids(pair[1]).isdisjoint(unbound)):  # tests first
                 self.match(each, value.field(name))
             return
         match pattern:
             case ir.Local(uid=uid, name=name) if uid in self.unbound:
                 self.left = [binder for binder in self.left if binder.uid != uid]
                 self.lower.names[uid] = self.named(value, name)
-            case ir.Lift(operand=operand) if free(operand) & self.unbound:
+            case ir.Lift(operand=operand) if free_uids(operand) & self.unbound:
                 value = self.named(value, "option")
                 self.openings.append(c.When(value.is_some, ()))
                 self.match(operand, value.content)
-            case ir.Construct(fields=fields) if free(pattern) & self.unbound:
+            case ir.Construct(fields=fields) if free_uids(pattern) & self.unbound:
                 self.match(fields, self.named(value, "record"))
             case _:
                 self.openings.append(c.When(equal(value, self.lower.value(pattern)), ()))
@@ -215,7 +215,7 @@ def _opened(lower: Lowering, guard: ir.Expr) -> ir.Expr:
     while isinstance(guard, ir.Call) and all(isinstance(a, ir.Local | ir.Const) for a in guard.arguments):
         if not lower.is_inlined(guard):
             break
-        guard = lower.encoding.analysis.unfolded(guard)
+        guard = lower.encoding.analysis.unfold_call(guard)
     return guard
 
 

@@ -8,7 +8,7 @@ from typing import TypeAlias, assert_never
 from quorate.bounds import EndOf
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.traverse import free
+from quorate.language.traverse import free_uids
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler import shapes as sh
 from quorate.native.compiler.lower.choices import choices, elements, nested
@@ -98,7 +98,7 @@ def map_of(lower: Lowering, binder: ir.Binder, body: ir.Expr) -> Lowered:
     openings = choices(lower, binder)
     key, value = lower.names[binder.uid], lower.value(body)
     shape = sh.Mapping(key.shape, value.shape)
-    if binder.uid not in free(body) and sh.size(key.shape) > 0 and not sh.is_wide(shape):
+    if binder.uid not in free_uids(body) and sh.size(key.shape) > 0 and not sh.is_wide(shape):
         return same_everywhere(shape, value)
     return built(shape, "map", lambda row: nested(openings, (put(row, item_at(shape, key.code), value),)))
 

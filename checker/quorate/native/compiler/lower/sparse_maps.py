@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.traverse import free
+from quorate.language.traverse import free_uids
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler.lower.context import Lowering
 from quorate.native.compiler.lower.values import Lowered, after, fits, named, truth
@@ -50,4 +50,4 @@ def _current_value(lower: Lowering, whole: ir.Expr, key: ir.Expr) -> Lowered | N
 
 
 def _lookup(lower: Lowering, whole: ir.Expr, key: Lowered) -> object:
-    return key.term, whole, tuple(lower.names[uid] for uid in sorted(free(whole))), lower.state, lower.old
+    return key.term, whole, tuple(lower.names[uid] for uid in sorted(free_uids(whole))), lower.state, lower.old

@@ -8,7 +8,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from quorate.language import ir
-from quorate.language.analyses.endless import endless_orders
+from quorate.language.analyses.endless import unbounded_orders
 from quorate.search.liveness.advice import advice
 from quorate.search.liveness.disproving.endless.find import EndlessRuns
 from quorate.search.liveness.disproving.judgement import Confirmed, Judgement, Open, Refuted, Suspicion
@@ -47,7 +47,7 @@ class Confirmation:
     ) -> Confirmation:
         """The confirmation for a spec that `split_liveness` has made from the `declared` one."""
         steps = FairSteps.of(graph, decl)
-        bounds = bounds_of(steps.interpreter, graph, endless_orders(declared))
+        bounds = bounds_of(steps.interpreter, graph, unbounded_orders(declared))
         longer, endless = LongerOrders(bounds, options.budget, progress), EndlessRuns(bounds, options.budget, progress)
         exact = scope.bounds_only_stop_steps(steps.interpreter.spec, decl)
         command = command_line("check", declared, decl.name, options.arguments)

@@ -16,14 +16,14 @@ from collections.abc import Collection, Iterator
 from quorate.bounds import EQUAL_LIES, Bound, Constraint, EndOf
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.endless import in_use, node_types, stepped_orders, whole_types
-from quorate.language.analyses.liveness import watched_steps
+from quorate.language.analyses.endless import enumerated_types, node_types, stepped_orders, without_unused_parts
+from quorate.language.analyses.liveness import monitored_steps
 from quorate.language.analyses.order_bounds import passed_orders
-from quorate.language.analyses.unbounded import bounds_in, unbounded_in, unbounded_types
+from quorate.language.analyses.unbounded import type_bounds_read, unbounded_types, unbounded_types_in
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
-from quorate.language.passes.lies import has_bound
-from quorate.language.traverse import reached
+from quorate.language.passes.lies import has_equal_lies_bound
+from quorate.language.traverse import walk_with_callees
 from quorate.search.liveness.questions import FairRuns
 
 ALLOWED = Allowlist(
@@ -41,17 +41,22 @@ def bound_names(spec: ir.Spec, decl: ir.InstanceDecl, met: Collection[Bound] = (
     stopping = {
         each.order if isinstance(each, EndOf) else each.name for each in met if not isinstance(each, Constraint)
     }
-    others = [EQUAL_LIES.name] * has_bound(spec) + ["constraints"] * bool(decl.constraints)
+    others = [EQUAL_LIES.name] * has_equal_lies_bound(spec) + ["constraints"] * bool(decl.constraints)
     effective = stopping | seen_whole(spec, decl)
     return [*(name for name in named if name in effective), *others] or named
 
 
 def seen_whole(spec: ir.Spec, decl: ir.InstanceDecl, but: Collection[int] = ()) -> set[str]:
     """The orders and unbounded types whose bounds matter even if they stop no step. An order of nodes is finite."""
-    arguments = [step.where for p in spec.liveness for step in watched_steps(p)]  # past the end, they match no step
-    whole = (*whole_types(spec, (in_use(spec), decl.constants, decl.quorums), but), *passed_orders(spec, arguments))
+    arguments = [step.where for p in spec.liveness for step in monitored_steps(p)]  # past the end, they match no step
+    whole = (
+        *enumerated_types(spec, (without_unused_parts(spec), decl.constants, decl.quorums), but),
+        *passed_orders(spec, arguments),
+    )
     parts = {part for type_ in whole for part in ty.types_in(type_, spec)} - node_types(spec)
-    names = {name for part in parts for name in ([part.name] if isinstance(part, ty.Order) else unbounded_in(part))}
+    names = {
+        name for part in parts for name in ([part.name] if isinstance(part, ty.Order) else unbounded_types_in(part))
+    }
     return names.union(_limiting_constants(spec, decl))
 
 
@@ -60,10 +65,10 @@ def _limiting_constants(spec: ir.Spec, decl: ir.InstanceDecl) -> Iterator[str]:
     constants = {c.name for c in spec.constants if c.origin is not ir.Origin.BOUND}
     if constants.difference(name for name, value in decl.constants if isinstance(value, ir.Expr | ir.Entries)):
         for clause in (c for p in spec.properties if p.origin is ir.Origin.BOUND for c in p.clauses):
-            parts = [*reached(spec, clause)]
+            parts = [*walk_with_callees(spec, clause)]
             is_indirect = any(isinstance(x, ty.Record | ty.Message | ty.Quorum) for x in parts)  # in a declaration
             if is_indirect or any(isinstance(x, ir.Read) and x.name in constants for x in parts):
-                yield from bounds_in(clause)
+                yield from type_bounds_read(clause)
 
 
 def bounds_only_stop_steps(spec: ir.Spec, decl: ir.InstanceDecl, but: Collection[int] = ()) -> bool:

@@ -18,16 +18,16 @@ from typing import NamedTuple
 from quorate.bounds import Bound, EndOf
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.endless import endless_orders, node_orders
+from quorate.language.analyses.endless import node_orders, unbounded_orders
 from quorate.language.analyses.order_bounds import passed_orders
-from quorate.language.analyses.unbounded import counter_of, given_bounds
+from quorate.language.analyses.unbounded import counter_type_name, instance_type_bounds
 from quorate.language.ir import build
-from quorate.language.passes.constraints import disabled
-from quorate.language.passes.limits import LIMITED, counts_action
-from quorate.language.passes.pipelines import Pass, for_fair_runs, for_liveness
-from quorate.language.passes.widening.bags import plain_bags, with_duplicates, with_many
-from quorate.language.passes.widening.counters import without_counters
-from quorate.language.traverse import reached
+from quorate.language.passes.constraints import disable_action
+from quorate.language.passes.limits import ACTION_KINDS_BY_LIMIT, counts_action
+from quorate.language.passes.pipelines import Pass, prepare_for_fair_runs, prepare_for_liveness
+from quorate.language.passes.widening.bags import approximable_bags, with_duplicating_networks, with_saturating_bags
+from quorate.language.passes.widening.counters import with_saturating_counters
+from quorate.language.traverse import walk_with_callees
 from quorate.search.answer import TooManyStates
 from quorate.search.liveness.fair_steps import FairSteps
 from quorate.search.liveness.graphs import Graph, smallest_graphs
@@ -96,7 +96,9 @@ class WiderSystem:
         A run with too many faults may hide one without. So its system is searched again: with the limits on faults,
         and without nodes that stop for good.
         """
-        kept = tuple((each, n) for each, n in self.decl.limits if each in LIMITED and (each != "timeouts" or not n))
+        kept = tuple(
+            (each, n) for each, n in self.decl.limits if each in ACTION_KINDS_BY_LIMIT and (each != "timeouts" or not n)
+        )
         for about, system, found in self._violations:  # the list grows
             if about == name:
                 yield found
@@ -123,7 +125,7 @@ class WiderSystem:
 
     def _alone(self, name: str) -> tuple[ir.Spec, ir.InstanceDecl]:
         decl = replace(self.decl, only=(name,), limits=())
-        return for_liveness(self.spec, decl), decl
+        return prepare_for_liveness(self.spec, decl), decl
 
     def has_room(self, name: str, states: int) -> bool:
         """Whether each goal that is due within the bounds is reached within larger ones, before a run ends there.
@@ -131,9 +133,9 @@ class WiderSystem:
         A clock that always ticks ends each run at its bound, some of them just after the premise. So the goals get
         `_ROOM` times the bounds, and the result is unknown if that is not enough.
         """
-        endless = endless_orders(self.spec)
+        endless = unbounded_orders(self.spec)
         sizes = {order: size for order, size in self.decl.sizes if order in endless}
-        bounds = {each.name: each.most for each in given_bounds(self.spec, self.decl)}
+        bounds = {each.name: each.most for each in instance_type_bounds(self.spec, self.decl)}
         last = {order: size - 1 for order, size in sizes.items()} | bounds
         larger = {each: _ROOM * size for each, size in sizes.items()} | {
             n: _ROOM * most + 2 for n, most in bounds.items()
@@ -161,8 +163,8 @@ class WiderSystem:
         return name in self._too_large
 
     def _systems(self, declared: ir.Spec, decl: ir.InstanceDecl) -> Iterator[_System]:
-        stopped = without_counters(declared)
-        if stopped is not declared or not self._meets_bound(for_fair_runs(declared, decl)):
+        stopped = with_saturating_counters(declared)
+        if stopped is not declared or not self._meets_bound(prepare_for_fair_runs(declared, decl)):
             yield from self._with_networks(stopped, decl, is_new=stopped is not declared or bool(self.decl.limits))
 
     @property
@@ -171,10 +173,12 @@ class WiderSystem:
 
     def _with_networks(self, spec: ir.Spec, decl: ir.InstanceDecl, *, is_new: bool) -> Iterator[_System]:
         """Those for a spec, which `is_new` unless the instance has its runs. Finite bags may need exact counts."""
-        counted = with_duplicates(spec, decl)
-        if (wider := with_many(counted)) is not counted:
+        counted = with_duplicating_networks(spec, decl)
+        if (wider := with_saturating_bags(counted)) is not counted:
             stores = sum(variable.kind in ("flying", "channels") for variable in counted.variables)
-            yield _System(wider, replace(decl, limits=self._limits if stores > len([*plain_bags(counted)]) else ()))
+            yield _System(
+                wider, replace(decl, limits=self._limits if stores > len([*approximable_bags(counted)]) else ())
+            )
         if counted is not spec or is_new:
             yield _System(counted, replace(decl, limits=self._limits if counted.has_transit else ()))
 
@@ -214,12 +218,14 @@ class WiderSystem:
         """Whether a search is hopeless, because steps can pass the bound of a counter that the instance has met."""
         orders = (each.name for each in passed_orders(runs, runs.actions) if isinstance(each, ty.Order))
         bounds: set[Bound] = {EndOf(name) for name in orders if name not in node_orders(runs)}
-        bounds.update(part.bound for part in reached(runs, runs.actions) if isinstance(part, ir.Within))
+        bounds.update(part.bound for part in walk_with_callees(runs, runs.actions) if isinstance(part, ir.Within))
         return not bounds.isdisjoint(self.met)
 
 
 def _without_stops(graph: ir.Spec) -> ir.Spec:
-    return replace(graph, actions=tuple(disabled(each) if each.kind == "stop" else each for each in graph.actions))
+    return replace(
+        graph, actions=tuple(disable_action(each) if each.kind == "stop" else each for each in graph.actions)
+    )
 
 
 def _ends_well(_: FairSteps, runs: FairRuns, question: Question) -> bool:
@@ -239,7 +245,7 @@ def _due_within(last: Mapping[str, int], graph: ir.Spec) -> ir.Spec:
 
 def _at_most(value: ir.Expr, type_: ty.Type, last: Mapping[str, int]) -> Iterator[ir.Expr]:
     """The conditions that a counter, or each one in a map, is within its bound."""
-    if (name := counter_of(type_)) in last:
+    if (name := counter_type_name(type_)) in last:
         yield build.compare(value, "<=", ir.Const(last[str(name)], type=value.type, span=value.span))
     elif isinstance(type_, ty.Map):
         key = ir.Binder("key", type_.key, None, value.span)

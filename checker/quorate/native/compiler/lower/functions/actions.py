@@ -9,10 +9,10 @@ from typing import assert_never
 
 from quorate.language import control_paths as cp
 from quorate.language import ir
-from quorate.language.analyses.liveness import fair_leaders
+from quorate.language.analyses.liveness import fairness_representatives
 from quorate.language.ir import build
-from quorate.language.passes.constraints import constraints_of
-from quorate.language.traverse import reached
+from quorate.language.passes.constraints import constraint_statements
+from quorate.language.traverse import walk_with_callees
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler.affected_properties import MOST_NODES, NODE_AT, Touch
 from quorate.native.compiler.lower.choices import all_choices, choices, nested
@@ -53,7 +53,7 @@ def action_function(
     fairness group of each step. With `nodes`, it has the gates for walks. With `checks_cuts`, it checks the steps that
     constraints cut. Gates skip most steps, so a function with both has the parameter BEYOND."""
     parameters = [THE_WORKER, STATE_BEFORE]
-    reports = Reports(frozenset(test.bound for test in constraints_of(action) if checks_cuts))
+    reports = Reports(frozenset(test.bound for test in constraint_statements(action) if checks_cuts))
     if reports.constraints and nodes is not None:
         parameters.append(BEYOND)
         reports = replace(reports, takes=c.negated(BEYOND), checks=BEYOND)
@@ -64,7 +64,7 @@ def action_function(
     steps = ActionSteps(ExpressionLowering(encoding, escape, STATE_BEFORE), number, touch, reports, gates)
     steps, found = steps.divided(action)
     if fairness and action.fairness is not None and found:
-        leader = fair_leaders(spec)[number]
+        leader = fairness_representatives(spec)[number]
         if leader != number and parameter_shapes(encoding, action) != parameter_shapes(encoding, spec.actions[leader]):
             raise Unsupported("the steps of a fair choice have parameters with different ranges")
         body = steps.in_groups(action.parameters, action, leader, fork(found))
@@ -123,7 +123,7 @@ class ActionSteps:
         """The paths of an action, and the steps that end them. A large action has one path, with its first guards."""
         encoding = self.lower.encoding
         if encoding.subroutines is None or encoding.analysis.expansion.fits(action, FEW_OPERATIONS, FEW_PATHS):
-            return self, cp.paths(encoding.analysis.spec, action)
+            return self, cp.control_paths_of(encoding.analysis.spec, action)
         first = takewhile(lambda each: isinstance(each, ir.Require), action.body)
         guards = [cp.Guard(each.condition, each.span) for each in first if isinstance(each, ir.Require)]
         names = (cp.Define(each, build.use(each), each.span) for each in action.parameters)  # for `without_defined`
@@ -280,7 +280,7 @@ class ActionSteps:
 
 def _all_effects(spec: ir.Spec, action: ir.ActionDecl) -> cp.Path:
     """The values and assignments of all branches as one path. It can be analysed, but not evaluated."""
-    parts = [*reached(spec, (action.body, action.ghost_updates))]
+    parts = [*walk_with_callees(spec, (action.body, action.ghost_updates))]
     values = tuple(cp.Define(each.binder, each.value, each.span) for each in parts if isinstance(each, ir.Let))
     updates = tuple(cp.Update(each.variable, each.value, each.span) for each in parts if isinstance(each, ir.Assign))
     return cp.Path(action.qualified, action.parameters, values, updates, "", action.span)

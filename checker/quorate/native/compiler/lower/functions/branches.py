@@ -35,7 +35,7 @@ def branch_functions(encoding: Encoding, problem: Problem, touch: Touch) -> Iter
     encoding = replace(encoding, analysis=Analysis(marked.spec))
     flags = tuple(each.name for each in marked.spec.variables if each.name not in encoding.layout.by_name)
     for number, action in enumerate(marked.spec.actions):
-        findings = tuple((flag, branch_findings(problem)[i]) for flag, i in marked.flags(action).items())
+        findings = tuple((flag, branch_findings(problem)[i]) for flag, i in marked.flags_of_action(action).items())
         if findings:
             lower = ExpressionLowering(encoding, silent, STATE_BEFORE)
             steps, paths = _MarkedSteps(lower, number, touch, Reports(), flags=flags, findings=findings).divided(action)

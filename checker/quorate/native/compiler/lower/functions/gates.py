@@ -9,7 +9,7 @@ from quorate.language import control_paths as cp
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis
-from quorate.language.passes.limits import LIMITED
+from quorate.language.passes.limits import ACTION_KINDS_BY_LIMIT
 from quorate.language.traverse import subterms
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler import shapes as sh
@@ -20,7 +20,7 @@ from quorate.support.frozen import frozen
 
 def is_disruptive(action: ir.ActionDecl) -> bool:
     """Whether each step of the action is a timeout, a crash or a partition."""
-    return any(action.kind in kinds for kinds in LIMITED.values())
+    return any(action.kind in kinds for kinds in ACTION_KINDS_BY_LIMIT.values())
 
 
 @frozen
@@ -55,7 +55,7 @@ class Gates:
     def postponed(self, items: Sequence[cp.Item], analysis: Analysis) -> cp.Guard | None:
         """The last item of a path, if it can wait for the offer. Lies are many, and few of them were sent before."""
         match self.action.kind, items:
-            case "lie", [*_, cp.Guard(condition) as last] if analysis.total(condition):
+            case "lie", [*_, cp.Guard(condition) as last] if analysis.is_total(condition):
                 return last
             case _:
                 return None

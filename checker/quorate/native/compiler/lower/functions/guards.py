@@ -13,7 +13,7 @@ from typing import assert_never
 from quorate.language import ir
 from quorate.language.analyses.expressions import Analysis, has_range
 from quorate.language.control_paths import Bound, Check, Choose, Define, Guard, Item, Path
-from quorate.language.traverse import free, substitute
+from quorate.language.traverse import free_uids, substitute
 from quorate.support.frozen import frozen
 
 
@@ -65,7 +65,7 @@ def without_defined(
             continue
         if source.domain is not None and has_range(binder.type, analysis.spec):
             continue  # the field of a computed value can be out of range, and then equals no value of the parameter
-        if not any(b.domain is not None and uid in free(b.domain) for b in parameters):
+        if not any(b.domain is not None and uid in free_uids(b.domain) for b in parameters):
             rest = tuple(b for b in parameters if b is not binder)
             return without_defined(rest, tuple(_with_value(path, item, uid, field) for path in all_paths), analysis)
     return parameters, all_paths
@@ -109,7 +109,7 @@ def schedule(
     slots: list[list[Item]] = [[] for _ in range(len(parameters) + 1)]
     certain = max((i for i, none in enumerate(empty, 1) if none), default=0)
     # No guard comes before a domain that may be undefined, because it would hide this.
-    partial = (i for i, b in enumerate(parameters, 1) if b.domain is not None and not analysis.total(b.domain))
+    partial = (i for i, b in enumerate(parameters, 1) if b.domain is not None and not analysis.is_total(b.domain))
     latest = floor = max(partial, default=0)
     for item in items:
         if isinstance(item, Choose):
@@ -119,7 +119,7 @@ def schedule(
             latest = certain = slot
             floor = slot if not _harmless(item, analysis) else floor
             continue
-        used = free(item.condition if isinstance(item, Guard | Bound) else item.value)
+        used = free_uids(item.condition if isinstance(item, Guard | Bound) else item.value)
         needs = max((slot_of.get(uid, 0) for uid in used), default=0)
         if _harmless(item, analysis):
             slot = max(needs, floor)
@@ -136,9 +136,9 @@ def _harmless(item: Item, analysis: Analysis) -> bool:
     """Whether the item can neither fail nor reach a bound."""
     match item:
         case Guard(value) | Define(_, value):
-            return analysis.total(value)
+            return analysis.is_total(value)
         case Choose(binder, where):
-            return analysis.total(where, binder.domain)
+            return analysis.is_total(where, binder.domain)
         case Bound() | Check():
             return False
         case _:

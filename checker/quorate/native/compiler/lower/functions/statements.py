@@ -13,7 +13,7 @@ from typing import TypeAlias, assert_never
 
 from quorate.language import ir
 from quorate.language.ir import build
-from quorate.language.traverse import Body, bottom_up, expressions, reached
+from quorate.language.traverse import Body, expressions, rewrite_bottom_up, walk_with_callees
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler.lower.choices import choices, nested
 from quorate.native.compiler.lower.escape import Escape
@@ -67,8 +67,12 @@ class Execution:
         """The code for some statements, and for what follows them."""
         at, code, analysis = self, list[c.Statement](), self.lower.encoding.analysis
         for number, statement in enumerate(body, 1):
-            parts = [*reached(analysis.spec, statement)]
-            evaluated = parts if isinstance(statement, ir.Invoke) else reached(analysis.spec, [*expressions(statement)])
+            parts = [*walk_with_callees(analysis.spec, statement)]
+            evaluated = (
+                parts
+                if isinstance(statement, ir.Invoke)
+                else walk_with_callees(analysis.spec, [*expressions(statement)])
+            )
             if any(isinstance(part, ir.Read) and part.name in at.stale for part in evaluated):
                 code.append(copy := c.Next(c.Name("now", c.STATE), at.next))
                 at = replace(at, lower=replace(at.lower, state=copy.name), stale=frozenset())
@@ -92,8 +96,8 @@ class Execution:
             case ir.Let(binder, value):
                 code, lower.names[binder.uid] = named(lower.value(value), binder.name)
             case ir.Assign(name, value) if name in self.flags:  # a flag starts as false, and is never cleared
-                false = build.truth(False, value.span)
-                is_set = bottom_up(value, lambda e: false if isinstance(e, ir.Read) and e.name == name else e)
+                false = build.boolean(False, value.span)
+                is_set = rewrite_bottom_up(value, lambda e: false if isinstance(e, ir.Read) and e.name == name else e)
                 mark = c.Put(self.marks, c.Constant(self.flags.index(name)), 1, c.TRUE)
                 code = (c.When(lower.condition(is_set), (mark,)),)
             case ir.Assign(name, value):
@@ -135,7 +139,7 @@ class Execution:
         """The code for a statement with a `pick`. All that follows runs within its loop."""
         match statement:
             case ir.Pick(binder, where):
-                openings = choices(self.lower, self.lower.encoding.analysis.narrowed(binder, where))
+                openings = choices(self.lower, self.lower.encoding.analysis.narrow_subset_binder(binder, where))
                 gates = self.gates and self.gates.after(self.lower.names[binder.uid])
                 test = () if where is None else (c.leave_unless(self.lower.condition(where)),)
                 inner = replace(self, gates=gates)._on_copy(rest, then)

@@ -10,7 +10,7 @@ from dataclasses import replace
 
 from quorate.language import ir
 from quorate.language.analyses.expressions import has_range
-from quorate.language.traverse import free
+from quorate.language.traverse import free_uids
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler import shapes as sh
 from quorate.native.compiler.lower.choices import all_choices, choices, items, nested
@@ -146,7 +146,7 @@ class _Update:
     def change_all(self, place: StateSlice, shape: sh.Mapping, expr: ir.MapOf) -> c.Body:
         """Assign a map item by item, or at once if all items are the same and the map fits into a word."""
         uid, body = expr.binder.uid, expr.body
-        if uid not in free(body) and sh.size(shape.key) > 0 and not sh.is_wide(shape):
+        if uid not in free_uids(body) and sh.size(shape.key) > 0 and not sh.is_wide(shape):
             value = same_everywhere(shape, self.lower.fitted(self.lower.value(body), shape.value))
             return (self.put(place, value),)
         openings = choices(self.lower, expr.binder)

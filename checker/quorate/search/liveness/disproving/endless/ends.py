@@ -16,8 +16,14 @@ from quorate.interpret.runs import Run
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.finiteness import Finiteness
-from quorate.language.analyses.open_terms import Wanted, compared, formulas_of, open_orders, signed_parts
-from quorate.language.traverse import binders, children, computed_names, subterms
+from quorate.language.analyses.open_terms import (
+    Polarity,
+    compared_operands,
+    open_orders,
+    step_formulas_with_polarity,
+    subterms_with_polarity,
+)
+from quorate.language.traverse import binders, children, computed_binders, subterms
 from quorate.search.liveness.disproving.endless.unrolling import RepeatedRun
 from quorate.search.liveness.disproving.endless.view import ClauseView
 from quorate.search.liveness.disproving.longer.counterparts import Counterparts
@@ -37,10 +43,10 @@ class OpenTerms:
     def __init__(self, spec: ir.Spec, formulas: Iterable[ir.Expr], orders: Collection[str]) -> None:
         self._finiteness = Finiteness(spec, frozenset(orders))
         actions = (replace(action, body=(*action.body, *action.ghost_updates)) for action in spec.actions)
-        roots = [each for action in actions for each in formulas_of(spec, action)]
+        roots = [each for action in actions for each in step_formulas_with_polarity(spec, action)]
         roots += ((formula, True) for formula in formulas)
-        inlined = self._finiteness.analysis.inlined
-        self._terms = [part for root, wanted in roots for part in signed_parts(inlined(root), wanted)]
+        inlined = self._finiteness.analysis.inline_calls
+        self._terms = [part for root, wanted in roots for part in subterms_with_polarity(inlined(root), wanted)]
         built = (x for x, _ in self._terms if isinstance(x, ir.SetOf | ir.MapOf) and self._tries_all(x))
         self._collects = not all(map(self._finiteness.has_finite_parts, built))
 
@@ -50,7 +56,10 @@ class OpenTerms:
 
     def are_in(self, formula: ir.Expr) -> bool:
         """Whether one of the further formulas has such a term."""
-        return any(self._is_open(*part) for part in signed_parts(self._finiteness.analysis.inlined(formula), True))
+        return any(
+            self._is_open(*part)
+            for part in subterms_with_polarity(self._finiteness.analysis.inline_calls(formula), True)
+        )
 
     @property
     def may_find_the_last(self) -> bool:
@@ -60,23 +69,23 @@ class OpenTerms:
         computing = (x for x in outer if not isinstance(x, ir.Quantified))
         return any(map(self._is_open, (*inner, *computing)))
 
-    def _is_open(self, x: ir.Expr, wanted: Wanted = None) -> bool:
+    def _is_open(self, x: ir.Expr, wanted: Polarity = None) -> bool:
         """Unless a collection is built from all elements, each set has only the few that steps have put there."""
         can_be = self._collects or self._tries_all(x) or self._compares_maps(x)
         return can_be and bool(open_orders(self._finiteness, x, wanted))
 
     def _compares_maps(self, x: ir.Expr) -> bool:
-        parts = (part for operand in compared(x) for part in self._finiteness.parts(operand.type))
-        return any(isinstance(part, ty.Map) and self._finiteness.endless_in(part.key) for part in parts)
+        parts = (part for operand in compared_operands(x) for part in self._finiteness.contained_types(operand.type))
+        return any(isinstance(part, ty.Map) and self._finiteness.unbounded_orders_in(part.key) for part in parts)
 
     def _may_try_all(self, x: ir.Expr) -> bool:
         """Whether a name ranges over a whole order, or over a set that may reach its end."""
-        names = [each for each in binders(x) if each not in computed_names(x)]
-        return self._tries_all(x) or (self._collects and bool(self._finiteness.unbounded(names, None)))
+        names = [each for each in binders(x) if each not in computed_binders(x)]
+        return self._tries_all(x) or (self._collects and bool(self._finiteness.unbounded_binders(names, None)))
 
     def _tries_all(self, x: ir.Expr) -> bool:
-        whole = (each for each in binders(x) if each.domain is None and each not in computed_names(x))
-        return any(self._finiteness.endless_in(each.type) for each in whole)
+        whole = (each for each in binders(x) if each.domain is None and each not in computed_binders(x))
+        return any(self._finiteness.unbounded_orders_in(each.type) for each in whole)
 
 
 def may_observe(run: RepeatedRun, order: str) -> bool:

@@ -11,7 +11,7 @@ from quorate.interpret.domains import Domains, Value
 from quorate.interpret.interpreter import EnabledStep, State
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.unbounded import counter_of
+from quorate.language.analyses.unbounded import counter_type_name
 
 Element: TypeAlias = tuple[int, int]
 """The number of an order, and a position in it. An unbounded type counts as an order here."""
@@ -70,7 +70,7 @@ class Facts:
 
     def mentions(self, type_: ty.Type) -> bool:
         """Whether values of the type can contain elements of the orders."""
-        return any(counter_of(part) in self.orders for part in ty.types_in(type_, self.domains.spec))
+        return any(counter_type_name(part) in self.orders for part in ty.types_in(type_, self.domains.spec))
 
     def reader(self, type_: ty.Type) -> Reader:
         found = self._readers.get(type_)
@@ -82,7 +82,7 @@ class Facts:
         waiting = any(isinstance(part, ty.Bag | ty.Queue) for part in ty.types_in(type_, self.domains.spec))
         match type_ if waiting or self.mentions(type_) else None:
             case ty.Order() | ty.Range():
-                order = self.orders.index(str(counter_of(type_)))
+                order = self.orders.index(str(counter_type_name(type_)))
                 return lambda value: (StatePart("element", ((order, value),)),)
             case ty.Option(item):
                 some = self.reader(item)

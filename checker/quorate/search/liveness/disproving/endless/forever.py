@@ -151,5 +151,5 @@ def _in_play(run: RepeatedRun) -> ir.Spec:
     present = {kind for number, kind in stores if any(state[number] for state in run.states)}
     absent = {kind for _, kind in stores if kind not in present and spec.network_of(kind).kind != "fifo"}
     taken = [run.system.bounds.spec.actions[number] for number in {step.action for step in run.steps}]
-    kept = (a for a in spec.actions if a in taken or not (a.handles and a.message in absent))
+    kept = (a for a in spec.actions if a in taken or not (a.is_handler and a.message in absent))
     return replace(spec, actions=tuple(kept))

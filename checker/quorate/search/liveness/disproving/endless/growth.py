@@ -30,7 +30,7 @@ from quorate.interpret.replay import NotARun
 from quorate.interpret.runs import Run
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.unbounded import counter_of
+from quorate.language.analyses.unbounded import counter_type_name
 from quorate.search.liveness.disproving.endless.polynomials import Integer, Polynomial, Unknowns, Varies, leaves
 from quorate.search.liveness.disproving.endless.unrolling import RepeatedRun
 from quorate.search.liveness.disproving.longer.resizing import Resizing
@@ -145,7 +145,7 @@ class _Counters:
         def changed(type_: ty.Type, value: Value) -> Value:
             if value is None:
                 return None
-            return change(value) if counter_of(type_) in self._names else self._by_parts(type_, value, changed)
+            return change(value) if counter_type_name(type_) in self._names else self._by_parts(type_, value, changed)
 
         return (*(changed(v.type, value) for v, value in zip(self._variables, state, strict=False)), state[-1])
 

@@ -6,7 +6,7 @@ from contextlib import suppress
 from dataclasses import replace
 
 from quorate.interpret.runs import Run
-from quorate.language.passes.limits import LIMITED
+from quorate.language.passes.limits import ACTION_KINDS_BY_LIMIT
 from quorate.search.liveness.disproving.endless.attempt import OBSTACLES
 from quorate.search.liveness.disproving.endless.unrolling import RepeatedRun
 from quorate.search.liveness.disproving.endless.view import ClauseView
@@ -61,7 +61,9 @@ class Excerpt:
         assert found.trace is not None
         if is_finite or not self.uses:
             return replace(found, message=BEYOND_INSTANCE if is_finite else note_text(advice, BEYOND_INSTANCE))
-        uses = " and ".join(f"more {n}" if n in (*LIMITED, "messages") else f"a higher {n}" for n in self.uses)
+        uses = " and ".join(
+            f"more {n}" if n in (*ACTION_KINDS_BY_LIMIT, "messages") else f"a higher {n}" for n in self.uses
+        )
         start = len(declared_steps(spec, self.run.steps[: self.start]))
         message = f"each round takes {uses}" + ", so only the bounds of the instance end this run" * forever
         fair = {action.qualified for action in spec.actions if action.fairness is not None}

@@ -254,7 +254,7 @@ class RepeatedRun:
         """A step that loses the message of a waiting group, or else takes such a group, or else disables one."""
         actions = self.system.bounds.spec.actions
         steps = self._avoiding_goal(self.system.enabled(self.states[-1]).steps)
-        messages = {(actions[action].message, *values[-1:]) for action, values in waiting if actions[action].handles}
+        messages = {(actions[action].message, *values[-1:]) for action, values in waiting if actions[action].is_handler}
         losses = (s for s in steps if actions[s.taken.action].kind == "lose")
         losing = (s for s in losses if consumed_message(actions[s.taken.action], s.taken) in messages)
         taking = (s for s in steps if s.group in waiting)

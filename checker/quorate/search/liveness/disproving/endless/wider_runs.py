@@ -14,7 +14,7 @@ from quorate.interpret.instance import Instance
 from quorate.interpret.interpreter import EnabledStep, State
 from quorate.interpret.runs import Run
 from quorate.language import ir
-from quorate.language.analyses.unbounded import given_bounds, unbounded_in
+from quorate.language.analyses.unbounded import instance_type_bounds, unbounded_types_in
 from quorate.language.passes.limits import counts_action
 from quorate.search.liveness.disproving.endless.attempt import OBSTACLES, Attempt, LooseEnd
 from quorate.search.liveness.disproving.endless.confirm import judge_loop
@@ -85,7 +85,7 @@ def unconfirmed_run(
 
 def _larger_bounds(bounds: Bounds, wider: WiderRun, known: dict[str, int]) -> dict[str, int]:
     """The `known` bounds, and others with room for one element in each step of the wider run."""
-    steps, given = len(wider.run.steps), given_bounds(bounds.spec, bounds.instance.instance.decl)
+    steps, given = len(wider.run.steps), instance_type_bounds(bounds.spec, bounds.instance.instance.decl)
     larger = known | {each.name: each.most + steps for each in given}
     limits = {"timeouts": bounds.limits.get("timeouts"), "messages": "messages" in bounds.names and bounds.messages}
     return larger | {name: max(most, steps) for name, most in limits.items() if most} or bounds.doubled
@@ -103,7 +103,7 @@ class _Replay:
             for number, v in enumerate(view.system.bounds.spec.variables)
             if v.name in theirs
             and not (v.holds_messages or v.origin is ir.Origin.ARRIVALS or view.system.facts.mentions(v.type))
-            and not unbounded_in(v.type, view.system.bounds.spec)
+            and not unbounded_types_in(v.type, view.system.bounds.spec)
         ]
         self.path: list[tuple[EnabledStep | None, State]] = []
         self.view = view

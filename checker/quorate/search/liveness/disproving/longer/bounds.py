@@ -13,13 +13,18 @@ from quorate.interpret.interpreter import EnabledStep, Interpreter, State
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses import expanded_size
-from quorate.language.analyses.endless import counted_types, in_use, whole_types
-from quorate.language.analyses.unbounded import bounds_in, counter_of, given_bounds, unbounded_in
+from quorate.language.analyses.endless import counted_types, enumerated_types, without_unused_parts
+from quorate.language.analyses.unbounded import (
+    counter_type_name,
+    instance_type_bounds,
+    type_bounds_read,
+    unbounded_types_in,
+)
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
-from quorate.language.passes.constraints import constraints_of, disabled
-from quorate.language.passes.limits import LIMITED, counts_action, message_count
-from quorate.language.traverse import everything, reached
+from quorate.language.passes.constraints import constraint_statements, disable_action
+from quorate.language.passes.limits import ACTION_KINDS_BY_LIMIT, counts_action, message_count
+from quorate.language.traverse import walk_parts, walk_with_callees
 from quorate.search.liveness.disproving.longer.numbers import Numbers
 from quorate.search.liveness.disproving.longer.resizing import larger
 from quorate.search.liveness.proving.scope import seen_whole
@@ -74,7 +79,9 @@ class Bounds:
         premises = (
             replace(p, assumed=(*p.assumed, *(c.premise for c in p.clauses if c.premise))) for p in self.spec.liveness
         )
-        actions = (replace(a, body=(*(s for s in a.body if s not in constraints_of(a)),)) for a in self.spec.actions)
+        actions = (
+            replace(a, body=(*(s for s in a.body if s not in constraint_statements(a)),)) for a in self.spec.actions
+        )
         spec = replace(self.spec, liveness=tuple(premises), actions=tuple(actions))
         return Numbers(spec, self.instance.instance.valuations[0], names)
 
@@ -122,7 +129,7 @@ class Bounds:
         yield (near := {name: most + self.span for name, most in past.items() if most >= self.numbers[name]})
         parts = (part for variable in self.spec.variables for part in ty.types_in(variable.type, self.spec))
         collected = {
-            name for part in parts if isinstance(part, ty.Set | ty.Seq) for name in unbounded_in(part, self.spec)
+            name for part in parts if isinstance(part, ty.Set | ty.Seq) for name in unbounded_types_in(part, self.spec)
         }
         if far := {name: _FAR for name in jumping if name not in collected and self.numbers[name] < _FAR}:
             yield near | far
@@ -137,8 +144,8 @@ class Bounds:
         spec = self.spec
         if not self.numbers or self._measures.has_long_intervals:
             return set()
-        whole = whole_types(spec, (spec.actions, spec.variables, spec.properties))
-        return self.numbers.keys() - {name for type_ in whole for name in unbounded_in(type_, spec)}
+        whole = enumerated_types(spec, (spec.actions, spec.variables, spec.properties))
+        return self.numbers.keys() - {name for type_ in whole for name in unbounded_types_in(type_, spec)}
 
     @cached_property
     def whole_orders(self) -> set[str]:
@@ -163,7 +170,7 @@ class Bounds:
 
     def only(self, actions: Container[int]) -> Bounds:
         """The bounds of the spec in which only these actions and the fair ones are ever enabled."""
-        kept = (a if n in actions or a.fairness else disabled(a) for n, a in enumerate(self.spec.actions))
+        kept = (a if n in actions or a.fairness else disable_action(a) for n, a in enumerate(self.spec.actions))
         return replace(self, spec=replace(self.spec, actions=tuple(kept)))
 
     @property
@@ -178,7 +185,7 @@ class Bounds:
     @cached_property
     def obstacle(self) -> str | None:
         """Why the bounds cannot be lifted."""
-        if self.counters and (size := expanded_size.obstacle(self.spec)):
+        if self.counters and (size := expanded_size.expansion_obstacle(self.spec)):
             return f"{ALLOWED.name} is not possible: {size}"
         return ALLOWED.obstacle(self.spec, self.instance.instance.decl) if self.names else None
 
@@ -225,15 +232,21 @@ def bounds_of(interpreter: Interpreter, spec: ir.Spec, without_end: frozenset[st
     types = counted_types(spec, (spec.actions, spec.variables, spec.initially))
     counted = tuple(name for name in endless if ty.Order(name) in types)
     orders = {name: sizes[name] for name in endless if name not in counted}
-    limits = {name: given[name] for name, counted in LIMITED.items() if name in given and kinds.intersection(counted)}
-    ranges = [part for part in everything(in_use(spec)) if isinstance(part, ty.Range)]
-    odd = {name for part in ranges if counter_of(part) is None for name in bounds_in(part.high)}
+    limits = {
+        name: given[name]
+        for name, counted in ACTION_KINDS_BY_LIMIT.items()
+        if name in given and kinds.intersection(counted)
+    }
+    ranges = [part for part in walk_parts(without_unused_parts(spec)) if isinstance(part, ty.Range)]
+    odd = {name for part in ranges if counter_type_name(part) is None for name in type_bounds_read(part.high)}
     numbers = {each.name: each.most + 1 for each in _passed(spec, interpreter) if each.name not in odd}
     return Bounds(interpreter, spec, orders, limits, given.get("messages"), counted, numbers)
 
 
 def _passed(spec: ir.Spec, interpreter: Interpreter) -> list[Limit]:
     """The bounds of unbounded types that a step may pass, or among whose values it chooses."""
-    cuts = {part.bound for part in reached(spec, spec.actions) if isinstance(part, ir.Within)}
-    chosen = {name for type_ in whole_types(spec, spec.actions) for name in unbounded_in(type_, spec)}
-    return [each for each in given_bounds(spec, interpreter.instance.decl) if each in cuts or each.name in chosen]
+    cuts = {part.bound for part in walk_with_callees(spec, spec.actions) if isinstance(part, ir.Within)}
+    chosen = {name for type_ in enumerated_types(spec, spec.actions) for name in unbounded_types_in(type_, spec)}
+    return [
+        each for each in instance_type_bounds(spec, interpreter.instance.decl) if each in cuts or each.name in chosen
+    ]

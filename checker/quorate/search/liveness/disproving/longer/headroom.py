@@ -15,8 +15,8 @@ from dataclasses import replace
 from quorate.language import control_paths as cp
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.endless import in_use
-from quorate.language.traverse import binders, children, computed_names, reached
+from quorate.language.analyses.endless import without_unused_parts
+from quorate.language.traverse import binders, children, computed_binders, walk_with_callees
 from quorate.search.liveness.disproving.longer.reach import Reach, expressions
 from quorate.search.liveness.disproving.longer.start import Start
 
@@ -28,11 +28,13 @@ def headroom(spec: ir.Spec, orders: Mapping[str, int]) -> int | None:
     too large to try."""
     start, bare = Start(spec, orders), replace(spec, actions=())
     stored = not _collects(start)
-    paths = [path for action in spec.actions for path in cp.paths(spec, action)]
-    repeated = (part for part in reached(spec, spec.actions) if isinstance(part, ir.Fold | ir.Closure | ir.Recursive))
+    paths = [path for action in spec.actions for path in cp.control_paths_of(spec, action)]
+    repeated = (
+        part for part in walk_with_callees(spec, spec.actions) if isinstance(part, ir.Fold | ir.Closure | ir.Recursive)
+    )
     if not start.is_uniform and any(start.has_elements(part.type) for part in repeated):
         return None  # it can follow a table for any distance
-    for part in reached(spec, [_computed(path) for path in paths if _updates_table(start, path)]):
+    for part in walk_with_callees(spec, [_computed(path) for path in paths if _updates_table(start, path)]):
         if not isinstance(part, ir.SetOf | ir.MapOf) or not any(_is_whole(start, each) for each in binders(part)):
             continue
         if _Beyond(bare, children(part), start, stored=stored).distance() > 1:
@@ -118,7 +120,7 @@ def _collects(start: Start) -> bool:
             case _:
                 return False
 
-    spec = in_use(replace(start.spec, liveness=(), properties=()))
-    parts = [*reached(spec, spec)]
-    computed = {id(binder) for part in parts for binder in computed_names(part)}
+    spec = without_unused_parts(replace(start.spec, liveness=(), properties=()))
+    parts = [*walk_with_callees(spec, spec)]
+    computed = {id(binder) for part in parts for binder in computed_binders(part)}
     return any(collects(part) for part in parts if id(part) not in computed)

@@ -18,8 +18,8 @@ from quorate.interpret.domains import Domains
 from quorate.interpret.instance import Valuation
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.unbounded import counter_of
-from quorate.language.traverse import binders, children, computed_names, expressions, statements
+from quorate.language.analyses.unbounded import counter_type_name
+from quorate.language.traverse import binders, children, computed_binders, expressions, statements
 
 
 def is_broadcast(expr: ir.Expr) -> bool:
@@ -119,7 +119,7 @@ class Numbers:
     def _of_type(self, type_: ty.Type) -> _Term:
         """A field of a record has its own type, so only the integers outside of records count."""
         match type_:
-            case ty.Range() if name := counter_of(type_):
+            case ty.Range() if name := counter_type_name(type_):
                 return _Term(0, name)
             case ty.Range():
                 return _Term(max(map(abs, self._world.domains.bounds(type_))))
@@ -153,8 +153,8 @@ class Numbers:
         for part in ty.types_in(type_, self._spec):
             if isinstance(part, ty.Record | ty.Message):
                 for name, field in ty.fields(self._spec, part):
-                    self._put(part, name, self._of_type(ty.erased(field)))
-        return self._of_type(ty.erased(type_))
+                    self._put(part, name, self._of_type(ty.erase_ranges(field)))
+        return self._of_type(ty.erase_ranges(type_))
 
     def _term(self, expr: ir.Expr) -> _Term:
         return self._as(expr.type, self._of_number(expr))
@@ -227,7 +227,7 @@ class Numbers:
                 return self._all(each for each in children(expr) if each is not key)
             case ir.Fold() | ir.Closure() | ir.Recursive() | ir.Recur() | ir.Positions() if not is_broadcast(expr):
                 self._bind(binders(expr))
-                for each in binders(expr) if isinstance(expr, ir.Closure) else computed_names(expr):
+                for each in binders(expr) if isinstance(expr, ir.Closure) else computed_binders(expr):
                     self._names[each.uid] = self._any(each.type)
                 terms = [self._all(children(expr)), *(self._size(each.type) for each in binders(expr))]
                 is_growing = any(term.is_unbounded for term in terms)
@@ -282,7 +282,7 @@ class Numbers:
     def _size(self, type_: ty.Type, most: float = 0) -> _Term:
         """The term for the number of values in a collection, or of a type. Its integers may also be up to `most`."""
         parts = [*ty.types_in(type_, self._spec)]
-        if any(counter_of(part) in self._growing for part in parts):
+        if any(counter_type_name(part) in self._growing for part in parts):
             return self._other()
         if any(isinstance(part, ty.Bag | ty.Queue) for part in parts):
             return _Term(0, _OTHER)

@@ -9,7 +9,7 @@ from typing import assert_never
 from quorate.language import control_paths as cp
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.unbounded import counter_of, unbounded_types
+from quorate.language.analyses.unbounded import counter_type_name, unbounded_types
 from quorate.language.traverse import binders, children, subterms
 from quorate.search.liveness.disproving.longer.numbers import is_broadcast
 
@@ -35,14 +35,16 @@ class Reach:
 
     def _neighbours(self) -> int:
         """At least the greatest number of times that one step or formula applies `.next` or `.prev` to an element."""
-        bodies = [[*expressions(path)] for action in self._spec.actions for path in cp.paths(self._spec, action)]
+        bodies = [
+            [*expressions(path)] for action in self._spec.actions for path in cp.control_paths_of(self._spec, action)
+        ]
         found = [max(map(self._moves, body), default=0) for body in [self._formulas, self._conditions]]
         return max(found + [sum(map(self._moves, body)) for body in bodies])
 
     def _moves(self, expr: ir.Expr) -> int:
         """The number of moves to a neighbour. A move by any distance counts as none: its `_depth` is infinite."""
         inner = int(self._of_operands(expr, self._moves))
-        match expr := ir.every_case(expr):
+        match expr := ir.as_expr_union(expr):
             case ir.Call():
                 return inner + self._moves(self._definitions[expr.name])
             case ir.Next() | ir.Previous() | ir.Append():
@@ -74,7 +76,7 @@ class Reach:
     def _quantifiers(self) -> float:
         """At least the depth to which quantifiers over the orders are nested, with parameters, choices and maxima as
         quantifiers. Infinite if something is not first-order, such as the size of a set of elements."""
-        steps = [self._of_path(path, a) for a in self._spec.actions for path in cp.paths(self._spec, a)]
+        steps = [self._of_path(path, a) for a in self._spec.actions for path in cp.control_paths_of(self._spec, a)]
         return max([0, *steps, *map(self._depth, self._formulas)])
 
     def _of_path(self, path: cp.Path, action: ir.ActionDecl) -> float:
@@ -98,7 +100,7 @@ class Reach:
         return False
 
     def _depth(self, expr: ir.Expr) -> float:
-        expr = ir.every_case(expr)
+        expr = ir.as_expr_union(expr)
         if isinstance(expr, ir.Binary):
             return self._of_binary(expr)
         inner = self._of_operands(expr, self._depth)
@@ -173,7 +175,7 @@ class Reach:
     def _arity(self, type_: ty.Type) -> int:
         """The elements in a value. An expression has no range in its type, so each integer may be one."""
         parts = ty.types_in(type_, self._spec)
-        return sum(counter_of(p) in self._orders or (self._has_numbers and isinstance(p, ty.Int)) for p in parts)
+        return sum(counter_type_name(p) in self._orders or (self._has_numbers and isinstance(p, ty.Int)) for p in parts)
 
     def _is_collection(self, type_: ty.Type) -> bool:
         """Whether a value can contain any number of elements."""

@@ -14,7 +14,7 @@ from quorate.interpret.interpreter import EnabledStep, Interpreter, State
 from quorate.interpret.runs import Run
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.unbounded import counter_of, unbounded_types
+from quorate.language.analyses.unbounded import counter_type_name, unbounded_types
 
 
 def larger(instance: Instance, spec: ir.Spec, sizes: Mapping[str, int]) -> Interpreter:
@@ -30,7 +30,7 @@ def larger(instance: Instance, spec: ir.Spec, sizes: Mapping[str, int]) -> Inter
     def resized(old: Domains) -> Domains:
         def bounds(range_: ty.Range) -> tuple[int, int]:
             low, high = old.bounds(range_)
-            return low, most.get(counter_of(range_) or "", high)
+            return low, most.get(counter_type_name(range_) or "", high)
 
         return Domains(spec, {**old.sizes, **orders}, old.families, bounds, old.names)
 

@@ -6,8 +6,8 @@ from collections.abc import Collection
 
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.endless import whole_types
-from quorate.language.traverse import children, free
+from quorate.language.analyses.endless import enumerated_types
+from quorate.language.traverse import children, free_uids
 from quorate.support.frozen import frozen
 
 
@@ -49,12 +49,12 @@ class Start:
 
     def is_about_all(self, root: object) -> bool:
         """Whether a part of the spec counts or tries all elements of an order."""
-        return any(map(self.has_elements, whole_types(self.spec, root)))
+        return any(map(self.has_elements, enumerated_types(self.spec, root)))
 
     def _is_uniform(self, expr: ir.Expr) -> bool:
         match expr:
             case ir.MapOf(binder, item) if self.has_elements(binder.type):
-                return binder.uid not in free(item) and self._is_uniform(item)
+                return binder.uid not in free_uids(item) and self._is_uniform(item)
             case ir.MapOf(_, item):
                 return self._is_uniform(item)
             case ir.Construct():

@@ -13,7 +13,7 @@ from quorate.interpret.domains import Domains, Value
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.analyses.endless import node_types
-from quorate.language.analyses.unbounded import bounds_in
+from quorate.language.analyses.unbounded import type_bounds_read
 from quorate.search.liveness.proving.abstraction.zones import Cases, Number, Opaque, point_of, refuse
 
 _MOST_CHOICES = 32  # for an item
@@ -22,7 +22,7 @@ _MOST_CHOICES = 32  # for an item
 def is_counter(spec: ir.Spec, type_: t.Type) -> bool:
     if isinstance(type_, t.Order):
         return type_ not in node_types(spec)
-    return isinstance(type_, t.Range) and bool(bounds_in(type_.high))
+    return isinstance(type_, t.Range) and bool(type_bounds_read(type_.high))
 
 
 def has_counter(spec: ir.Spec, type_: t.Type) -> bool:
@@ -41,9 +41,9 @@ class EndlessDomains(Domains):
     def of(domains: Domains) -> EndlessDomains:
         def bounds(type_: t.Range) -> tuple[int, int]:
             low, high = domains.bounds(type_)
-            if bounds_in(type_.low):
+            if type_bounds_read(type_.low):
                 refuse()
-            return low, cast(int, inf) if bounds_in(type_.high) else high
+            return low, cast(int, inf) if type_bounds_read(type_.high) else high
 
         return EndlessDomains(domains.spec, domains.sizes, domains.families, bounds, domains.names)
 

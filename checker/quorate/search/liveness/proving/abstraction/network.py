@@ -19,7 +19,7 @@ from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.analyses.endless import node_types
 from quorate.language.analyses.order_bounds import passed_orders
-from quorate.language.traverse import reached
+from quorate.language.traverse import walk_with_callees
 from quorate.search.liveness.proving.abstraction.shapes import Item, Shape
 from quorate.search.liveness.proving.abstraction.zones import Refined, Unsupported
 from quorate.support.frozen import frozen
@@ -76,7 +76,9 @@ class Network:
         spec, network, handlers = self._spec, self._spec.network_of(name), self._handlers[name]
         takes_all = bool(handlers) and all(each.fairness and _accepts_all(spec, each) for each in handlers)
         losses = {
-            each.qualified for each in spec.actions if each.receives and each not in handlers and each.message == name
+            each.qualified
+            for each in spec.actions
+            if each.takes_message and each not in handlers and each.message == name
         }
         return Kind(
             consumed=store.kind != "sent",
@@ -165,7 +167,7 @@ def _kinds_in(spec: ir.Spec, type_: t.Type) -> list[str]:
 
 
 def _sent_by(spec: ir.Spec, handlers: Sequence[ir.ActionDecl]) -> set[str]:
-    built = (each.type for each in reached(spec, handlers) if isinstance(each, ir.Construct))
+    built = (each.type for each in walk_with_callees(spec, handlers) if isinstance(each, ir.Construct))
     return {kind for each in built for kind in _kinds_in(spec, each)}
 
 
@@ -179,7 +181,7 @@ def _is_acyclic(answers: Mapping[str, Collection[str]]) -> bool:
 
 def _accepts_all(spec: ir.Spec, handler: ir.ActionDecl) -> bool:
     """Whether a handler accepts each message for its node, unless the node has stopped."""
-    guards = (x for x in reached(spec, handler.body) if isinstance(x, ir.Require | ir.Pick | ir.Within))
+    guards = (x for x in walk_with_callees(spec, handler.body) if isinstance(x, ir.Require | ir.Pick | ir.Within))
     return node_types(spec).isdisjoint(passed_orders(spec, handler)) and all(
         isinstance(x, ir.Require) and x.origin in (ir.Origin.ADDRESSED, ir.Origin.NOT_STOPPED) for x in guards
     )

@@ -20,7 +20,7 @@ from quorate.interpret.interpreter import State, cutoff_as_error, state_readers
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.analyses.endless import node_orders
-from quorate.language.analyses.liveness import fair_leaders
+from quorate.language.analyses.liveness import fairness_representatives
 from quorate.search.liveness.proving.abstraction.evaluation import CaseEvaluator, Sends
 from quorate.search.liveness.proving.abstraction.forgotten import EndlessDomains, is_counter
 from quorate.search.liveness.proving.abstraction.layouts import VARIABLES, Layout, Layouts, Region
@@ -77,7 +77,7 @@ class Stepper:
         self._messages = {each.name: stripper(domains, *(x for _, x in each.layout)) for each in spec.messages}
         self._addressed = {each.name for each in spec.messages if each.receiver}
         self._groups = [stripper(domains, *(b.type for b in each.fair_parameters)) for each in spec.actions]
-        self._leaders, self._real_ends = fair_leaders(spec), {*map(EndOf, node_orders(spec))}
+        self._leaders, self._real_ends = fairness_representatives(spec), {*map(EndOf, node_orders(spec))}
         self._compiled: dict[int, Eval] = {}
 
     def _entries(self, type_: t.Type) -> int:
@@ -168,7 +168,7 @@ class Stepper:
 
     def _effects(self, number: int, variables: Item, state: State, names: Env) -> list[Effect]:
         action, found = self._spec.actions[number], []
-        taken = {action.message} if action.receives else set[Hashable]()
+        taken = {action.message} if action.takes_message else set[Hashable]()
         for end in run_body(self._bodies[number], list(state), {**names}):
             if isinstance(end, CutOff) and end.bound in self._real_ends:
                 continue

@@ -9,16 +9,16 @@ from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.language import ir
 from quorate.language import types as t
-from quorate.language.analyses.counters import incremented, is_empty
+from quorate.language.analyses.counters import increment_operand, is_empty_network
 from quorate.language.analyses.expressions import Analysis
-from quorate.language.analyses.liveness import fair_leaders, watched_steps
+from quorate.language.analyses.liveness import fairness_representatives, monitored_steps
 from quorate.language.constructs import groups
-from quorate.language.constructs.allowlist import Allowlist, named
+from quorate.language.constructs.allowlist import Allowlist, constructs_of
 from quorate.language.passes.fair_copies import with_fair_copies, without_outcomes
 from quorate.language.passes.observers import needs_observers, split_liveness
-from quorate.language.passes.recurrences import is_added
+from quorate.language.passes.recurrences import is_recurrence_action
 from quorate.language.passes.slow_steps import is_slow
-from quorate.language.traverse import everything, free, reached, subterms
+from quorate.language.traverse import free_uids, subterms, walk_parts, walk_with_callees
 from quorate.search.liveness.bound_names import computes_integers
 from quorate.search.liveness.disproving.longer.resizing import initial_states
 from quorate.search.liveness.proving import scope
@@ -33,8 +33,8 @@ ALLOWED = Allowlist(
     | groups.IN_TRANSIT
     | groups.LIVENESS
     | groups.PLAIN_DECLARATIONS
-    | named(ir.VariableDecl, "copy_of", kind="fault cut synced")
-    | named(ir.ActionDecl, "interrupts", kind="crash stop partition heal"),
+    | constructs_of(ir.VariableDecl, "copy_of", kind="fault cut synced")
+    | constructs_of(ir.ActionDecl, "interrupts", kind="crash stop partition heal"),
 )
 
 
@@ -64,11 +64,11 @@ def _has_plain_messages(spec: ir.Spec) -> bool:
     sets = {each.message for each in stores if each.kind == "sent"}
     watches = bool(property_.assumed_of_steps) or any(each.taken for each in property_.recurring)
     watches |= any(each.trigger or (each.taken and each.form != "eventually") for each in property_.clauses)
-    watches |= not all(Analysis(spec).total(each.where, each.condition) for each in watched_steps(property_))
+    watches |= not all(Analysis(spec).is_total(each.where, each.condition) for each in monitored_steps(property_))
     return (
-        all(is_empty(each.initial) for each in stores)
-        and all(spec.network_of(a.message).kind == "set" for a in spec.actions if a.receives and a.message in sets)
-        and not any(each.releases for each in spec.actions)
+        all(is_empty_network(each.initial) for each in stores)
+        and all(spec.network_of(a.message).kind == "set" for a in spec.actions if a.takes_message and a.message in sets)
+        and not any(each.sends_queued_message for each in spec.actions)
         and not (watches and any(each.fair for each in spec.networks))
     )
 
@@ -81,7 +81,7 @@ def _has_plain_handlers(spec: ir.Spec) -> bool:
         and action.fairness.choice is None
         and not (is_slow(action) or action.qualified in spec.liveness[0].excluded)
         for action in spec.actions
-        if action.receives and action.fairness
+        if action.takes_message and action.fairness
     )
 
 
@@ -90,15 +90,17 @@ def _sees_no_bound(spec: ir.Spec, decl: ir.InstanceDecl) -> bool:
 
     Constants and initial states are computed in the instance. There, updates could fill such a map.
     """
-    ranges = [each for each in everything(spec) if isinstance(each, t.Range)]
-    start = reached(spec, (spec.properties, spec.variables, spec.initially, decl.constants, decl.quorums, ranges))
+    ranges = [each for each in walk_parts(spec) if isinstance(each, t.Range)]
+    start = walk_with_callees(
+        spec, (spec.properties, spec.variables, spec.initially, decl.constants, decl.quorums, ranges)
+    )
     if any(isinstance(each, ir.WithAt) and can_grow(spec, each.type) for each in start):
         return False
     (clause,) = spec.liveness[0].clauses
     counters = {b.uid for b in clause.binders if b.domain is None and is_counter(spec, b.type)}
-    maps = (x for x in everything(spec) if isinstance(x, ir.MapOf) and is_counter(spec, x.binder.type))
-    keys = {each.binder.uid for each in maps} - {x.uid for x in everything(spec) if isinstance(x, ir.Local)}
-    is_free = all(counters.isdisjoint(free(b.domain)) for b in clause.binders if b.domain)
+    maps = (x for x in walk_parts(spec) if isinstance(x, ir.MapOf) and is_counter(spec, x.binder.type))
+    keys = {each.binder.uid for each in maps} - {x.uid for x in walk_parts(spec) if isinstance(x, ir.Local)}
+    is_free = all(counters.isdisjoint(free_uids(b.domain)) for b in clause.binders if b.domain)
     return is_free and scope.bounds_only_stop_steps(spec, decl, counters | keys)
 
 
@@ -108,9 +110,11 @@ class System:
     def __init__(self, spec: ir.Spec, decl: ir.InstanceDecl) -> None:
         (property_,) = spec.liveness
         (self.clause,), self.assumed = property_.clauses, property_.assumed
-        actions, leaders = dict(enumerate(spec.actions)), fair_leaders(spec)
+        actions, leaders = dict(enumerate(spec.actions)), fairness_representatives(spec)
         self.slow = frozenset(i for i, a in actions.items() if is_slow(a))
-        self.awaited = frozenset(i for i, a in actions.items() if a.fairness and not is_added(a)) - self.slow
+        self.awaited = (
+            frozenset(i for i, a in actions.items() if a.fairness and not is_recurrence_action(a)) - self.slow
+        )
         self.excluded = frozenset(i for i, a in actions.items() if a.qualified in property_.excluded)
         self.strong = frozenset(
             leaders[i] for i, a in actions.items() if a.fairness and a.fairness.strength == "strong"
@@ -119,7 +123,7 @@ class System:
         self.instance = instantiate(self.spec, decl)
         self._interpreter = Interpreter(self.instance)
         self._flags = [i for i, each in enumerate(spec.variables) if each.origin is ir.Origin.SLOWING]
-        self._received: dict[Hashable, str | None] = {i: a.message for i, a in actions.items() if a.receives}
+        self._received: dict[Hashable, str | None] = {i: a.message for i, a in actions.items() if a.takes_message}
 
     @property
     def clocks(self) -> frozenset[int]:
@@ -128,8 +132,8 @@ class System:
         parts = (x for v in spec.variables if not v.holds_messages for x in t.types_in(v.type, spec))
         if any(can_grow(spec, each) and not isinstance(each, t.Map) for each in parts):
             return frozenset()
-        for each in (x for x in reached(spec, spec.actions) if isinstance(x, ir.Assign)):
-            for operand in filter(None, (incremented(spec, x) for x in subterms(each.value))):
+        for each in (x for x in walk_with_callees(spec, spec.actions) if isinstance(x, ir.Assign)):
+            for operand in filter(None, (increment_operand(spec, x) for x in subterms(each.value))):
                 while isinstance(operand, ir.At | ir.FieldOf | ir.Unwrap):
                     operand = operand.operand
                 if isinstance(operand, ir.Read) and operand.name == each.variable:
