@@ -169,7 +169,7 @@ def test_the_language_server_knows_the_step(tmp_path) -> None:
     base, main = str(tmp_path / "base.spec"), str(tmp_path / "main.spec")
     workspace = Workspace({base: BASE, main: VARIANT})
     index = workspace.index(main)
-    span, entity = index.at(5, 19)
+    span, entity = index.name_at(5, 19)
     assert index.definition(entity).source.name == base
     assert [found.line for found in references(workspace, span).spans if found.source.name == main] == [3, 5]
     assert [member.label for member in index.outline[1].members] == ["extend up"]

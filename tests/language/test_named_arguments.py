@@ -108,5 +108,5 @@ def test_an_editor_finds_the_name_of_an_argument(label: str, count: int) -> None
     text = replaced(SPEC, *NAMED)
     workspace = Workspace({"untitled:named": text})
     line, column = next((i, row.index(label) + 1) for i, row in enumerate(text.splitlines(), 1) if label in row)
-    found = workspace.index("untitled:named").at(line, column)
+    found = workspace.index("untitled:named").name_at(line, column)
     assert found is not None and len(references(workspace, found[0]).spans) == count

@@ -8,7 +8,7 @@ import pytest
 import quorate
 from quorate.formatting.formatter import format_source
 from quorate.language.analyses.meaning import meaning_differences
-from quorate.lsp.rename import renamable, rename
+from quorate.lsp.rename import renamable_span, rename
 from quorate.lsp.workspace import Workspace
 from quorate.source import Source
 
@@ -258,8 +258,8 @@ after enter
 def test_an_editor_tells_a_value_from_its_action(place: tuple[int, int], lines: list[int]) -> None:
     workspace = Workspace({"untitled:labels": LABELS})
     index = workspace.index("untitled:labels")
-    assert index.definition(index.at(*place)[1]).line == lines[0]
-    assert [edit.span.line for edit in rename(workspace, renamable(index, *place), "begin")] == lines
+    assert index.definition(index.name_at(*place)[1]).line == lines[0]
+    assert [edit.span.line for edit in rename(workspace, renamable_span(index, *place), "begin")] == lines
 
 
 def test_an_extension_changes_the_action_and_keeps_the_value(tmp_path: Path) -> None:

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 import quorate
 from quorate.language.load import load, load_source
-from quorate.lsp.rename import applied, rename
+from quorate.lsp.rename import apply_edits, rename
 from quorate.lsp.workspace import Workspace
 from quorate.source import Source
 from quorate.verdict import Conforms
@@ -108,8 +108,8 @@ def test_a_mapping_can_name_a_case_of_two_abstract_enums() -> None:
 def test_renaming_a_case_leaves_that_of_another_enum(tmp_path: Path) -> None:
     text, name = step("require open != done and refused != done and open is done"), str(tmp_path / "sugar.spec")
     workspace = Workspace().with_text(name, text)
-    span, _ = workspace.index(name).at(2, 21)
-    renamed = applied(workspace, rename(workspace, span, "shut")).index(name).source.text
+    span, _ = workspace.index(name).name_at(2, 21)
+    renamed = apply_edits(workspace, rename(workspace, span, "shut")).index(name).source.text
     assert renamed == step("require open != shut and refused != done and open is shut").replace(", done", ", shut")
 
 

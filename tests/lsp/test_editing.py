@@ -7,7 +7,7 @@ from random import Random
 import pytest
 from quorate.language.syntax.parser import parse, read_source
 from quorate.lsp.completion import Completion, completions
-from quorate.lsp.edited_syntax import errors_near_edit, excerpt
+from quorate.lsp.edited_syntax import changed_excerpt, errors_near_edit
 from quorate.lsp.workspace import Workspace
 from quorate.source import Source, edited
 
@@ -128,7 +128,7 @@ def test_an_edit_of_raft_is_checked_in_a_small_part_of_it() -> None:
     source = read_source(ROOT / "specs" / "raft.spec")
     for number in range(0, len(source.lines), 20):
         lines = [*source.lines[:number], source.lines[number] + " +", *source.lines[number + 1 :]]
-        assert len(excerpt(source, Source("a", "\n".join(lines))).text) < len(source.text) / 6
+        assert len(changed_excerpt(source, Source("a", "\n".join(lines))).text) < len(source.text) / 6
 
 
 @pytest.mark.parametrize("edits", [20, pytest.param(200, marks=pytest.mark.slow)])

@@ -6,7 +6,7 @@ import re
 
 import pytest
 from quorate.lsp.completion import completions
-from quorate.lsp.rename import applied, rename
+from quorate.lsp.rename import apply_edits, rename
 from quorate.lsp.workspace import Workspace
 
 SPEC = """spec Shop
@@ -58,7 +58,7 @@ def test_each_use_is_found_despite_an_error_and_is_renamed(word: str) -> None:
     renamed, count = re.subn(rf"\b{word}\b", "renamed", SPEC)
     uses = [span for span, entity in broken.occurrences.items() if span.text == word and broken.definition(entity)]
     assert (len(uses), len(broken.diagnostics)) == (count, 1)
-    assert applied(workspace, rename(workspace, uses[-1], "renamed")).texts == {FILE: renamed}
+    assert apply_edits(workspace, rename(workspace, uses[-1], "renamed")).texts == {FILE: renamed}
 
 
 @pytest.mark.parametrize(

@@ -14,8 +14,8 @@ from quorate.language.elaborate.formulas.collections import BUILTIN_FUNCTIONS, O
 from quorate.language.syntax import tree as s
 from quorate.language.syntax.keywords import TYPES, VALUES, word_set
 from quorate.lsp.index import Index
-from quorate.lsp.references import references, start
-from quorate.lsp.rename import Refused, applied, renamable, rename
+from quorate.lsp.references import references, start_of
+from quorate.lsp.rename import RequestRefused, apply_edits, renamable_span, rename
 from quorate.lsp.workspace import Workspace
 from quorate.source import Edit, Span
 
@@ -65,7 +65,7 @@ def index(request: pytest.FixtureRequest) -> Index:
 def test_each_identifier_has_a_declaration(index: Index) -> None:
     assert identifiers(index)
     for span in identifiers(index):
-        found = index.at(span.line, span.column)
+        found = index.name_at(span.line, span.column)
         declaration = index.definition(found[1]) if found is not None else None
         if found is None or declaration is None:
             assert span.text in PREDEFINED, span.place
@@ -79,13 +79,13 @@ def test_a_different_name_for_each_declaration_keeps_the_typed_form(index: Index
     Names that an abstract spec also has stay, because a refinement maps equal names to each other.
     """
     bases = [Workspace().index(source.name) for source in index.sources[1:]]  # for the parts that are replaced
-    names = {start(span): (span, e) for one in (*bases, index) for span, e in one.occurrences.items()}
+    names = {start_of(span): (span, e) for one in (*bases, index) for span, e in one.occurrences.items()}
     own = {span: entity for span, entity in index.occurrences.items() if index.definition(entity) == span}
     shared = {entity.name for abstract in index.abstracts.values() for entity in abstract.declarations}
     numbers = {entity: number for number, entity in enumerate(own.values()) if entity.name not in shared}
     edits = [Edit(span, f"{e.name}_renamed{numbers[e]}") for span, e in names.values() if e in numbers]
     assert edits
-    assert typed_form(applied(Workspace(), edits).index(index.source.name)) == typed_form(index)
+    assert typed_form(apply_edits(Workspace(), edits).index(index.source.name)) == typed_form(index)
 
 
 @pytest.mark.slow
@@ -94,7 +94,7 @@ def test_renaming_each_name_in_turn_keeps_the_typed_form_of_all_extensions() -> 
     before = {file: typed_form(workspace.index(file)) for file in workspace.with_extensions([name])}
     assert len(before) > 1
     for span in declared(workspace.index(name)):
-        after = applied(workspace, rename(workspace, span, f"{span.text}_renamed"))
+        after = apply_edits(workspace, rename(workspace, span, f"{span.text}_renamed"))
         assert "_renamed" in after.texts[name]
         assert {file: typed_form(after.index(file)) for file in before} == before, span.place
 
@@ -151,11 +151,11 @@ def name_at(directory: Path, stem: str, text: str) -> Span:
     """The name at the first occurrence of a text."""
     index = Workspace().index(str(directory / f"{stem}.quorate"))
     before = index.source.text[: index.source.text.index(text)].split("\n")
-    return renamable(index, len(before), len(before[-1]) + 1)
+    return renamable_span(index, len(before), len(before[-1]) + 1)
 
 
 def renamed(directory: Path, stem: str, text: str, new: str) -> dict[str, str]:
-    after = applied(Workspace(), rename(Workspace(), name_at(directory, stem, text), new))
+    after = apply_edits(Workspace(), rename(Workspace(), name_at(directory, stem, text), new))
     return {Path(name).stem: text for name, text in after.texts.items()}
 
 
@@ -168,7 +168,7 @@ def test_renaming_follows_extensions_and_replacements(directory: Path, stem: str
 
 def test_fields_of_different_types_are_different_names(directory: Path) -> None:
     found = references(Workspace(), name_at(directory, "base", "left"))
-    assert [start(span)[1:] for span in found.spans] == [(7, 13), (17, 10), (23, 21)]
+    assert [start_of(span)[1:] for span in found.spans] == [(7, 13), (17, 10), (23, 21)]
     assert found.uses == found.spans[1:]
 
 
@@ -191,13 +191,13 @@ def test_elements_follow_the_names_of_sorts(directory: Path, old: str, new: str,
     ],
 )
 def test_unsafe_renaming_is_refused(directory: Path, stem: str, old: str, new: str, reason: str) -> None:
-    with pytest.raises(Refused, match=reason):
+    with pytest.raises(RequestRefused, match=reason):
         renamed(directory, stem, old, new)
 
 
 def test_an_error_in_an_extension_prevents_renaming(directory: Path) -> None:
     (directory / "top.quorate").write_text(TOP + "    pair :=\n")
-    with pytest.raises(Refused, match=r"errors in `top\.quorate`"):
+    with pytest.raises(RequestRefused, match=r"errors in `top\.quorate`"):
         renamed(directory, "base", "pair", "new")
 
 
@@ -220,4 +220,4 @@ def test_renaming_includes_the_lines_about_disks(tmp_path: Path, old: str) -> No
     text = (ROOT / "tests" / "language" / "mirror.spec").read_text() + "fair Node.sync last\nfair Node.send Stored\n"
     workspace = Workspace({(name := str(tmp_path / "mirror.spec")): text})
     span = next(span for span in declared(workspace.index(name)) if span.text == old)
-    assert applied(workspace, rename(workspace, span, "new")).texts[name] == re.sub(rf"\b{old}\b", "new", text)
+    assert apply_edits(workspace, rename(workspace, span, "new")).texts[name] == re.sub(rf"\b{old}\b", "new", text)

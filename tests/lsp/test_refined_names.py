@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 from quorate.lsp.completion import completions
-from quorate.lsp.rename import Refused, applied, rename
+from quorate.lsp.rename import RequestRefused, apply_edits, rename
 from quorate.lsp.workspace import Workspace
 from quorate.source import Span
 
@@ -46,7 +46,7 @@ def last(stem: str, word: str) -> Span:
 @pytest.mark.parametrize(("word", "line"), [("counter", 1), ("total", 2), ("Small", 6)])
 def test_a_name_of_the_abstract_spec_leads_to_its_declaration(word: str, line: int) -> None:
     index, span = WORKSPACE.index("/specs/places.spec"), last("places", word)
-    found = index.at(span.line, span.column + 1)
+    found = index.name_at(span.line, span.column + 1)
     assert found is not None
     declaration = index.definition(found[1])
     assert declaration is not None
@@ -61,13 +61,13 @@ def test_a_name_of_the_abstract_spec_leads_to_its_declaration(word: str, line: i
     ],
 )
 def test_renaming_changes_all_uses_in_both_specs(stem: str, word: str) -> None:
-    after = applied(WORKSPACE, rename(WORKSPACE, last(stem, word), "other"))
+    after = apply_edits(WORKSPACE, rename(WORKSPACE, last(stem, word), "other"))
     assert after.texts == {name: text.replace(word, "other") for name, text in WORKSPACE.texts.items()}
 
 
 @pytest.mark.parametrize("stem", ["counter", "places"])
 def test_a_name_that_is_mapped_without_a_line_is_not_renamed(stem: str) -> None:
-    with pytest.raises(Refused, match="would cause an error in `places"):
+    with pytest.raises(RequestRefused, match="would cause an error in `places"):
         rename(WORKSPACE, last(stem, "shared"), "other")
 
 

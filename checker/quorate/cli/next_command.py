@@ -54,7 +54,7 @@ def recommend(
 ) -> None:
     """Prints the command for the first result that determines the exit code, unless a program reads the output.
 
-    The advice in `by_file` takes precedence.
+    The advice in `group_by_file` takes precedence.
     """
     results = [each for each in results if each.outcome is not Outcome.SKIPPED]
     code, context = worst_exit_code(exit_code_for(each.outcome) for each in results), click.get_current_context()

@@ -49,29 +49,31 @@ def completions(workspace: Workspace, source: Source, line: int, column: int) ->
     before = source.line(line)[: column - 1].rstrip(_LETTERS)
     if "#" in before or line > len(source.lines):
         return []
-    part, role = _context(source, line, before)
+    part, role = _enclosing_part(source, line, before)
     first = before.strip() in ("", "replace", "extend") and part is not None
-    starters = [Completion(word) for word in sorted(_starters(part, before.split()))] if part is not None else []
+    starters = (
+        [Completion(word) for word in sorted(_starting_keywords(part, before.split()))] if part is not None else []
+    )
     starters += map(Completion, _AFTER.get(" ".join(before.split()), ()))
     if first and part in ("item", "member"):
         return starters
-    probe = _probe(source, line, before)
+    probe = _probe_source(source, line, before)
     index = workspace.with_text(source.name, probe.text).index(source.name)
-    found = [*starters, *_names(index, line, before, role, first and part == "statement")]
+    found = [*starters, *_name_completions(index, line, before, role, first and part == "statement")]
     return list({completion.text: completion for completion in found}.values())
 
 
-def _starters(part: str, typed: list[str]) -> frozenset[str]:
+def _starting_keywords(part: str, typed: list[str]) -> frozenset[str]:
     return allowed_keywords(part, typed) | (word_set("elif else") if part == "statement" and not typed else frozenset())
 
 
-def _context(source: Source, line: int, before: str) -> tuple[str | None, str]:
+def _enclosing_part(source: Source, line: int, before: str) -> tuple[str | None, str]:
     """The kind of part that can start on this line, by its indentation, and the role that contains it."""
-    depth, heads = _depth(before), list[list[str]]()
+    depth, heads = _indent_width(before), list[list[str]]()
     for text in reversed(source.lines[: line - 1]):
         found = re.findall(r"\w+", _MODIFIERS.sub("", text.partition("#")[0].strip()))
-        if found and _depth(text) < depth:
-            depth = _depth(text)
+        if found and _indent_width(text) < depth:
+            depth = _indent_width(text)
             heads.insert(0, found)
     part: str | None = "item"
     for head in heads:
@@ -79,22 +81,24 @@ def _context(source: Source, line: int, before: str) -> tuple[str | None, str]:
     return part, heads[0][-1] if heads and heads[0][0] == "role" else ""
 
 
-def _depth(text: str) -> int:
+def _indent_width(text: str) -> int:
     return len(text) - len(text.lstrip())
 
 
 # --- the text with an unknown name ------------------------------------------------------------------
 
 
-def _probe(source: Source, line: int, before: str) -> Source:
+def _probe_source(source: Source, line: int, before: str) -> Source:
     """The source with the unknown name after `before`, and a line end that the parser accepts if there is one."""
     text = source.line(line)
     rest = text[len(before) :].lstrip(_LETTERS).partition("#")[0]
     if not rest.strip(" )") and re.search(r"\b(taken|fair any) \([\w. ]*$", before):
         rest = " where true)"  # without it, these would be the arguments of a definition or action
-    block = "\n" + " " * (_depth(before) + 4)
+    block = "\n" + " " * (_indent_width(before) + 4)
     for start in dict.fromkeys((before + _UNKNOWN + rest, before + _UNKNOWN)):
-        for ending in dict.fromkeys(("", *(_closing(start) + ending for ending in _ENDINGS), *_inside(start))):
+        for ending in dict.fromkeys(
+            ("", *(_closing_brackets(start) + ending for ending in _ENDINGS), *_binder_endings(start))
+        ):
             new = start + ending.replace("\n", block)
             probe = edited(source, [Edit(Span(source, line, 1, line, len(text) + 1), new)])
             if not errors_near_edit(source, probe):
@@ -102,13 +106,13 @@ def _probe(source: Source, line: int, before: str) -> Source:
     return source
 
 
-def _inside(start: str) -> Iterator[str]:
+def _binder_endings(start: str) -> Iterator[str]:
     """Endings for an unfinished binder within brackets."""
-    if closing := _closing(start):
+    if closing := _closing_brackets(start):
         yield from (ending + closing for ending in (": true", " | true", " -> 0"))
 
 
-def _closing(text: str) -> str:
+def _closing_brackets(text: str) -> str:
     """The brackets that close those that are open at the end of a text."""
     closing: list[str] = []
     for character in text:
@@ -122,22 +126,24 @@ def _closing(text: str) -> str:
 # --- the names --------------------------------------------------------------------------------------
 
 
-def _names(index: Index, line: int, before: str, role: str, statement: bool) -> list[Completion]:
+def _name_completions(index: Index, line: int, before: str, role: str, statement: bool) -> list[Completion]:
     """The completions after `before`. `statement` is true at the start of a statement."""
-    visible = _visible(index, role, line)
+    visible = _visible_entities(index, role, line)
     span, allowed = next(((s, a) for s, a in index.uses.alternatives.items() if _UNKNOWN in s.text), (None, None))
     if span is None or allowed is None:
         after_dot = before.endswith(".") and not before.endswith("..")
         declared = [name for name, entity in visible.items() if entity.namespace == "name"]
-        return [] if after_dot else _described(index, [*declared, *sorted(_OPERANDS | _OPERATORS)], visible)
+        return [] if after_dot else _to_completions(index, [*declared, *sorted(_OPERANDS | _OPERATORS)], visible)
     if allowed.owner:
-        return _described(index, allowed.names, {name: Entity("name", name, allowed.owner) for name in allowed.names})
+        return _to_completions(
+            index, allowed.names, {name: Entity("name", name, allowed.owner) for name in allowed.names}
+        )
     if typed := span.text.partition(_UNKNOWN)[0]:  # the start of the name of a step, such as `Server.`
         return [Completion(name.removeprefix(typed), "action") for name in allowed.names if name.startswith(typed)]
-    return _described(index, [*allowed.names, *_others(index, allowed, visible, statement)], visible)
+    return _to_completions(index, [*allowed.names, *_other_starters(index, allowed, visible, statement)], visible)
 
 
-def _others(index: Index, allowed: Alternatives, visible: dict[str, Entity], statement: bool) -> list[str]:
+def _other_starters(index: Index, allowed: Alternatives, visible: dict[str, Entity], statement: bool) -> list[str]:
     """The words that can start a statement or an expression, besides the names of values."""
     if allowed.what != "name":
         return []
@@ -147,7 +153,7 @@ def _others(index: Index, allowed: Alternatives, visible: dict[str, Entity], sta
     return [*called, *nodes] if statement else [*called, *nodes, *_FUNCTIONS, *sorted(_OPERANDS)]
 
 
-def _visible(index: Index, role: str, line: int) -> dict[str, Entity]:
+def _visible_entities(index: Index, role: str, line: int) -> dict[str, Entity]:
     """The entity of each name on this line. Of several local names, it is the last one that is bound."""
     bound = {e: e.binder for e in index.uses.types if e.binder is not None and e.binder.source is index.source}
     earlier = sorted((entity for entity in bound if bound[entity].line <= line), key=lambda entity: bound[entity].line)
@@ -155,7 +161,7 @@ def _visible(index: Index, role: str, line: int) -> dict[str, Entity]:
     return {e.name: e for e in (*declared, *earlier, *(e for e in declared if e.namespace == "name"))}
 
 
-def _described(index: Index, names: Iterable[str], entities: dict[str, Entity]) -> list[Completion]:
+def _to_completions(index: Index, names: Iterable[str], entities: dict[str, Entity]) -> list[Completion]:
     return [_completion(index, entities[name]) if name in entities else Completion(name) for name in names]
 
 

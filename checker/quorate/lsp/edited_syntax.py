@@ -17,19 +17,19 @@ _keywords = cache(allowed_keywords)
 
 def errors_near_edit(before: Source, after: Source) -> tuple[Diagnostic, ...]:
     """The syntax errors in the declarations that have changed, and in their neighbours."""
-    _, errors = parse(excerpt(before, after))
+    _, errors = parse(changed_excerpt(before, after))
     return tuple(error for error in errors if error.code != _ABOUT_THE_FILE)
 
 
-def excerpt(before: Source, after: Source) -> Source:
+def changed_excerpt(before: Source, after: Source) -> Source:
     """The new text with only the changed declarations and their neighbours. All other lines are empty.
 
     The neighbours are needed because a line can continue the line before it.
     """
     lines = after.lines
-    first = _common(before.lines, lines)
-    end = len(lines) - _common(reversed(before.lines[first:]), reversed(lines[first:]))
-    heads = _heads(lines)
+    first = _common_line_count(before.lines, lines)
+    end = len(lines) - _common_line_count(reversed(before.lines[first:]), reversed(lines[first:]))
+    heads = _declaration_heads(lines)
     starts = [*heads, len(lines)]
     low = starts[max(bisect_left(starts, first) - 1, 0)]
     high = starts[min(bisect_right(starts, end - 1) + 1, len(starts) - 1)]
@@ -37,12 +37,12 @@ def excerpt(before: Source, after: Source) -> Source:
     return Source(after.name, "\n".join(kept))
 
 
-def _common(old: Iterable[str], new: Iterable[str]) -> int:
+def _common_line_count(old: Iterable[str], new: Iterable[str]) -> int:
     """The number of equal lines at the start."""
     return [*(a == b for a, b in zip(old, new, strict=False)), False].index(False)
 
 
-def _heads(lines: Sequence[str]) -> dict[int, int]:
+def _declaration_heads(lines: Sequence[str]) -> dict[int, int]:
     """A map from the first line of each declaration to itself, and from that of each member to that of its role."""
     found = {0: 0}
     role, depth = None, ""

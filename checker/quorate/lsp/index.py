@@ -20,12 +20,12 @@ from quorate.lsp.outline import OutlineEntry, outline
 from quorate.source import Diagnostic, Source, Span, SpecError
 from quorate.support.frozen import frozen_by_identity
 
-CACHED = 32
+CACHE_SIZE = 32
 """The number of syntax trees and of indexes that are kept."""
 
 _NAMES = (s.Word, s.Name)
 
-parsed = lru_cache(CACHED)(parse)
+parse_cached = lru_cache(CACHE_SIZE)(parse)
 
 
 @frozen_by_identity
@@ -57,9 +57,9 @@ class Index:
     def entries(self) -> tuple[OutlineEntry, ...]:
         """The declarations and members of all files. A replacement comes after the declaration that it replaces."""
         declared = (entry for file in reversed(self.files) for entry in outline(file))
-        return tuple(self._resolved(each) for entry in declared for each in (entry, *entry.members))
+        return tuple(self._resolve_owner(each) for entry in declared for each in (entry, *entry.members))
 
-    def _resolved(self, entry: OutlineEntry) -> OutlineEntry:
+    def _resolve_owner(self, entry: OutlineEntry) -> OutlineEntry:
         """The entry, with its enum as the owner of a value that several enums have."""
         shared = self.uses.entities.get(entry.span) if entry.kind == "value" else None
         return entry if shared is None else replace(entry, entity=shared)
@@ -83,7 +83,7 @@ class Index:
         heads = (file.head.extends for file in self.files if file.head is not None and file.head.extends is not None)
         words = (each if isinstance(each, s.Word) else each.of for head in heads for each in head.left_out)
         for word in filter(None, words):
-            *roles, name = _parts(word.span)
+            *roles, name = _dotted_parts(word.span)
             yield from ((role, Entity("name", role.text)) for role in roles)
             meanings = (Entity("name", name.text, "".join(role.text for role in roles)), Entity("property", name.text))
             yield from ((name, entity) for entity in meanings if entity in self.declarations)
@@ -91,11 +91,11 @@ class Index:
     @cached_property
     def abstracts(self) -> dict[str, Index]:
         """The declarations of the abstract spec of each refinement, by the name of the refinement."""
-        read, found = partial(_among, self.needed), {}
+        read, found = partial(_find_source, self.needed), {}
         for item in self._refinements:
             with suppress(SpecError):
                 sources = source_with_bases(read(base_file(item.abstract, item.span.source)), read)
-                found[item.name.text] = Index(tuple(parsed(each)[0] for each in sources), (), needed=self.needed)
+                found[item.name.text] = Index(tuple(parse_cached(each)[0] for each in sources), (), needed=self.needed)
         return found
 
     @cached_property
@@ -110,28 +110,28 @@ class Index:
             if (abstract := self.abstracts.get(item.name.text)) is not None:
                 for line in item.lines:
                     for word, owner in zip(line.target, ("", line.target[0].text), strict=False):
-                        yield from abstract._seen_from_outside(word.span, Entity("name", word.text, owner))
+                        yield from abstract._link_external_use(word.span, Entity("name", word.text, owner))
                 for span in (each.span.of_word(each.text) for each in s.walk(item.lines) if isinstance(each, _NAMES)):
                     if (copied := self.uses.entities.get(span)) is not None and copied not in self.declarations:
-                        yield from abstract._seen_from_outside(span, copied)
+                        yield from abstract._link_external_use(span, copied)
         for span, entity in self.uses.entities.items():
             if entity.namespace == "property" and "." in entity.name and span.text == entity.name:
-                first, *parts = _parts(span)
+                first, *parts = _dotted_parts(span)
                 yield first, Entity("property", first.text)
                 abstract = self.abstracts.get(first.text)
                 for part in parts:
                     if abstract is not None:
-                        yield from abstract._seen_from_outside(part, Entity("property", part.text))
+                        yield from abstract._link_external_use(part, Entity("property", part.text))
                         abstract = abstract.abstracts.get(part.text)
 
-    def _seen_from_outside(self, use: Span, entity: Entity) -> Iterator[tuple[Span, Entity]]:
+    def _link_external_use(self, use: Span, entity: Entity) -> Iterator[tuple[Span, Entity]]:
         """A use in another spec and the declaration in this one, with an entity that only these two specs share."""
         if (entry := self.declarations.get(entity)) is not None:
             yield from ((span, entity._replace(binder=entry.span)) for span in (use, entry.span))
 
-    def at(self, line: int, column: int) -> tuple[Span, Entity] | None:
+    def name_at(self, line: int, column: int) -> tuple[Span, Entity] | None:
         """The name at a position of the spec, or directly before it."""
-        names = self._by_line.get(line, ())
+        names = self._names_by_line.get(line, ())
         return next(((span, entity) for span, entity in names if span.column <= column <= span.end_column), None)
 
     def definition(self, entity: Entity) -> Span | None:
@@ -150,14 +150,14 @@ class Index:
         return entry.signature + (typed if entry.kind == "define" else "")
 
     @cached_property
-    def _by_line(self) -> dict[int, list[tuple[Span, Entity]]]:
+    def _names_by_line(self) -> dict[int, list[tuple[Span, Entity]]]:
         found: dict[int, list[tuple[Span, Entity]]] = {}
-        for span, entity in (*self.occurrences.items(), *self._bases()):
+        for span, entity in (*self.occurrences.items(), *self._base_references()):
             if span.source is self.source:
                 found.setdefault(span.line, []).append((span, entity))
         return found
 
-    def _bases(self) -> Iterator[tuple[Span, Entity]]:
+    def _base_references(self) -> Iterator[tuple[Span, Entity]]:
         """The names of files after `extends` and in refinements, each with the spec in that file."""
         head = self.files[0].head
         heads = {Path(file.source.name).stem: file.head for file in self.files[1:]}
@@ -169,13 +169,13 @@ class Index:
                 yield item.abstract.span, Entity("spec", base.name.text, binder=base.name.span)
 
 
-def _parts(name: Span) -> Iterator[Span]:
+def _dotted_parts(name: Span) -> Iterator[Span]:
     """The words in a name with dots."""
     for word in re.finditer(r"\w+", name.text):
         yield replace(name, column=name.column + word.start(), end_column=name.column + word.end())
 
 
-def _among(sources: tuple[Source, ...], name: str) -> Source:
+def _find_source(sources: tuple[Source, ...], name: str) -> Source:
     """The source with this name. Raises SpecError if there is none."""
     for source in sources:
         if source.name == name:
@@ -183,14 +183,14 @@ def _among(sources: tuple[Source, ...], name: str) -> Source:
     raise SpecError([Diagnostic("Q0701", f"there is no file `{name}`")])
 
 
-@lru_cache(CACHED)
+@lru_cache(CACHE_SIZE)
 def index_of(sources: tuple[Source, ...], needed: tuple[Source, ...]) -> Index:
     """The index of the first source. The others are its bases, the nearest first. For `needed`, see `Index`."""
-    results = [parsed(source) for source in sources]
+    results = [parse_cached(source) for source in sources]
     files = tuple(file for file, _ in results)
     uses = _deprecated_uses(files, needed)
     try:
-        loaded = load_composed(*combine_parsed_files(results[::-1]), "declared", uses, partial(_among, needed))
+        loaded = load_composed(*combine_parsed_files(results[::-1]), "declared", uses, partial(_find_source, needed))
     except SpecError as error:
         return Index(files, error.diagnostics, None, uses, needed)
     return Index(files, loaded.warnings, loaded.written, uses, needed)
@@ -203,7 +203,7 @@ def _deprecated_uses(files: tuple[s.File, ...], needed: tuple[Source, ...]) -> N
         items = tuple(item.item if isinstance(item, s.DeprecatedItem) else item for item in own.items)
         with suppress(SpecError):
             whole = combine_parsed_files([(file, ()) for file in (*files[:0:-1], replace(own, items=items))])
-            load_composed(*whole, "declared", uses, partial(_among, needed))
+            load_composed(*whole, "declared", uses, partial(_find_source, needed))
     for item in own.items:
         if isinstance(item, s.FormerNameItem):
             uses.record(item.present, "property")

@@ -13,7 +13,7 @@ def construct_at(index: Index, line: int, column: int) -> tuple[Span, Construct]
     """The construct of the word at a position, or directly before it. None in a comment, and for a name of the spec."""
     code = index.source.line(line).partition("#")[0]
     word = next((w for w in re.finditer(r"\w+", code) if w.start() < column <= w.end() + 1), None)
-    if word is None or index.at(line, column) is not None:
+    if word is None or index.name_at(line, column) is not None:
         return None
     if code[: word.start()].strip() == "assert" and code[word.end() :].lstrip().startswith(":"):
         return None  # the index lacks this name, because only reports use it

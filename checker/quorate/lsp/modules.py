@@ -17,7 +17,7 @@ from typing import Any
 
 from quorate.ci.models import chosen_requests, listed_models
 from quorate.ci.settings import find_settings
-from quorate.lsp.index import CACHED
+from quorate.lsp.index import CACHE_SIZE
 from quorate.source import Diagnostic, Severity, Source, Span, SpecError, is_configuration, is_module
 from quorate.support import processes
 from quorate.support.frozen import frozen
@@ -110,7 +110,7 @@ def _is_saved(name: str, text: str) -> bool:
         return False
 
 
-@lru_cache(CACHED)
+@lru_cache(CACHE_SIZE)
 def _run_lint(words: tuple[str, ...], _version: str) -> tuple[Diagnostic, ...]:
     with TemporaryDirectory(prefix="quorate-") as directory:
         report = Path(directory, "lint.json")

@@ -65,57 +65,59 @@ def _entry(item: s.Declaration | s.RoleDeclaration, role: str) -> OutlineEntry |
         case s.ReplaceItem() | s.DeprecatedItem():
             return _entry(item.item, role)
         case s.SpecHead(span, name):
-            return _named("spec", item, name, item, "spec", Path(span.source.name).stem)
+            return _named_entry("spec", item, name, item, "spec", Path(span.source.name).stem)
         case s.InstanceItem(span, name):
-            return _named(keyword, item, name, name, "instance", Path(span.source.name).stem)
+            return _named_entry(keyword, item, name, name, "instance", Path(span.source.name).stem)
         case s.SortItem() | s.OrderItem() | s.QuorumItem() | s.ConstantItem() | s.TypeItem():
-            return _named(keyword, item, item.name, item)
+            return _named_entry(keyword, item, item.name, item)
         case s.EnumItem(span, name, values):
             cases = (OutlineEntry("value", v.text, Entity("name", v.text), v.span, span, v.span) for v in values)
-            members = (_named("field", f, f.name, f, owner=name.text) for own in item.fields for f in own)
-            return _named(keyword, item, name, item, members=(*cases, *members))
+            members = (_named_entry("field", f, f.name, f, owner=name.text) for own in item.fields for f in own)
+            return _named_entry(keyword, item, name, item, members=(*cases, *members))
         case s.RecordItem(_, name, fields) | s.MessageItem(_, name, fields):
-            members = (_named("field", field, field.name, field, owner=name.text) for field in fields)
-            return _named(keyword, item, name, item, members=members)
+            members = (_named_entry("field", field, field.name, field, owner=name.text) for field in fields)
+            return _named_entry(keyword, item, name, item, members=members)
         case s.VariableItem():
-            return _named(item.kind, item, item.name, item, owner=role)
+            return _named_entry(item.kind, item, item.name, item, owner=role)
         case s.DefineItem(_, name, parameters):
-            return _named(keyword, item, name, (name, *parameters)[-1], owner=role)
+            return _named_entry(keyword, item, name, (name, *parameters)[-1], owner=role)
         case s.ActionItem(_, kind, name, parameters):
-            return _named(kind, item, name, (name, *parameters)[-1], "name" if kind == "procedure" else "step", role)
+            return _named_entry(
+                kind, item, name, (name, *parameters)[-1], "name" if kind == "procedure" else "step", role
+            )
         case s.PropertyItem():
-            return _named(item.kind, item, item.name, item.name, "property") if item.name is not None else None
+            return _named_entry(item.kind, item, item.name, item.name, "property") if item.name is not None else None
         case s.LivenessItem(_, name):
-            return _named(keyword, item, name, name, "property")
+            return _named_entry(keyword, item, name, name, "property")
         case s.RefinementItem(_, name, abstract):
-            return _named(keyword, item, name, abstract, "property")
+            return _named_entry(keyword, item, name, abstract, "property")
         case s.InitiallyItem(_, name):
-            return _named(keyword, item, name, name, "property", keyword) if name is not None else None
+            return _named_entry(keyword, item, name, name, "property", keyword) if name is not None else None
         case s.RoleItem(_, name, inner, single=True):
-            return _named(keyword, item, name, name, members=_entries(inner, name.text))
+            return _named_entry(keyword, item, name, name, members=_entries(inner, name.text))
         case s.RoleItem(_, name):
-            return _unnamed(keyword, item, name.span, _entries(item.members, name.text))
+            return _unnamed_entry(keyword, item, name.span, _entries(item.members, name.text))
         case s.HandlerItem():
-            return _unnamed("on", item, item.message.span)
+            return _unnamed_entry("on", item, item.message.span)
         case s.ExtendItem():
-            return _unnamed(keyword, item, item.name.span)
+            return _unnamed_entry(keyword, item, item.name.span)
         case s.AfterItem():
             found = (tree for tree in s.walk(item) if isinstance(tree, s.AssertStatement))
-            asserts = (_named("lemma", tree, tree.name, tree.name, "property") for tree in found if tree.name)
-            return _unnamed(keyword, item, item.target[0].span.to(item.target[-1].span), tuple(asserts)[::-1])
+            asserts = (_named_entry("lemma", tree, tree.name, tree.name, "property") for tree in found if tree.name)
+            return _unnamed_entry(keyword, item, item.target[0].span.to(item.target[-1].span), tuple(asserts)[::-1])
         case s.ProofItem(_, name, step):
-            return _unnamed(keyword, item, name.span.to((name, *step)[-1].span))
+            return _unnamed_entry(keyword, item, name.span.to((name, *step)[-1].span))
         case s.FairItem() | s.FairChoiceItem() | s.FoldedItem() | s.PrivateProofItem():
             return None
         case s.FormerNameItem(_, name, present):
-            return _named("lemma", item, name, present, "property")
+            return _named_entry("lemma", item, name, present, "property")
         case s.NetworkItem() | s.FaultItem() | s.GuardItem() | s.BufferedItem() | s.WaitItem():
             return None
         case _:
             assert_never(item)
 
 
-def _named(
+def _named_entry(
     kind: str,
     item: s.Tree,
     name: s.Word,
@@ -129,5 +131,5 @@ def _named(
     return OutlineEntry(kind, name.text, entity, name.span, item.span.to(last.span), item.span, tuple(members))
 
 
-def _unnamed(kind: str, item: s.Tree, subject: Span, members: tuple[OutlineEntry, ...] = ()) -> OutlineEntry:
+def _unnamed_entry(kind: str, item: s.Tree, subject: Span, members: tuple[OutlineEntry, ...] = ()) -> OutlineEntry:
     return OutlineEntry(kind, f"{kind} {subject.text}", None, subject, item.span.to(subject), item.span, members)

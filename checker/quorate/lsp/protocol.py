@@ -14,7 +14,7 @@ from pygls.workspace import PositionCodec
 from quorate.lsp.completion import Completion
 from quorate.lsp.index import Index
 from quorate.lsp.outline import OutlineEntry
-from quorate.lsp.rename import by_file
+from quorate.lsp.rename import group_by_file
 from quorate.lsp.repairs import OpenProperty
 from quorate.lsp.runs import Lens
 from quorate.source import Diagnostic, Edit, Severity, Source, Span
@@ -81,7 +81,7 @@ class Converter:
         return [lsp.TextEdit(self.range(edit.span), edit.text) for edit in edits]
 
     def workspace_edit(self, edits: Iterable[Edit]) -> lsp.WorkspaceEdit:
-        return lsp.WorkspaceEdit({self.uri(name): self.edits(own) for name, own in by_file(edits).items()})
+        return lsp.WorkspaceEdit({self.uri(name): self.edits(own) for name, own in group_by_file(edits).items()})
 
     def symbol(self, entry: OutlineEntry) -> lsp.DocumentSymbol:
         return lsp.DocumentSymbol(
@@ -97,7 +97,7 @@ class Converter:
         arguments = [self.uri(lens.target.file), lens.target.instance]
         return lsp.Command(title=lens.title, command=lens.command, arguments=arguments)
 
-    def unproved(self, found: OpenProperty, index: Index) -> lsp.Diagnostic:
+    def unproved_warning(self, found: OpenProperty, index: Index) -> lsp.Diagnostic:
         where = self.range(found.span(index))
         return lsp.Diagnostic(where, found.message, lsp.DiagnosticSeverity.Warning, source="quorate")
 

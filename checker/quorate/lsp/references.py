@@ -22,9 +22,9 @@ class References:
     @property
     def uses(self) -> tuple[Span, ...]:
         """The occurrences that are not declarations."""
-        declared = {start(entry.span) for index in self.indexes for entry in index.entries if entry.entity}
-        bound = {start(span) for index in self.indexes for span, e in index.occurrences.items() if span == e.binder}
-        return tuple(span for span in self.spans if start(span) not in declared and start(span) not in bound)
+        declared = {start_of(entry.span) for index in self.indexes for entry in index.entries if entry.entity}
+        bound = {start_of(span) for index in self.indexes for span, e in index.occurrences.items() if span == e.binder}
+        return tuple(span for span in self.spans if start_of(span) not in declared and start_of(span) not in bound)
 
 
 def references(workspace: Workspace, name: Span) -> References:
@@ -33,7 +33,7 @@ def references(workspace: Workspace, name: Span) -> References:
     A name in a base can refer to another declaration in each extension, because of `replace`. So the result is the
     transitive closure over all these specs.
     """
-    found = {start(name): name}
+    found = {start_of(name): name}
     indexes: dict[str, Index] = {}
     count = 0
     while count < len(found):
@@ -43,11 +43,11 @@ def references(workspace: Workspace, name: Span) -> References:
         text = name.text
         for index in indexes.values():
             alike = [(span, entity) for span, entity in index.occurrences.items() if entity.name == text]
-            entities = {entity for span, entity in alike if start(span) in found}
-            found |= {start(span): span for span, entity in alike if entity in entities}
+            entities = {entity for span, entity in alike if start_of(span) in found}
+            found |= {start_of(span): span for span, entity in alike if entity in entities}
     return References(tuple(found[key] for key in sorted(found)), tuple(indexes.values()))
 
 
-def start(span: Span) -> Start:
+def start_of(span: Span) -> Start:
     """The file, line and column of a span."""
     return span.source.name, span.line, span.column

@@ -17,7 +17,7 @@ from quorate.lsp.keyword_help import construct_at
 from quorate.lsp.modules import is_of_tla
 from quorate.lsp.protocol import Converter, completion_item
 from quorate.lsp.references import references
-from quorate.lsp.rename import renamable, rename
+from quorate.lsp.rename import renamable_span, rename
 from quorate.lsp.runs import REPAIR, CommandRun, Lens, Target, lenses, proof_answer
 from quorate.lsp.workspace import Workspace
 from quorate.source import UNSAFE, Edit, Source, Span, SpecError
@@ -42,16 +42,16 @@ class Document:
     def lenses(self) -> Iterator[Lens]:
         return lenses(self.workspace.any_index(self.name), self.runs)
 
-    def at(self, position: lsp.Position) -> tuple[Span, Entity] | None:
-        return self.index.at(*self.convert.line_and_column(self.index.source, position))
+    def name_at(self, position: lsp.Position) -> tuple[Span, Entity] | None:
+        return self.index.name_at(*self.convert.line_and_column(self.index.source, position))
 
-    def renamable(self, position: lsp.Position) -> Span:
-        return renamable(self.index, *self.convert.line_and_column(self.index.source, position))
+    def renamable_span(self, position: lsp.Position) -> Span:
+        return renamable_span(self.index, *self.convert.line_and_column(self.index.source, position))
 
 
 def _hover(document: Document, params: lsp.HoverParams) -> lsp.Hover | None:
     index, wanted = document.index, document.client.hover
-    if (name := document.at(params.position)) is not None:
+    if (name := document.name_at(params.position)) is not None:
         span, entity = name
         entry = index.declarations.get(entity)
         before, code, after = "", index.signature(entity), entry.comment if entry else ""
@@ -61,36 +61,36 @@ def _hover(document: Document, params: lsp.HoverParams) -> lsp.Hover | None:
     else:
         return None
     if wanted is not None and lsp.MarkupKind.Markdown in (wanted.content_format or ()):
-        kind, text = lsp.MarkupKind.Markdown, f"{before}\n\n```quorate\n{code}\n```\n\n{_escaped(after)}"
+        kind, text = lsp.MarkupKind.Markdown, f"{before}\n\n```quorate\n{code}\n```\n\n{_escape_markdown(after)}"
     else:
         kind, text = lsp.MarkupKind.PlainText, f"{before}\n\n{code}\n\n{after}"
     return lsp.Hover(lsp.MarkupContent(kind, text.strip()), document.convert.range(span))
 
 
-def _escaped(comment: str) -> str:
+def _escape_markdown(comment: str) -> str:
     """A comment as Markdown without images and HTML, which could make the editor load a URL."""
     return re.sub(r"!(?=\[)|<(?=[A-Za-z])", r"\g<0> ", comment)
 
 
 def _definition(document: Document, params: lsp.DefinitionParams) -> lsp.Location | None:
-    found = document.at(params.position)
+    found = document.name_at(params.position)
     span = document.index.definition(found[1]) if found is not None else None
     return document.convert.location(span) if span is not None else None
 
 
 def _references(document: Document, params: lsp.ReferenceParams) -> list[lsp.Location] | None:
-    if (name := document.at(params.position)) is None:
+    if (name := document.name_at(params.position)) is None:
         return None
     found = references(document.workspace, name[0])
     return list(map(document.convert.location, found.spans if params.context.include_declaration else found.uses))
 
 
 def _prepare_rename(document: Document, params: lsp.PrepareRenameParams) -> lsp.Range:
-    return document.convert.range(document.renamable(params.position))
+    return document.convert.range(document.renamable_span(params.position))
 
 
 def _rename(document: Document, params: lsp.RenameParams) -> lsp.WorkspaceEdit:
-    edits = rename(document.workspace, document.renamable(params.position), params.new_name)
+    edits = rename(document.workspace, document.renamable_span(params.position), params.new_name)
     return document.convert.workspace_edit(edits)
 
 
@@ -99,14 +99,16 @@ def _symbols(document: Document, _: lsp.DocumentSymbolParams) -> list[lsp.Docume
     wanted = document.client.document_symbol
     if wanted is not None and wanted.hierarchical_document_symbol_support:
         return symbols
-    return list(_flat(document.convert.uri(document.name), symbols, None))
+    return list(_flatten_symbols(document.convert.uri(document.name), symbols, None))
 
 
-def _flat(uri: str, symbols: Iterable[lsp.DocumentSymbol], container: str | None) -> Iterator[lsp.SymbolInformation]:
+def _flatten_symbols(
+    uri: str, symbols: Iterable[lsp.DocumentSymbol], container: str | None
+) -> Iterator[lsp.SymbolInformation]:
     for symbol in symbols:
         location = lsp.Location(uri, symbol.range)
         yield lsp.SymbolInformation(location=location, name=symbol.name, kind=symbol.kind, container_name=container)
-        yield from _flat(uri, symbol.children or (), symbol.name)
+        yield from _flatten_symbols(uri, symbol.children or (), symbol.name)
 
 
 def _completion(document: Document, params: lsp.CompletionParams) -> list[lsp.CompletionItem] | None:
@@ -118,16 +120,16 @@ def _completion(document: Document, params: lsp.CompletionParams) -> list[lsp.Co
     return [completion_item(completion) for completion in found]
 
 
-def _formatting(document: Document, _: lsp.DocumentFormattingParams) -> list[lsp.TextEdit] | None:
+def _format_document(document: Document, _: lsp.DocumentFormattingParams) -> list[lsp.TextEdit] | None:
     try:
         source = document.workspace.read(document.name)
         text = format_source(source)
     except SpecError:
         return None
-    return document.convert.edits(_changes(source, text))
+    return document.convert.edits(_line_edits(source, text))
 
 
-def _changes(source: Source, text: str) -> list[Edit]:
+def _line_edits(source: Source, text: str) -> list[Edit]:
     """The edits that turn a source into a text: one for each changed line, unless the number of lines changes."""
     lines = text.split("\n")
     if len(lines) != len(source.lines):
@@ -141,19 +143,19 @@ def _lenses(document: Document, _: lsp.CodeLensParams) -> list[lsp.CodeLens]:
     return [lsp.CodeLens(convert.range(lens.span), convert.command(lens)) for lens in document.lenses]
 
 
-def _actions(document: Document, params: lsp.CodeActionParams) -> list[lsp.CodeAction]:
+def _code_actions(document: Document, params: lsp.CodeActionParams) -> list[lsp.CodeAction]:
     """The quick fixes on these lines, and the commands of their code lenses, for editors that do not show those."""
     only = params.context.only
     found: list[lsp.CodeAction] = []
     if (not only or lsp.CodeActionKind.QuickFix in only) and not is_of_tla(document.name):
-        found += [*_fixes(document, params.range), *_repairs(document, params.range)]
+        found += [*_quick_fixes(document, params.range), *_repair_actions(document, params.range)]
     if not only:
         here = (lens for lens in document.lenses if _touches(lens.span, params.range))
         found += [lsp.CodeAction(lens.title, command=document.convert.command(lens)) for lens in here]
     return found
 
 
-def _fixes(document: Document, lines: lsp.Range) -> Iterator[lsp.CodeAction]:
+def _quick_fixes(document: Document, lines: lsp.Range) -> Iterator[lsp.CodeAction]:
     source, convert = document.index.source, document.convert
     for diagnostic in document.index.diagnostics:
         for fix in diagnostic.fixes:
@@ -168,7 +170,7 @@ def _fixes(document: Document, lines: lsp.Range) -> Iterator[lsp.CodeAction]:
                 )
 
 
-def _repairs(document: Document, lines: lsp.Range) -> Iterator[lsp.CodeAction]:
+def _repair_actions(document: Document, lines: lsp.Range) -> Iterator[lsp.CodeAction]:
     """The quick fix for a failed proof. It starts a search, because that takes too long for a request.
 
     The result of a search that the editor has not applied is offered on each line.
@@ -176,7 +178,7 @@ def _repairs(document: Document, lines: lsp.Range) -> Iterator[lsp.CodeAction]:
     index, convert, kind = document.index, document.convert, lsp.CodeActionKind.QuickFix
     if (answer := proof_answer(index, document.runs)) is None:
         return
-    marks = [convert.unproved(each, index) for each in answer.unproved if _touches(each.span(index), lines)]
+    marks = [convert.unproved_warning(each, index) for each in answer.unproved if _touches(each.span(index), lines)]
     if answer.repair is not None:
         edit = convert.workspace_edit(answer.repair.edits(index))
         yield lsp.CodeAction(f"Repair the proof: {answer.repair.title}", kind, marks, is_preferred=True, edit=edit)
@@ -197,9 +199,9 @@ REQUESTS: dict[str, Callable[[Document, Any], object]] = {
     lsp.TEXT_DOCUMENT_RENAME: _rename,
     lsp.TEXT_DOCUMENT_DOCUMENT_SYMBOL: _symbols,
     lsp.TEXT_DOCUMENT_COMPLETION: _completion,
-    lsp.TEXT_DOCUMENT_FORMATTING: _formatting,
+    lsp.TEXT_DOCUMENT_FORMATTING: _format_document,
     lsp.TEXT_DOCUMENT_CODE_LENS: _lenses,
-    lsp.TEXT_DOCUMENT_CODE_ACTION: _actions,
+    lsp.TEXT_DOCUMENT_CODE_ACTION: _code_actions,
 }
 REQUESTS_FOR_MODULES = (lsp.TEXT_DOCUMENT_CODE_LENS, lsp.TEXT_DOCUMENT_CODE_ACTION)
 """The others get no answer, which leaves them to an extension for TLA+."""

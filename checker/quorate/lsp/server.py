@@ -26,9 +26,9 @@ from pygls.protocol import LanguageServerProtocol
 from quorate.lsp.edited_syntax import errors_near_edit
 from quorate.lsp.modules import ModuleIndex, is_of_tla
 from quorate.lsp.protocol import Converter, name_of
-from quorate.lsp.rename import Refused
+from quorate.lsp.rename import RequestRefused
 from quorate.lsp.requests import OPTIONS, REQUESTS, REQUESTS_FOR_MODULES, Document
-from quorate.lsp.runs import CHECK, GRACE, PROVE, REPAIR, SHOW, STOP, CommandRun, Target, proof_answer, targets
+from quorate.lsp.runs import CHECK, GRACE_SECONDS, PROVE, REPAIR, SHOW, STOP, CommandRun, Target, proof_answer, targets
 from quorate.lsp.workspace import Workspace
 from quorate.source import Diagnostic, Source, SpecError
 
@@ -105,7 +105,13 @@ class Server(LanguageServer):
             self.feature(method)(partial(handler))  # pygls sets attributes, which a bound method cannot have
         for method, answer in REQUESTS.items():
             self._register_request(method, answer)
-        commands = {CHECK: self._start, PROVE: self._start, REPAIR: self._repair, STOP: self._stop, SHOW: self._show}
+        commands = {
+            CHECK: self._start_run,
+            PROVE: self._start_run,
+            REPAIR: self._repair,
+            STOP: self._stop_run,
+            SHOW: self._show_report,
+        }
         for name, action in commands.items():
             self._register_command(name, action)
 
@@ -117,8 +123,8 @@ class Server(LanguageServer):
             client = self.client_capabilities.text_document or lsp.TextDocumentClientCapabilities()
             document = Document(name, self._specs, self._converter(), dict(self._runs), client)
             try:
-                return await self._work(answer, document, params)
-            except Refused as reason:
+                return await self._run_in_worker(answer, document, params)
+            except RequestRefused as reason:
                 raise JsonRpcException(str(reason), lsp.LSPErrorCodes.RequestFailed) from None
 
         self.feature(method, OPTIONS.get(method))(handler)
@@ -128,8 +134,8 @@ class Server(LanguageServer):
             target = Target(name_of(uri), instance)
             try:
                 await action(target)
-            except (Refused, OSError) as reason:
-                self._say(f"{target.title}: {reason}", lsp.MessageType.Error)
+            except (RequestRefused, OSError) as reason:
+                self._show_message(f"{target.title}: {reason}", lsp.MessageType.Error)
 
         self.command(name)(handler)
 
@@ -151,7 +157,7 @@ class Server(LanguageServer):
     def _converter(self) -> Converter:
         return Converter(self.workspace.position_codec, dict(self._uris))
 
-    async def _work(self, function: Callable[..., _T], *arguments: object) -> _T:
+    async def _run_in_worker(self, function: Callable[..., _T], *arguments: object) -> _T:
         return await asyncio.get_running_loop().run_in_executor(self._worker, function, *arguments)
 
     def _start_task(self, work: Coroutine[None, None, None]) -> asyncio.Task[None]:
@@ -163,9 +169,11 @@ class Server(LanguageServer):
     def _forget_task(self, task: asyncio.Task[None]) -> None:
         self._tasks.discard(task)
         if not task.cancelled() and (error := task.exception()) is not None:
-            self._say(f"Q0720: internal error ({error!r}); please report it with the spec", lsp.MessageType.Error)
+            self._show_message(
+                f"Q0720: internal error ({error!r}); please report it with the spec", lsp.MessageType.Error
+            )
 
-    def _say(self, text: str, kind: lsp.MessageType) -> None:
+    def _show_message(self, text: str, kind: lsp.MessageType) -> None:
         self.window_show_message(lsp.ShowMessageParams(kind, text))
 
     # --- documents and diagnostics ------------------------------------------------------------------
@@ -187,7 +195,7 @@ class Server(LanguageServer):
 
     def _close_document(self, params: lsp.DidCloseTextDocumentParams) -> None:
         name = name_of(params.text_document.uri)
-        self._specs = self._specs.without(name)
+        self._specs = self._specs.without_text(name)
         self._uris.pop(name, None)
         for target in [target for target in self._runs if target.file == name]:
             self.thread_pool.submit(self._runs.pop(target).close)
@@ -202,13 +210,13 @@ class Server(LanguageServer):
 
     async def _publish_all(self, names: Iterable[str]) -> None:
         for name in names:
-            index = await self._work(self._specs.any_index, name)
+            index = await self._run_in_worker(self._specs.any_index, name)
             if isinstance(index, ModuleIndex):
                 if name not in index.unsaved:  # until then, the editor moves the last diagnostics with the text
-                    self._publish(index.source, await self._work(index.lint))
+                    self._publish(index.source, await self._run_in_worker(index.lint))
                 continue
             answer = proof_answer(index, self._runs)
-            marks = [self._converter().unproved(each, index) for each in answer.unproved] if answer else []
+            marks = [self._converter().unproved_warning(each, index) for each in answer.unproved] if answer else []
             self._publish(index.source, index.diagnostics, marks)
         if self._runs:
             self._refresh_lenses()
@@ -221,25 +229,25 @@ class Server(LanguageServer):
 
     # --- checks and proofs --------------------------------------------------------------------------
 
-    async def _start(self, target: Target, repairs: bool = False) -> None:
+    async def _start_run(self, target: Target, repairs: bool = False) -> None:
         """Start a run without waiting for it, because some editors block until a command returns."""
-        index = await self._work(self._specs.any_index, target.file)
+        index = await self._run_in_worker(self._specs.any_index, target.file)
         if isinstance(index, ModuleIndex):
             if index.unsaved:
-                raise Refused(f"save {', '.join(Path(name).name for name in index.unsaved)} first")
+                raise RequestRefused(f"save {', '.join(Path(name).name for name in index.unsaved)} first")
         elif index.spec is None:
-            raise Refused(f"the spec has errors: {index.diagnostics[0].message}")
+            raise RequestRefused(f"the spec has errors: {index.diagnostics[0].message}")
         if target not in targets(index):
-            raise Refused("there is no such instance")
+            raise RequestRefused("there is no such instance")
         if (last := self._runs.get(target)) is not None:
             if last.answer is None:
                 return
             self._runs.pop(target).close()
         self._runs[target] = run = CommandRun(target, index, repairs)
         self._refresh_lenses()
-        self._start_task(self._finish(target, run))
+        self._start_task(self._finish_run(target, run))
 
-    async def _finish(self, target: Target, run: CommandRun) -> None:
+    async def _finish_run(self, target: Target, run: CommandRun) -> None:
         bar = self._start_task(self._show_progress(target, run)) if run.repairs else None
         try:
             while run.is_running:
@@ -247,7 +255,7 @@ class Server(LanguageServer):
         finally:
             if bar is not None:
                 bar.cancel()
-        answer = await self._work(run.read_answer)
+        answer = await self._run_in_worker(run.read_answer)
         title = await self._title(target, run)
         if self._runs.get(target) is not run:
             return
@@ -257,26 +265,28 @@ class Server(LanguageServer):
             self._diagnose(target.file)
         if answer.repair is not None and await self._apply_repair(target):
             return
-        self._say(f"{title}: {answer.text}", lsp.MessageType.Info if answer.passed else lsp.MessageType.Warning)
+        self._show_message(
+            f"{title}: {answer.text}", lsp.MessageType.Info if answer.passed else lsp.MessageType.Warning
+        )
         # A report beside the text is also replaced after a success, because it may show an older violation.
         if answer.page is not None and not run.stopped and (self._shows_reports or not answer.passed):
-            self._open(title, answer.page)
+            self._open_report(title, answer.page)
 
     async def _repair(self, target: Target) -> None:
         """Apply the repair that was found for the current text, or else search for one."""
         if is_of_tla(target.file):
-            raise Refused("for a module, run `quorate infer` in a terminal")
-        index = await self._work(self._specs.index, target.file)
+            raise RequestRefused("for a module, run `quorate infer` in a terminal")
+        index = await self._run_in_worker(self._specs.index, target.file)
         answer = proof_answer(index, self._runs)
         if answer is None or answer.repair is None:
-            await self._start(Target(target.file, ""), repairs=True)
+            await self._start_run(Target(target.file, ""), repairs=True)
         elif not await self._apply_repair(target):
-            raise Refused("the editor has not applied the repair: choose it among the quick fixes")
+            raise RequestRefused("the editor has not applied the repair: choose it among the quick fixes")
 
     async def _apply_repair(self, target: Target) -> bool:
         """Ask the editor to apply the repair, unless the text has changed. Returns whether it has done so."""
         specs = self._specs
-        index = await self._work(specs.index, target.file)
+        index = await self._run_in_worker(specs.index, target.file)
         answer, workspace = proof_answer(index, self._runs), self.client_capabilities.workspace
         if (
             answer is None
@@ -289,7 +299,7 @@ class Server(LanguageServer):
         done = await self.workspace_apply_edit_async(lsp.ApplyWorkspaceEditParams(edit, "Repair the proof"))
         if done.applied:
             result = "repaired, and proved for every size" if answer.repair.data["proved"] else "partly repaired"
-            self._say(f"{target.title}: {result}", lsp.MessageType.Info)
+            self._show_message(f"{target.title}: {result}", lsp.MessageType.Info)
         return bool(done.applied)
 
     async def _show_progress(self, target: Target, run: CommandRun) -> None:
@@ -308,33 +318,33 @@ class Server(LanguageServer):
                 if (text := run.progress) != shown:
                     bars.report(token, lsp.WorkDoneProgressReport(message=(shown := text)))
                 await asyncio.sleep(_POLL)
-            await self._stop(target)
+            await self._stop_run(target)
         finally:
             bars.end(token, lsp.WorkDoneProgressEnd())
 
-    async def _stop(self, target: Target) -> None:
+    async def _stop_run(self, target: Target) -> None:
         if (run := self._runs.get(target)) is not None:
             run.stop()
-            asyncio.get_running_loop().call_later(GRACE, run.kill)
+            asyncio.get_running_loop().call_later(GRACE_SECONDS, run.kill)
 
-    async def _show(self, target: Target) -> None:
+    async def _show_report(self, target: Target) -> None:
         run = self._runs.get(target)
         if run is None or run.answer is None or run.answer.page is None:
-            raise Refused("there is no report")
-        self._open(await self._title(target, run), run.answer.page)
+            raise RequestRefused("there is no report")
+        self._open_report(await self._title(target, run), run.answer.page)
 
     async def _title(self, target: Target, run: CommandRun) -> str:
-        index = await self._work(self._specs.any_index, target.file)
+        index = await self._run_in_worker(self._specs.any_index, target.file)
         return target.title if run.is_about(index) else f"{target.title} (before your last changes)"
 
-    def _open(self, title: str, page: Path) -> None:
+    def _open_report(self, title: str, page: Path) -> None:
         window = self.client_capabilities.window
         if self._shows_reports:
             self.protocol.notify(REPORT, {"title": title, "html": page.read_text(encoding="utf-8")})
         elif window is not None and window.show_document is not None and window.show_document.support:
             self.window_show_document(lsp.ShowDocumentParams(page.as_uri(), external=True))
         else:
-            self._say(f"{title}: the report is in {page}", lsp.MessageType.Info)
+            self._show_message(f"{title}: the report is in {page}", lsp.MessageType.Info)
 
     def _refresh_lenses(self) -> None:
         workspace = self.client_capabilities.workspace

@@ -12,7 +12,7 @@ from pathlib import Path
 from quorate.language.syntax import tree as s
 from quorate.language.syntax.compose import base_file, source_with_bases, with_abstract_specs
 from quorate.language.syntax.parser import parse_head, parse_refinements, read_source, source_of
-from quorate.lsp.index import Index, index_of, parsed
+from quorate.lsp.index import Index, index_of, parse_cached
 from quorate.lsp.modules import ModuleIndex, index_module, is_of_tla
 from quorate.source import Diagnostic, Source, SpecError, has_spec_suffix
 from quorate.support.frozen import frozen
@@ -33,7 +33,7 @@ class Workspace:
     def with_text(self, name: str, text: str) -> Workspace:
         return Workspace({**self.texts, name: text})
 
-    def without(self, name: str) -> Workspace:
+    def without_text(self, name: str) -> Workspace:
         return Workspace({other: text for other, text in self.texts.items() if other != name})
 
     def read(self, name: str) -> Source:
@@ -58,7 +58,7 @@ class Workspace:
             sources = source_with_bases(source, self.read)
             return index_of(sources, with_abstract_specs(sources, self.read))
         except SpecError as error:
-            file, problems = parsed(source)
+            file, problems = parse_cached(source)
             return Index((file,), (*error.diagnostics, *problems))
 
     def with_extensions(self, names: Iterable[str]) -> set[str]:
