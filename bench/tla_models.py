@@ -98,7 +98,7 @@ class Model:
 
 
 def models(directory: Path) -> Iterator[Model]:
-    """The exhaustive models below a directory that have a violation, or from one to `MOST_STATES` states."""
+    """The exhaustive models below a directory that have a violation, or from one to `MAX_STATES` states."""
     results = {each.value: each for each in (Result.SUCCESS, *VIOLATIONS)}
     for manifest in sorted(directory.rglob("manifest.json")):
         home = manifest.parent

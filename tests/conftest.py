@@ -67,14 +67,14 @@ def unoptimised_models(request: pytest.FixtureRequest) -> Iterator[None]:
 
     Child processes use the real options. So do tests marked `optimised`, such as those with long searches.
     """
-    real = build._options
+    real = build._compiler_options
 
-    def options(work: build.Work) -> list[str]:
+    def options(work: build.CompileJob) -> list[str]:
         return [*real(work), "-O0", "-Dalways_inline=unused"] if work.level == "-Og" else real(work)
 
     with pytest.MonkeyPatch.context() as patch:
         if request.node.get_closest_marker("optimised") is None:
-            patch.setattr(build, "_options", options)
+            patch.setattr(build, "_compiler_options", options)
         yield
 
 

@@ -43,6 +43,6 @@ def test_a_checkpoint_is_flushed_after_its_states_and_before_its_name(tmp_path, 
     found, search = flushes(monkeypatch), directory.SearchDirectory(tmp_path)
     monkeypatch.setattr(directory, "encode", lambda _: b"")
     search.sync([])
-    search.store(None)
+    search.write_checkpoint(None)
     search.close()
     assert found == [True, False, True]

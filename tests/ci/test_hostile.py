@@ -20,7 +20,7 @@ from quorate.ci.settings import ProjectSettings
 from quorate.ci.spec_files import looks_like_spec
 from quorate.cli import run
 from quorate.native import build
-from quorate.native.build import Work, kept
+from quorate.native.build import CompileJob, load_cached
 from quorate.report.formats.github import summary, workflow_commands
 from quorate.report.formats.junit import junit
 from quorate.report.results import Report, Result
@@ -161,21 +161,23 @@ def test_only_complete_libraries_from_the_users_cache_are_loaded(
     project: Project, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """Loading a truncated library used to kill the process, and a planted one ran its code."""
-    source, library, work = tmp_path / "x.c", tmp_path / "x.so", Work("int x;\n", (), "-O1")
+    source, library, work = tmp_path / "x.c", tmp_path / "x.so", CompileJob("int x;\n", (), "-O1")
     source.write_text(LIBRARY.replace("<fcntl.h>", "<fcntl.h>\n#include <unistd.h>"))
-    subprocess.run([*build._compiler().command, "-shared", "-fPIC", str(source), "-o", str(library)], check=True)
+    subprocess.run(
+        [*build._require_compiler().command, "-shared", "-fPIC", str(source), "-o", str(library)], check=True
+    )
     place = build.cache_store().put(build.library_name(work), library.read_bytes())
     assert place is not None
     content = place.read_bytes()
     place.write_bytes(content[: len(content) // 2])
-    assert kept(work) is None
+    assert load_cached(work) is None
     place.write_bytes(content)
     project.cache.rename(tmp_path / "cache")
     monkeypatch.setenv("QUORATE_CACHE", "cache")
-    assert kept(work) is None and not (tmp_path / "planted-code-ran").exists()
+    assert load_cached(work) is None and not (tmp_path / "planted-code-ran").exists()
     (tmp_path / "cache").rename(project.cache)
     monkeypatch.setenv("QUORATE_CACHE", str(project.cache))
-    assert kept(work) is not None and (tmp_path / "planted-code-ran").exists(), "the library is good"
+    assert load_cached(work) is not None and (tmp_path / "planted-code-ran").exists(), "the library is good"
 
 
 # --- planted files that hide specs ------------------------------------------------------------------

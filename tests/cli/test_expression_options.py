@@ -14,7 +14,7 @@ import pytest
 import quorate
 from quorate.cli import run
 from quorate.native.compiler.program import generate
-from quorate.native.disk.resuming import CHANGED, identify, refusal
+from quorate.native.disk.resuming import CHANGED, refusal_reason, search_identity
 from quorate.search.interpreted.history_errors import interpreter_of
 from quorate.search.problem import Options, problem
 
@@ -117,12 +117,12 @@ def test_a_search_on_disk_is_not_resumed_with_another_invariant():
         spec = quorate.loads(SPEC).with_invariants(formula).typed
         question = problem(interpreter_of(spec, spec.instances[0], Options())[0], Options())
         program = generate(question, 4, False)
-        return identify(question, Options(), program), program
+        return search_identity(question, Options(), program), program
 
     identity, _ = search("pings != 7")
     stored = SimpleNamespace(identity=identity)
     assert search("pings != 7")[0] == identity
-    assert refusal(stored, *search("pings != 1"), None) == (CHANGED,)
+    assert refusal_reason(stored, *search("pings != 1"), None) == (CHANGED,)
 
 
 @pytest.mark.slow

@@ -8,7 +8,7 @@ from importlib import import_module
 import pytest
 from quorate.explain import page
 from quorate.native.build import SOURCES
-from quorate.native.fair_runs import MOST_FAIR_STEPS
+from quorate.native.fair_runs import MAX_FAIR_STEPS
 
 LIMITS = [
     ("Q0105", "language.syntax.logical_lines", "MAX_NESTING MAX_LEXEMES"),
@@ -25,16 +25,16 @@ LIMITS = [
     ("Q0902", "prove.counting.sums", "_MOST_SUMS _MOST_POINTS"),
     ("Q1001", "history.values", "_MAX_DEPTH"),
     ("Q1021", "interpret.instance", "MAX_ELEMENTS"),
-    ("limits", "native.kernels", "MOST_CAPACITY"),
-    ("limits", "native.fair_goals", "MOST_GOALS"),
+    ("limits", "native.kernels", "MAX_CAPACITY"),
+    ("limits", "native.fair_goals", "MAX_GOALS"),
     ("limits", "native.fair_runs", "MOST_FAIR_STEPS MOST_STATES"),
-    ("limits", "native.compiler.program", "MOST_BOUNDS"),
+    ("limits", "native.compiler.program", "MAX_BOUNDS"),
     ("limits", "native.compiler.interchangeable_sorts", "MOST_SORTS MOST_ELEMENTS MOST_LISTED"),
-    ("limits", "native.compiler.lower.choices", "MOST_CHOICES"),
-    ("limits", "native.compiler.lower.encoding", "MOST_STATE_BYTES"),
+    ("limits", "native.compiler.lower.choices", "MAX_CHOICES"),
+    ("limits", "native.compiler.lower.encoding", "MAX_STATE_BYTES"),
     ("limits", "native.compiler.lower.iteration", "MOST_GROWTH MOST_LEVELS MOST_CALLS"),
-    ("limits", "native.compiler.lower.subroutines", "MOST_FUNCTIONS"),
-    ("limits", "native.compiler.lower.functions.actions", "MOST_GROUPS"),
+    ("limits", "native.compiler.lower.subroutines", "MAX_FUNCTIONS"),
+    ("limits", "native.compiler.lower.functions.actions", "MAX_GROUPS"),
     ("limits", "native.compiler.lower.functions.initial_states", "MOST_LOOPS MOST_BYTES"),
     ("limits", "reduction.native.library", "MOST_NODES"),
     ("limits", "conform.match.messages", "MAX_ASSIGNMENTS"),
@@ -50,4 +50,4 @@ def test_a_page_has_the_number_of_its_limit(name: str, module: str, constants: s
 
 def test_the_limit_of_fair_steps_is_half_of_the_table_in_c() -> None:
     [bits] = re.findall(r"#define GROUP_BITS (\d+)", (SOURCES / "liveness/fair_graph.h").read_text())
-    assert 1 << int(bits) == 2 * MOST_FAIR_STEPS
+    assert 1 << int(bits) == 2 * MAX_FAIR_STEPS

@@ -15,7 +15,7 @@ import pytest
 from quorate.ci.job_events import JobProgress
 from quorate.cli import run
 from quorate.native.build import find_compiler
-from quorate.native.walks.walker import Shrinking
+from quorate.native.walks.walker import ShrinkSearch
 
 from tests.edits import replaced
 from tests.infer.test_repair_commands import LIGHTS
@@ -192,8 +192,8 @@ def test_an_interrupt_while_the_run_to_a_waypoint_is_shrunk_ends_the_hunt(monkey
         shrinking.stop("interrupted")
         return original(shrinking)
 
-    original = Shrinking.states
-    monkeypatch.setattr(Shrinking, "states", states)
+    original = ShrinkSearch.run_to_states
+    monkeypatch.setattr(ShrinkSearch, "run_to_states", states)
     assert run(f"hunt {SPEC} --via x==1 --json=result.json".split()) == 130
     assert_partial("interrupted")
 

@@ -22,7 +22,7 @@ from quorate.language.control_paths import _SymbolicExecutor
 from quorate.language.elaborate.system.network import Networking
 from quorate.native.compiler.lower import quantifiers
 from quorate.native.compiler.lower.functions.actions import ActionSteps
-from quorate.native.compiler.optimise.masks import _Masks
+from quorate.native.compiler.optimise.masks import _MaskRewriter
 from quorate.prove import prove
 from quorate.prove.counting import linear, regions
 from quorate.prove.failures import counterexample
@@ -119,7 +119,7 @@ FAULTS = {
         "history_changes_nothing",
         34,
         (Executor.compile_action, "_uncut(self.block(action.ghost_updates))", "self.block(action.ghost_updates)"),
-        (ActionSteps.under, "if is_ghost", "if False"),
+        (ActionSteps.lowering_for, "if is_ghost", "if False"),
         (_Taking.must_be_defined, "if is_ghost", "if False"),
     ),
     "lie_again": fault("induction_agrees", 538, (Networking.new_message_condition, "or self._forgets(decl)", "")),
@@ -137,7 +137,7 @@ FAULTS = {
         (SymbolicEvaluator.member, _CONTAINS, f"t.and_(self.signature.well_typed(binder.type, value), {_CONTAINS})"),
     ),
     "quorum_in_a_set": fault(
-        "compiled_code_agrees", 191, (_Masks.masked, "if isinstance(node.source, c.Range):", "if True:")
+        "compiled_code_agrees", 191, (_MaskRewriter.rewrite_as_mask, "if isinstance(node.source, c.Range):", "if True:")
     ),
     "regions_may_be_empty": fault(
         "counts_hold", 1, (regions.arithmetic, "t.le(t.integer(0), size)", "t.le(ONE, size)"), kind="counting"
@@ -164,8 +164,12 @@ FAULTS = {
     "undefined_domain": fault(
         "compiled_code_agrees",
         1598,
-        (quantifiers._taken_apart, "lower.total(*(b.domain for b in rest.binders))", "True"),
-        (quantifiers._Plan.may_fail.fget, "not self.lower.total(*(binder.domain for binder in self.left))", "False"),
+        (quantifiers._split_quantifier, "lower.total(*(b.domain for b in rest.binders))", "True"),
+        (
+            quantifiers._LoopPlan.may_fail.fget,
+            "not self.lower.total(*(binder.domain for binder in self.left))",
+            "False",
+        ),
     ),
     "undefined_in_property": fault(
         "bounded_runs_agree", 34, (Unrolling.defined, "has_value(in_turn, self.environment(number), self.e)", "t.TRUE")

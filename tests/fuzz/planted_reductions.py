@@ -12,8 +12,8 @@ from unittest.mock import patch
 
 from quorate.language.analyses.expressions import conjuncts
 from quorate.native import runtimes
-from quorate.native.build import Work
-from quorate.native.kernels import runtime
+from quorate.native.build import CompileJob
+from quorate.native.kernels import runtime_job
 from quorate.reduction import lifetimes, polarity, split
 from quorate.reduction.native import engine, library
 
@@ -65,9 +65,9 @@ REDUCTION_FAULTS = {
 }
 
 
-def _unoptimised(file: Path) -> Work:
+def _unoptimised(file: Path) -> CompileJob:
     """A runtime with a fault is compiled for only a few short searches."""
-    return replace(runtime(file), level="-O0")
+    return replace(runtime_job(file), level="-O0")
 
 
 @contextmanager
@@ -89,7 +89,7 @@ def planted_reduction(name: str) -> Iterator[None]:
         with (
             patch.object(library, "SOURCES", copy),
             patch.object(engine, "SEARCH", copy / library.SEARCH.name),
-            patch.object(runtimes, "runtime", _unoptimised),
+            patch.object(runtimes, "runtime_job", _unoptimised),
             patch.object(runtimes, "QUICK", "-O0"),
         ):
             yield

@@ -73,7 +73,7 @@ def differences(bodies: list[list[str]], folder: Path, states: int = 60) -> dict
     found = {}
     for (state, right), got in zip(wanted.items(), results, strict=True):
         full = {action for action, result in got if result == "overflow"}
-        values = dict(zip(program.layout.by_name, state, strict=False))
+        values = dict(zip(program.layout.field_by_name, state, strict=False))
         for action, result in right ^ got:
             if action not in full:
                 engine = "the interpreter" if (action, result) in right else "compiled code"

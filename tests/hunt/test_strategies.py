@@ -53,7 +53,11 @@ def walks(invariant, field, **changes):
     starts = question.interpreter.initial_if_few(1)
     views = (FeatureView(ViewScope.SINGLES, frozenset({field})),)
     plain = Strategy(views, (), (10,) * 5, length=8, step_penalty=0, ranks=False, candidates=4, imitation=0, trimming=0)
-    return NoveltyWalker.compiled(question, 8, starts), WalkTask(starts, 1, 20_000, 1 << 24), replace(plain, **changes)
+    return (
+        NoveltyWalker.compile_problem(question, 8, starts),
+        WalkTask(starts, 1, 20_000, 1 << 24),
+        replace(plain, **changes),
+    )
 
 
 def test_a_walk_repeats_for_another_node_what_one_has_done():

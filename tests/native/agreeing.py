@@ -59,7 +59,7 @@ def summarise(question: Problem, answer: Answer) -> Summary:
 @contextmanager
 def nothing_expanded() -> Iterator[None]:
     """Compile all actions and definitions like large ones."""
-    with patch.object(actions, "FEW_PATHS", 0), patch.object(context, "MOST_INLINED", 0):
+    with patch.object(actions, "FEW_PATHS", 0), patch.object(context, "MAX_INLINED", 0):
         yield
 
 

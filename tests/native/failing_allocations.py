@@ -42,7 +42,7 @@ int fails(void);
 
 
 def main(directory: Path, *arguments: str) -> None:
-    counter = ctypes.CDLL(build.build(build.Work(COUNTER, (), "-O1", kernel=None))._name, ctypes.RTLD_GLOBAL)
+    counter = ctypes.CDLL(build.build(build.CompileJob(COUNTER, (), "-O1", kernel=None))._name, ctypes.RTLD_GLOBAL)
     until_failure = ctypes.c_long.in_dll(counter, "until_failure")
     (directory / "failing.h").write_text(HEADER)
     build.FLAGS = (*build.FLAGS, "-include", str(directory / "failing.h"))

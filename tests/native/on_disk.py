@@ -66,7 +66,7 @@ def without_ray(patch: pytest.MonkeyPatch, machines: list[str]) -> None:
     def start(settings: shard.ShardSettings, *_: object) -> list[tuple[shard.Shard, shard.ShardSettings]]:
         return [(shard.Shard(), replace(settings, path=settings.path / name)) for name in machines]
 
-    patch.setattr(cluster, "connected", nullcontext)
+    patch.setattr(cluster, "cluster_connection", nullcontext)
     patch.setattr(cluster, "start_shards", start)
 
 
@@ -98,14 +98,14 @@ def checkpoint(directory: Path) -> Manifest:
 
 def within_level(patch: pytest.MonkeyPatch, depth: int, event: Callable[[Shards], object]) -> None:
     """Cause an event once, when the first table of a level has been written."""
-    delivered, once = Shards.delivered, threading.Lock()
+    delivered, once = Shards.deliver_spills, threading.Lock()
 
     def with_event(shards: Shards, maker: Any, work: Any) -> Any:
         if any(file.depths[0] == depth + 1 for file in work.spills) and once.acquire(blocking=False):
             event(shards)
         return delivered(shards, maker, work)
 
-    patch.setattr(Shards, "delivered", with_event)
+    patch.setattr(Shards, "deliver_spills", with_event)
 
 
 # --- scenarios --------------------------------------------------------------------------------------

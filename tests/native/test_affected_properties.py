@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.control_paths import control_paths_of
-from quorate.native.compiler.affected_properties import Touch
+from quorate.native.compiler.affected_properties import AffectedGoals
 from quorate.search.problem import Options, Problem
 
 from tests.native.agreeing import question_of
@@ -48,11 +48,12 @@ def question(properties: str) -> Problem:
 def touched(task: Problem) -> dict[str, list[set[str]]]:
     """For each action, the properties that each of its paths affects."""
     spec = task.interpreter.spec
-    touch = Touch(Analysis(spec), task.goals)
-    names = {touch.bit(i): goal.name for i, goal in enumerate(task.goals) if goal.kind != "probe"}
+    touch = AffectedGoals(Analysis(spec), task.goals)
+    names = {touch.goal_bit(i): goal.name for i, goal in enumerate(task.goals) if goal.kind != "probe"}
     return {
         action.qualified: [
-            {name for bit, name in names.items() if touch.by(path) & bit} for path in control_paths_of(spec, action)
+            {name for bit, name in names.items() if touch.goal_bits_of(path) & bit}
+            for path in control_paths_of(spec, action)
         ]
         for action in spec.actions
     }
@@ -102,11 +103,13 @@ def test_a_step_property_may_fail_in_a_step_that_changes_nothing(condition: str,
     """A step property is affected by every step, unless it is clearly true for steps that change nothing."""
     task = question(f"\nstep Property\n    {condition}\n")
     spec = task.interpreter.spec
-    touch = Touch(Analysis(spec), task.goals)
+    touch = AffectedGoals(Analysis(spec), task.goals)
     (number,) = (i for i, goal in enumerate(task.goals) if goal.kind == "step")
-    assert bool(touch.still & touch.bit(number)) is still
+    assert bool(touch.still & touch.goal_bit(number)) is still
     everywhere = all(
-        touch.by(path) & touch.bit(number) for action in spec.actions for path in control_paths_of(spec, action)
+        touch.goal_bits_of(path) & touch.goal_bit(number)
+        for action in spec.actions
+        for path in control_paths_of(spec, action)
     )
     assert everywhere is still
 
@@ -114,9 +117,11 @@ def test_a_step_property_may_fail_in_a_step_that_changes_nothing(condition: str,
 def test_goals_beyond_the_word_share_its_last_bit() -> None:
     task = question("".join(f"\ninvariant I{i}\n    {'a' if i < 70 else 'b'} < 4\n" for i in range(72)))
     spec = task.interpreter.spec
-    touch = Touch(Analysis(spec), task.goals)
-    assert [touch.bit(i) for i in (0, 54, 55, 64, 71)] == [1, 1 << 54, 1 << 55, 1 << 55, 1 << 55]
-    by = {action.qualified: touch.by(path) for action in spec.actions for path in control_paths_of(spec, action)}
+    touch = AffectedGoals(Analysis(spec), task.goals)
+    assert [touch.goal_bit(i) for i in (0, 54, 55, 64, 71)] == [1, 1 << 54, 1 << 55, 1 << 55, 1 << 55]
+    by = {
+        action.qualified: touch.goal_bits_of(path) for action in spec.actions for path in control_paths_of(spec, action)
+    }
     assert by["write_a"] == 2**56 - 1
     assert by["write_b"] == 1 << 55
     assert by["write_unread"] == 0
@@ -152,14 +157,14 @@ def nodes(property_: str) -> set[str] | None:
     """The actions that can affect a property only for the node that takes the step. None: the property is not local."""
     spec = spec_of(ROLES + property_)
     task = question_of(spec, first(spec), Options())
-    touch = Touch(Analysis(spec), task.goals)
+    touch = AffectedGoals(Analysis(spec), task.goals)
     if 0 not in touch.local:
         return None
     return {
         action.name
         for action in spec.actions
         for path in control_paths_of(spec, action)
-        if touch.node(path) is not None
+        if touch.affected_node(path) is not None
     }
 
 

@@ -17,7 +17,7 @@ import quorate
 from quorate.cli.output import progress
 from quorate.cli.output.console import Console
 from quorate.native import build, engine
-from quorate.native.build import Compilation, Compiler, Work
+from quorate.native.build import Compilation, CompileJob, Compiler
 from quorate.native.library import Search
 from quorate.search.answer import End
 from quorate.search.problem import Options
@@ -27,7 +27,7 @@ from tests.native.agreeing import question_of, summarise
 from tests.processes import ends, interruptible, runs
 from tests.search.exploring import first, spec_of
 
-WORK = Work("int x;\n", (), "-O1")
+WORK = CompileJob("int x;\n", (), "-O1")
 
 COUNTERS = """
 state m: Map[0..5, 0..7] = [k in 0..5 -> 0]
@@ -70,13 +70,13 @@ def test_a_cancelled_compilation_leaves_no_process(driver: Path) -> None:
 
 
 def test_the_time_limit_ends_a_slow_compiler(driver, monkeypatch):
-    monkeypatch.setattr(build, "LEAST_SECONDS", 0.0)
+    monkeypatch.setattr(build, "MIN_SECONDS", 0.0)
     with pytest.raises(Stopped):
         build.build(WORK, Budget(0.0))
 
 
 def test_a_slow_compiler_shows_progress(driver, monkeypatch, capsys):
-    monkeypatch.setattr(build, "LEAST_SECONDS", 0.0)
+    monkeypatch.setattr(build, "MIN_SECONDS", 0.0)
     monkeypatch.setattr(progress, "FIRST_PLAIN_SECONDS", 0.0)
     monkeypatch.setattr(progress, "FIRST_WAIT_SECONDS", 0.0)
     with pytest.raises(Stopped), progress.SearchProgress(Console(), "Paxos small"):
@@ -110,13 +110,13 @@ def test_switching_to_optimised_code_does_not_change_the_result(
     assert (unoptimised.end, unoptimised.states) == (End.COMPLETE, 8**6)
 
     adopted: list[bool] = []
-    adopt, poll = Search.adopt, engine.SearchWatch.poll
+    adopt, poll = Search.switch_library, engine.SearchMonitor.poll
 
     def record_adoption(search: Search, library: object) -> bool:
         adopted.append(adopt(search, library))  # type: ignore[arg-type]
         return adopted[-1]
 
-    def wait_for_compiler(watch: engine.SearchWatch, search: Search) -> None:
+    def wait_for_compiler(watch: engine.SearchMonitor, search: Search) -> None:
         poll(watch, search)
         if watch.optimiser._compilation is not None:
             watch.optimiser._compilation._process.wait()
@@ -124,9 +124,9 @@ def test_switching_to_optimised_code_does_not_change_the_result(
 
     monkeypatch.setenv("QUORATE_CACHE", str(tmp_path))
     monkeypatch.setattr(engine, "SECONDS_PER_CHARACTER", 0.0)
-    monkeypatch.setattr(engine, "EVERY", 0.001)
-    monkeypatch.setattr(Search, "adopt", record_adoption)
-    monkeypatch.setattr(engine.SearchWatch, "poll", wait_for_compiler)
+    monkeypatch.setattr(engine, "POLL_SECONDS", 0.001)
+    monkeypatch.setattr(Search, "switch_library", record_adoption)
+    monkeypatch.setattr(engine.SearchMonitor, "poll", wait_for_compiler)
     optimised = engine.explore(question, options)
     assert adopted == [True]
     assert summarise(question, replace(optimised, seconds=0.0)) == summarise(
@@ -150,7 +150,7 @@ def wrapper(tmp_path, monkeypatch):
     build.find_compiler.cache_clear()
 
 
-ANSWER = Work("int answer(void) { return 42; }\n", (), "-O1", kernel=None)
+ANSWER = CompileJob("int answer(void) { return 42; }\n", (), "-O1", kernel=None)
 
 
 @pytest.mark.compiler
@@ -160,7 +160,7 @@ def test_background_compilation_falls_back_to_untuned_code(wrapper):
         while not compilation.done:
             time.sleep(0.01)
         assert compilation.result().answer() == 42
-    assert build.kept(ANSWER).answer() == 42 and build.compiler_notes() == ()
+    assert build.load_cached(ANSWER).answer() == 42 and build.compiler_notes() == ()
 
 
 @pytest.mark.compiler
@@ -198,7 +198,7 @@ def test_rejected_program_shows_the_first_error(wrapper):
 @pytest.mark.compiler
 def test_zig_does_not_build_its_sanitizer(wrapper):
     wrapper("zig-cc", 'case "$*" in *-fno-sanitize=undefined*) ;; *) exit 1;; esac')
-    assert build.find_compiler().is_wished and build.build(ANSWER).answer() == 42
+    assert build.find_compiler().is_from_cc and build.build(ANSWER).answer() == 42
 
 
 @pytest.mark.parametrize("named", ["no-such-compiler", "false", "'gcc"])

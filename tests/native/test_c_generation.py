@@ -8,10 +8,10 @@ from collections.abc import Iterator
 
 import pytest
 from quorate.native.compiler import code_tree as c
-from quorate.native.compiler.optimise.folding import fold, simplified
+from quorate.native.compiler.optimise.folding import fold, simplify
 from quorate.native.compiler.optimise.hoisting import hoist
 from quorate.native.compiler.optimise.masks import mask_of, use_masks
-from quorate.native.compiler.optimise.sharing import share
+from quorate.native.compiler.optimise.sharing import share_cached_values
 from quorate.native.compiler.print_c import program_text
 
 from tests.catalogue import one_in
@@ -75,7 +75,7 @@ def conditions(chance: random.Random, depth: int) -> c.Term:
     symbol = chance.choice(["==", "!=", "<", "<=", ">", ">=", "!", "and", "or"])
     if depth and symbol in ("!", "and", "or"):
         first, second = conditions(chance, depth - 1), conditions(chance, depth - 1)
-        return {"!": c.negated(first), "and": c.both(first, second), "or": c.either(first, second)}[symbol]
+        return {"!": c.negation(first), "and": c.conjunction(first, second), "or": c.disjunction(first, second)}[symbol]
     return c.operation(symbol if symbol in BINARY else "<", words(chance, depth), words(chance, depth))
 
 
@@ -97,35 +97,40 @@ def test_folding_computes_constant_parts() -> None:
     assert folded((X + 3) + 4) == X + 7
     assert folded((X + 1) - 1) is X
     assert folded(c.Bits(c.Constant(0b1100), c.Constant(2), 2)) == c.Constant(3)
-    assert folded(c.both(c.operation("<", 1, 2), c.operation("==", X, 0))) == c.operation("==", X, 0)
-    assert simplified(c.negated(c.operation("<", X, Y))) == c.operation(">=", X, Y)
+    assert folded(c.conjunction(c.operation("<", 1, 2), c.operation("==", X, 0))) == c.operation("==", X, 0)
+    assert simplify(c.negation(c.operation("<", X, Y))) == c.operation(">=", X, Y)
 
 
-IS_ZERO, IS_SET, LEAVE, CALL = c.operation("==", X, 0), c.operation("!=", X, 0), c.Leave(), c.Do(c.operation("f"))
+IS_ZERO, IS_SET, LEAVE, CALL = (
+    c.operation("==", X, 0),
+    c.operation("!=", X, 0),
+    c.Leave(),
+    c.CallStatement(c.operation("f")),
+)
 
 
 def test_a_condition_inside_an_equal_one_is_removed() -> None:
-    assert fold((c.When(IS_SET, (c.When(IS_ZERO, (LEAVE,)), CALL)),)) == (c.When(IS_SET, (CALL,)),)
+    assert fold((c.IfStatement(IS_SET, (c.IfStatement(IS_ZERO, (LEAVE,)), CALL)),)) == (c.IfStatement(IS_SET, (CALL,)),)
     assert folded(c.Select(IS_ZERO, Y, c.Select(IS_SET, Z, Y))) == c.Select(IS_ZERO, Y, Z)
 
 
 def test_the_negation_of_a_guard_is_true_after_it() -> None:
-    guard = c.When(IS_ZERO, (LEAVE,))
-    assert fold((guard, c.When(IS_SET, (CALL,)))) == (guard, CALL)
-    assert fold((c.When(IS_ZERO, (CALL,)), c.When(IS_SET, (CALL,)))) == (
-        c.When(IS_ZERO, (CALL,)),
-        c.When(IS_SET, (CALL,)),
+    guard = c.IfStatement(IS_ZERO, (LEAVE,))
+    assert fold((guard, c.IfStatement(IS_SET, (CALL,)))) == (guard, CALL)
+    assert fold((c.IfStatement(IS_ZERO, (CALL,)), c.IfStatement(IS_SET, (CALL,)))) == (
+        c.IfStatement(IS_ZERO, (CALL,)),
+        c.IfStatement(IS_SET, (CALL,)),
     )
 
 
 def test_conditions_on_assigned_names_are_kept() -> None:
-    body = (c.Declare(X, c.ZERO), c.When(IS_ZERO, (c.Assign(X, c.TRUE), c.When(IS_SET, (CALL,)))))
+    body = (c.Declare(X, c.ZERO), c.IfStatement(IS_ZERO, (c.Assign(X, c.TRUE), c.IfStatement(IS_SET, (CALL,)))))
     assert fold(body) == body
 
 
 def test_guards_in_a_loop_do_not_apply_after_it() -> None:
-    loop = c.Loop(Y, c.Range(c.ZERO, Z), (c.When(IS_ZERO, (LEAVE,)),))
-    assert fold((loop, c.When(IS_SET, (CALL,)))) == (loop, c.When(IS_SET, (CALL,)))
+    loop = c.Loop(Y, c.Range(c.ZERO, Z), (c.IfStatement(IS_ZERO, (LEAVE,)),))
+    assert fold((loop, c.IfStatement(IS_SET, (CALL,)))) == (loop, c.IfStatement(IS_SET, (CALL,)))
 
 
 # --- masks ------------------------------------------------------------------------------------------
@@ -134,9 +139,9 @@ def test_guards_in_a_loop_do_not_apply_after_it() -> None:
 def masked_conditions() -> Iterator[c.Term]:
     bit = c.Bits(Y, X + 1, 1)
     yield bit
-    yield c.negated(bit)
-    yield c.both(bit, c.operation("!=", X, Z))
-    yield c.either(c.operation("==", Z, X), c.both(c.operation("<", Z, 2), bit))
+    yield c.negation(bit)
+    yield c.conjunction(bit, c.operation("!=", X, Z))
+    yield c.disjunction(c.operation("==", Z, X), c.conjunction(c.operation("<", Z, 2), bit))
     yield c.operation("!=", c.Bits(Y, Z + X, 3) & 0b101, 0)
     yield c.operation("==", bit, c.Bits(Y, X, 1))
     yield c.operation("<", Z, 3)
@@ -159,10 +164,10 @@ def test_a_condition_that_needs_a_loop_has_no_mask() -> None:
 def test_the_search_for_a_quorum_in_a_set_becomes_a_table() -> None:
     """`exists q: forall a in q: a in y`, for the majorities of three."""
     quorums = [0b011, 0b101, 0b110]
-    members = c.entry("majorities", quorums, Z, 3)
-    outside = c.Exists(X, c.Members(members, 3), c.negated(c.Bits(Y, X, 1)))
-    found = c.Exists(Z, c.Range(c.ZERO, c.Constant(3)), c.negated(outside))
-    (result,) = share(use_masks((c.Return(found),)))
+    members = c.table_entry("majorities", quorums, Z, 3)
+    outside = c.Exists(X, c.Members(members, 3), c.negation(c.Bits(Y, X, 1)))
+    found = c.Exists(Z, c.Range(c.ZERO, c.Constant(3)), c.negation(outside))
+    (result,) = share_cached_values(use_masks((c.Return(found),)))
     assert isinstance(result, c.Return) and isinstance(result.value, c.Bits)
     for y in range(8):
         assert value(result.value, {Y: y}) == any(q & y == q for q in quorums)
@@ -171,43 +176,43 @@ def test_the_search_for_a_quorum_in_a_set_becomes_a_table() -> None:
 # --- kept values ------------------------------------------------------------------------------------
 
 COSTLY = c.Exists(X, c.Range(c.ZERO, Y), c.operation("<", X, 3))
-KEPT = c.Kept(c.Name("kept", c.BOOL), COSTLY, movable=True)
+KEPT = c.CachedValue(c.Name("kept", c.BOOL), COSTLY, movable=True)
 
 
-def loop_with(kept: c.Kept) -> c.Loop:
-    return c.Loop(Z, c.Range(c.ZERO, c.Constant(3)), (c.When(kept, (CALL,)),))
+def loop_with(kept: c.CachedValue) -> c.Loop:
+    return c.Loop(Z, c.Range(c.ZERO, c.Constant(3)), (c.IfStatement(kept, (CALL,)),))
 
 
 def test_a_value_moves_out_of_loops_that_do_not_change_it() -> None:
-    assert share(hoist((loop_with(KEPT),))) == (
+    assert share_cached_values(hoist((loop_with(KEPT),))) == (
         c.Let(KEPT.name, COSTLY),
-        c.Loop(Z, c.Range(c.ZERO, c.Constant(3)), (c.When(KEPT.name, (CALL,)),)),
+        c.Loop(Z, c.Range(c.ZERO, c.Constant(3)), (c.IfStatement(KEPT.name, (CALL,)),)),
     )
 
 
 @pytest.mark.parametrize(
     "kept",
     [
-        c.Kept(KEPT.name, c.Exists(X, c.Range(c.ZERO, Z), c.operation("<", X, 3)), movable=True),
-        c.Kept(KEPT.name, COSTLY, movable=False),
+        c.CachedValue(KEPT.name, c.Exists(X, c.Range(c.ZERO, Z), c.operation("<", X, 3)), movable=True),
+        c.CachedValue(KEPT.name, COSTLY, movable=False),
     ],
     ids=["depends on the loop", "may be undefined"],
 )
-def test_other_values_are_not_moved(kept: c.Kept) -> None:
-    assert share(hoist((loop_with(kept),))) == (
-        c.Loop(Z, c.Range(c.ZERO, c.Constant(3)), (c.When(kept.value, (CALL,)),)),
+def test_other_values_are_not_moved(kept: c.CachedValue) -> None:
+    assert share_cached_values(hoist((loop_with(kept),))) == (
+        c.Loop(Z, c.Range(c.ZERO, c.Constant(3)), (c.IfStatement(kept.value, (CALL,)),)),
     )
 
 
 def test_a_shared_value_is_computed_once() -> None:
-    first, second = share((c.When(KEPT, (CALL,)), c.When(KEPT, (CALL,))))
-    assert first == c.When(c.Block((c.Let(KEPT.name, COSTLY),), KEPT.name), (CALL,))
-    assert second == c.When(KEPT.name, (CALL,))
+    first, second = share_cached_values((c.IfStatement(KEPT, (CALL,)), c.IfStatement(KEPT, (CALL,))))
+    assert first == c.IfStatement(c.Block((c.Let(KEPT.name, COSTLY),), KEPT.name), (CALL,))
+    assert second == c.IfStatement(KEPT.name, (CALL,))
 
 
 def test_a_value_is_computed_in_each_branch_that_needs_it() -> None:
     named = c.Block((c.Let(KEPT.name, COSTLY),), KEPT.name)
-    (result,) = share((c.Return(c.Select(Z, KEPT, KEPT)),))
+    (result,) = share_cached_values((c.Return(c.Select(Z, KEPT, KEPT)),))
     assert result == c.Return(c.Select(Z, named, named))
 
 
@@ -217,8 +222,8 @@ def test_a_value_is_computed_in_each_branch_that_needs_it() -> None:
 @pytest.mark.parametrize(
     ("term", "text"),
     [
-        (c.both(IS_ZERO, IS_SET), "((x == 0) && (x != 0))"),
-        (c.either(IS_ZERO, IS_SET), "((x == 0) || (x != 0))"),
+        (c.conjunction(IS_ZERO, IS_SET), "((x == 0) && (x != 0))"),
+        (c.disjunction(IS_ZERO, IS_SET), "((x == 0) || (x != 0))"),
         (c.Select(IS_ZERO, c.Constant(1), X), "((x == 0) ? 1 : x)"),
         (c.Select(IS_ZERO, X, c.Constant(0)), "((x == 0) ? x : 0)"),
     ],

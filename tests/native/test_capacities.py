@@ -6,11 +6,11 @@ from typing import Any
 
 import pytest
 from quorate.native import engine
-from quorate.native.capacities import Capacities, probed
+from quorate.native.capacities import Capacities, probe_capacities
 from quorate.native.compiler import shapes as sh
 from quorate.native.compiler.program import Program, generate
 from quorate.native.compiler.state_packing import lay_out
-from quorate.native.kernels import MOST_CAPACITY, TooManyItems
+from quorate.native.kernels import MAX_CAPACITY, TooManyItems
 
 from tests.native.agreeing import both
 from tests.reduction.native.test_reduced_search import problem_of
@@ -42,7 +42,7 @@ def test_short_lists_stay_short_until_one_is_full(
         return generate(*arguments)
 
     monkeypatch.setattr(engine, "generate", recorded)
-    monkeypatch.setattr(engine, "probed", lambda _: Capacities())
+    monkeypatch.setattr(engine, "probe_capacities", lambda _: Capacities())
     spec = spec_of(SETS.replace("LAST", last))
     interpreted, compiled = both(spec, first(spec))
     assert interpreted == compiled and compiled.states == 21
@@ -57,13 +57,15 @@ def test_a_probe_finds_the_list_that_the_search_would_fill(most, expected):
     drop = "action drop(n in archive)\n    archive := archive minus {n}\ninvariant Known"
     text = SETS.replace("LAST", "{1}").replace("20", str(most)).replace("invariant Known", drop)
     text = text.replace("union inbox[2] ", "")
-    assert probed(problem_of(text).interpreter) == expected
+    assert probe_capacities(problem_of(text).interpreter) == expected
 
 
 def grown(now: Capacities, **lengths: int) -> Capacities:
     """The next capacities for bags with these numbers of the item whose code is zero."""
     layout = lay_out((name, sh.Multiset(sh.BOOL, now.shorter.get(name, now.most))) for name in lengths)
-    return now.grown(layout, int.from_bytes(layout.encode(((False, n),) for n in lengths.values()), "little"))
+    return now.grow_after_overflow(
+        layout, int.from_bytes(layout.encode(((False, n),) for n in lengths.values()), "little")
+    )
 
 
 def test_a_short_list_grows_alone() -> None:
@@ -76,7 +78,7 @@ def test_all_lists_grow_if_the_cause_is_unknown() -> None:
 
 
 def test_each_list_gets_the_greatest_capacity_before_the_search_gives_up() -> None:
-    last = grown(Capacities(MOST_CAPACITY, {"a": 16}), a=1, b=MOST_CAPACITY)
-    assert last == Capacities(MOST_CAPACITY)
+    last = grown(Capacities(MAX_CAPACITY, {"a": 16}), a=1, b=MAX_CAPACITY)
+    assert last == Capacities(MAX_CAPACITY)
     with pytest.raises(TooManyItems):
-        grown(last, a=1, b=MOST_CAPACITY)
+        grown(last, a=1, b=MAX_CAPACITY)

@@ -24,7 +24,7 @@ from quorate.native.disk import levels, merging
 from quorate.native.disk.errors import ShardLost
 from quorate.native.disk.local import shard
 from quorate.native.disk.local.directory import CHECKPOINT, DRAFT, LOCK, SearchDirectory, file_names
-from quorate.native.disk.progress import states_to_come
+from quorate.native.disk.progress import estimate_future_states
 from quorate.native.disk.shards import Shards
 from quorate.native.kernels import FIRST_CAPACITY
 from quorate.search.answer import End
@@ -326,7 +326,12 @@ def test_wrong_options_are_explained(
 
 
 def test_progress_has_an_estimate_once_the_growth_slows_down() -> None:
-    assert states_to_come([100, 200, 400]) is states_to_come([0, 1, 5]) is states_to_come([7, 7, 7]) is None
-    assert states_to_come([400, 200, 100]) == 100
+    assert (
+        estimate_future_states([100, 200, 400])
+        is estimate_future_states([0, 1, 5])
+        is estimate_future_states([7, 7, 7])
+        is None
+    )
+    assert estimate_future_states([400, 200, 100]) == 100
     line = progress_text(Progress(3000, 0, 5, 10, 2.0, DiskProgress(3 << 20, 1000, 45_678, 30.0)), 0)
     assert line.endswith("1,000 states/s, 3 MiB on disk; estimate: 46,000 states, 30 s left")

@@ -13,7 +13,7 @@ from random import Random
 
 import pytest
 from quorate.native import library as native
-from quorate.native.build import FAIR_RUNS, Work, build, find_compiler
+from quorate.native.build import FAIR_RUNS, CompileJob, build, find_compiler
 from quorate.native.compiler.lower.functions.actions import FIRST_GOAL
 from quorate.native.library import FairStatus, Library, SearchEnd, Settings, Stop
 from quorate.search.liveness.fair_graph import FairGraph, GraphStep
@@ -131,7 +131,7 @@ class CompiledRuns:
 
     def __init__(self, *defines: str) -> None:
         source = (Path(__file__).parent / "graph_model.c").read_text(encoding="ascii")
-        self.c = build(Work(source, defines, "-O1", FAIR_RUNS))
+        self.c = build(CompileJob(source, defines, "-O1", FAIR_RUNS))
         self.library = Library(self.c)
 
     def find(self, graph: FairGraph, initial: frozenset[int], wanted: Wanted, within_bounds: bool) -> Lasso | None:
@@ -148,7 +148,7 @@ class CompiledRuns:
         with closing(search):
             assert search.run(lambda: None, 1) is SearchEnd.COMPLETE
             with closing(search.fair_graph(b"\xff", [action in strong for action in range(ACTIONS)])) as fair:
-                found = fair.find(native.NativeQuestion(begin, avoid, lasting, False, within_bounds, excluded))
+                found = fair.find_run(native.NativeQuery(begin, avoid, lasting, False, within_bounds, excluded))
                 assert fair.status is FairStatus.NONE
         return None if found is None else Lasso(tuple(packed[0] for packed in found[0]), found[1])
 

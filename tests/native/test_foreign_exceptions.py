@@ -5,13 +5,13 @@ import threading
 from itertools import count
 
 import pytest
-from quorate.native.library import in_thread
+from quorate.native.library import run_in_thread
 
 
 def test_the_search_has_ended_when_the_exception_arrives():
     stopped, ended = threading.Event(), []
     with pytest.raises(ZeroDivisionError):
-        in_thread(lambda: ended.append(stopped.wait(60)), lambda: 1 / 0, 0.01, lambda _: stopped.set())
+        run_in_thread(lambda: ended.append(stopped.wait(60)), lambda: 1 / 0, 0.01, lambda _: stopped.set())
     assert ended == [True]
 
 
@@ -33,7 +33,7 @@ def test_an_interrupt_at_any_moment_of_the_wait_stops_the_function(moment):
             sys.setprofile(interrupt)
 
     def wait():
-        results.append(in_thread(lambda: stopped.wait(60), watch, 0.001, stop))
+        results.append(run_in_thread(lambda: stopped.wait(60), watch, 0.001, stop))
 
     (waiting := threading.Thread(target=wait, daemon=True)).start()
     waiting.join(60)
@@ -49,5 +49,5 @@ def test_the_function_never_begins_after_an_interrupt_while_its_thread_starts(mo
 
     monkeypatch.setattr(threading.Thread, "start", interrupted)
     with pytest.raises(KeyboardInterrupt):
-        in_thread(has_begun.set, lambda: None, 0.01, lambda _: None)
+        run_in_thread(has_begun.set, lambda: None, 0.01, lambda _: None)
     assert not has_begun.wait(0.1)

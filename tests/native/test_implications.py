@@ -47,7 +47,7 @@ def test_only_defined_sides_are_swapped(formula: str, is_swapped: bool) -> None:
     spec = spec_of(f"{SYSTEM}    {formula}\n")
     program = generate(question_of(spec, first(spec), Options()), FIRST_CAPACITY, symmetric=False)
     goal = program.text.partition("goal_0_Checked")[2]
-    reads_done = f"(s->w[0] >> {program.layout.by_name['done'].at} & 1)"
+    reads_done = f"(s->w[0] >> {program.layout.field_by_name['done'].at} & 1)"
     assert (goal.index(reads_done) < goal.index(" m_ = ")) == is_swapped
     interpreted, compiled = both(spec, first(spec))
     assert interpreted == compiled and interpreted.runs

@@ -10,7 +10,7 @@ from quorate.check.instance import check_instance
 from quorate.language.ir import Spec
 from quorate.language.load import load
 from quorate.native.compiler.program import generate
-from quorate.native.compiler.shapes import Unsupported
+from quorate.native.compiler.shapes import UnsupportedError
 from quorate.prove.prove import ProofOptions, prove
 from quorate.reduction.engine import explore as reduced
 from quorate.search.engine import Unavailable
@@ -141,7 +141,7 @@ def test_engines_that_expand_refuse_them(form: Callable[[int], str]) -> None:
 def test_a_step_that_would_overflow_the_stack_is_refused(value: str) -> None:
     first = f"procedure q0\n    pick v in {{clock}}\n    wide[v] := 1\n    clock := ({value} + wide[v]) % 3\n"
     calls = each(6, "procedure q{j}\n    q{i}()\n    q{i}()\n")
-    with pytest.raises(Unsupported, match="the values in one step"):
+    with pytest.raises(UnsupportedError, match="the values in one step"):
         size(growth(f"state wide: Map[0..60000, 0..255] = []\n{first}{calls}{WORK}    q6()\n"))
 
 

@@ -36,7 +36,7 @@ def program_with(file, monkeypatch):
         def stop(_, work):
             raise Generated(work.source)
 
-        monkeypatch.setattr(library, "with_runtime", stop)
+        monkeypatch.setattr(library, "build_with_runtime", stop)
         with pytest.raises(Generated) as found:
             engine.search(question, split(question), Options())
         return str(found.value)

@@ -262,11 +262,11 @@ def test_listed_group_stores_one_state_of_each_orbit(toy: Toy) -> None:
 def test_search_can_switch_to_other_code_for_the_same_model() -> None:
     source = (HERE / "toy_model.c").read_text(encoding="ascii")
     variants = (((), "-O0"), ((), "-O2"), (("COUNTERS=4",), "-O1"))
-    plain, tuned, other = (Library(native.build(native.Work(source, *each))) for each in variants)
+    plain, tuned, other = (Library(native.build(native.CompileJob(source, *each))) for each in variants)
     with closing(plain.search(Settings(2, [Stop.NEVER] * plain.shape.findings))) as search:
-        assert not search.adopt(other) and search.adopt(tuned)
+        assert not search.switch_library(other) and search.switch_library(tuned)
         libraries, adopted = cycle((plain, tuned)), []
-        assert search.run(lambda: adopted.append(search.adopt(next(libraries))), 0) is SearchEnd.COMPLETE
+        assert search.run(lambda: adopted.append(search.switch_library(next(libraries))), 0) is SearchEnd.COMPLETE
         assert all(adopted) and search.counts().states == ALL
 
 

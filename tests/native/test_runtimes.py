@@ -6,7 +6,7 @@ from types import SimpleNamespace
 import pytest
 from quorate.native import build, runtimes
 from quorate.native.engine import QUICK
-from quorate.native.kernels import runtime
+from quorate.native.kernels import runtime_job
 from quorate.reduction.native import engine
 from quorate.reduction.native.library import SEARCH, ReducedSearch
 from quorate.reduction.split import split
@@ -25,14 +25,16 @@ def test_the_seconds_of_all_searches_add_up(tmp_path, monkeypatch):
     file.write_text("int answer;\n")
     for module in (build, runtimes):
         monkeypatch.setattr(module, "cache_store", lambda: Store(tmp_path / "cache"))
-    monkeypatch.setattr(runtimes, "Stopwatch", lambda: SimpleNamespace(processor_seconds=runtimes.PATIENCE / 2))
+    monkeypatch.setattr(
+        runtimes, "Stopwatch", lambda: SimpleNamespace(processor_seconds=runtimes.QUICK_CODE_SECONDS / 2)
+    )
     levels = []
     for _ in range(3):
         each = runtimes.TieredRuntime(file)
         levels.append(each.work.level)
         each.poll()
         each.optimiser.finish(UNLIMITED)
-    assert levels == [QUICK, QUICK, runtime(file).level]
+    assert levels == [QUICK, QUICK, runtime_job(file).level]
 
 
 COUNTERS = """
@@ -58,7 +60,7 @@ instance only
 def test_a_search_has_the_same_result_with_the_jobs_of_another_library(monkeypatch):
     question = problem_of(COUNTERS)
     alone = engine.search(question, split(question), Options(threads=1))
-    other = build.build(replace(runtime(SEARCH), level="-O0"))
+    other = build.build(replace(runtime_job(SEARCH), level="-O0"))
 
     class Adopting(ReducedSearch):
         def run(self, watch):

@@ -118,14 +118,16 @@ def test_a_missing_step_is_found(monkeypatch):
 
 
 def test_a_state_that_the_search_has_lost_is_found(monkeypatch):
-    monkeypatch.setattr(Search, "has", lambda self, packed, has=Search.has: has(self, packed) and any(packed))
+    monkeypatch.setattr(
+        Search, "has_state", lambda self, packed, has=Search.has_state: has(self, packed) and any(packed)
+    )
     with pytest.raises(EnginesDiffer, match="it has missed a state that 0 steps lead to"):
         native.explore(climb(), OPTIONS)
 
 
 @pytest.mark.slow
 def test_a_property_that_is_wrongly_not_evaluated_again_is_found(monkeypatch):
-    monkeypatch.setattr(affected_properties.Touch, "by", lambda *_: 0)
+    monkeypatch.setattr(affected_properties.AffectedGoals, "goal_bits_of", lambda *_: 0)
     with pytest.raises(EnginesDiffer, match="`Early` is violated"):
         native.explore(climb(invariant="size(marked) < 2"), OPTIONS)
 
@@ -159,13 +161,13 @@ def test_an_undefined_argument_that_compiled_code_skips_is_found(explore, monkey
 @pytest.mark.slow
 def test_a_search_on_disk_has_the_same_samples_and_is_compared(monkeypatch, tmp_path):
     on_disk.shrink(monkeypatch)
-    compare, seen = native.compare, []
+    compare, seen = native.compare_with_interpreter, []
 
     def noting(problem, program, library, stored, answer):
         seen.append((type(stored).__name__, set(stored.samples())))
         compare(problem, program, library, stored, answer)
 
-    monkeypatch.setattr(native, "compare", noting)
+    monkeypatch.setattr(native, "compare_with_interpreter", noting)
     asked = on_disk.commit()
     depth = native.explore(asked, replace(on_disk.OPTIONS, budget=UNLIMITED, threads=1)).depth
     native.explore(asked, replace(on_disk.OPTIONS, budget=UNLIMITED))
@@ -350,6 +352,6 @@ def test_a_wrong_formula_in_the_graph_of_fair_runs_is_found(monkeypatch):
 @pytest.mark.slow
 def test_fair_steps_that_are_wrongly_in_one_group_are_found(monkeypatch):
     assert [each.status for each in fair_runs_of(RELAY).properties] == [Status.HOLDS]
-    monkeypatch.setattr(actions, "group_of", lambda parameters: code_tree.Constant(1))
+    monkeypatch.setattr(actions, "fairness_group_number", lambda parameters: code_tree.Constant(1))
     with pytest.raises(EnginesDiffer, match="a step of `see` or its fairness"):
         fair_runs_of(RELAY)

@@ -61,8 +61,10 @@ def test_an_undefined_operation_that_is_never_reached_has_no_effect(undefined):
 @pytest.mark.parametrize("in_branch", [False, True])
 def test_a_value_moves_above_a_constant_test_only_if_that_passes(fails, in_branch):
     key = c.Name("key", c.WORD)
-    checked = c.Block((c.When(c.Constant(fails), (c.Leave(),)),), c.Constant(7))
+    checked = c.Block((c.IfStatement(c.Constant(fails), (c.Leave(),)),), c.Constant(7))
     let = c.Let(key, c.Select(c.TRUE, checked, c.ZERO) if in_branch else checked)
-    kept = c.Kept(c.Name("item", c.WORD), c.Bits(c.Name("s", c.STATE), key, 8) + 1, movable=True)
-    *before, _ = hoist(fold((c.Loop(c.Name("i", c.WORD), c.Range(c.ZERO, c.Constant(3)), (let, c.Do(kept))),)))
+    kept = c.CachedValue(c.Name("item", c.WORD), c.Bits(c.Name("s", c.STATE), key, 8) + 1, movable=True)
+    *before, _ = hoist(
+        fold((c.Loop(c.Name("i", c.WORD), c.Range(c.ZERO, c.Constant(3)), (let, c.CallStatement(kept))),))
+    )
     assert before == ([] if fails else [c.Let(kept.name, kept)])

@@ -88,12 +88,12 @@ def test_only_a_complete_search_says_never(source, depth):
 
 @pytest.mark.compiler
 def test_large_counts_are_estimated(monkeypatch):
-    monkeypatch.setattr(spread, "MOST_SECONDS", 1000)
+    monkeypatch.setattr(spread, "MAX_SECONDS", 1000)
     found = loads(WIDE).check(engine="native", coverage=True).coverage.spread
     assert (found.states, found.estimated) == (600_000, True)
     assert [(v.name, v.values) for v in found.variables] == [("x", 300), ("flag", 2), ("y", 1000), ("copy", 1000)]
     assert [v.without for v in found.variables] == [2000, pytest.approx(300_000, rel=0.02), 600_000, 600_000]
-    monkeypatch.setattr(spread, "MOST_SECONDS", 0)
+    monkeypatch.setattr(spread, "MAX_SECONDS", 0)
     assert "variables in the first 65,536 states" in as_text(loads(WIDE).check(engine="native", coverage=True))
 
 

@@ -38,19 +38,19 @@ def test_ziglang_replaces_only_a_compiler_without_headers(flags, tmp_path, monke
     monkeypatch.syspath_prepend(tmp_path)
     monkeypatch.delenv("CC", raising=False)
     monkeypatch.setattr("importlib.metadata.version", lambda _: "1")
-    monkeypatch.setattr(build, "_working", lambda *words: cc if words else None)
+    monkeypatch.setattr(build, "_working_compiler", lambda *words: cc if words else None)
     assert build.find_compiler.__wrapped__().identity == ("ziglang 1" if flags else "cc")
 
 
 def test_zig_gets_a_cache_if_the_home_directory_cannot_have_one(tmp_path, monkeypatch):
     script = 'mkdir -p "${ZIG_GLOBAL_CACHE_DIR:-$HOME/.cache/zig}" && exec "$@"'
     monkeypatch.setenv("HOME", str(tmp_path))
-    zig = build._working("sh", "-c", script, "zig", "cc")
+    zig = build._working_compiler("sh", "-c", script, "zig", "cc")
     monkeypatch.setattr(build, "find_compiler", lambda: zig)
     monkeypatch.setenv("HOME", os.devnull)
     for name in ("QUORATE_CACHE", "XDG_CACHE_HOME", "ZIG_GLOBAL_CACHE_DIR"):
         monkeypatch.delenv(name, raising=False)
-    assert build.build(build.Work("int answer(void) { return 42; }\n", (), "-O0", kernel=None)).answer() == 42
+    assert build.build(build.CompileJob("int answer(void) { return 42; }\n", (), "-O0", kernel=None)).answer() == 42
 
 
 def test_a_home_that_is_a_repository_has_its_cache_outside_of_the_work_tree(tmp_path, monkeypatch):

@@ -14,9 +14,9 @@ from quorate.interpret.interpreter import State
 from quorate.language import ir
 from quorate.native import fair_runs
 from quorate.native.fair_goals import FairGoals
-from quorate.native.library import LEADS, Stop
+from quorate.native.library import MAX_TRUNCATED_RUNS, Stop
 from quorate.native.models import state_of
-from quorate.native.walks.walker import Walking, WalkTask
+from quorate.native.walks.walker import WalkSearch, WalkTask
 from quorate.search.liveness.questions import FoundRun, Lead
 
 
@@ -31,7 +31,7 @@ class FairWalker(NoveltyWalker):
         return Stop.IGNORED
 
 
-class FairRound(Walking):
+class FairRound(WalkSearch):
     """One round for one property, which must have a choice of its names. It finds up to `most` runs."""
 
     def __init__(
@@ -47,7 +47,7 @@ class FairRound(Walking):
     ) -> None:
         self._choices = [(clause, each) for clause in property_.clauses for each in goals.choices[id(clause)]]
         self._lassos = (CLasso * most)()
-        self._truncated = (CLasso * LEADS)() if with_leads else None
+        self._truncated = (CLasso * MAX_TRUNCATED_RUNS)() if with_leads else None
         self._undefined, self._program = c_uint32(), walker.program
         targets = (
             CTarget(

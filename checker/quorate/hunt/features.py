@@ -133,7 +133,7 @@ def _ranked_orders(spec: ir.Spec, layout: Layout, nodes: Nodes, lengths: bool) -
     positions |= {part.index for part in parts if isinstance(part, sh.Sequence) and not lengths}
     places: dict[ty.Type, int] = {}
     used = 0
-    for part in dict.fromkeys(part for part in parts if isinstance(part, sh.Finite) and part not in positions):
+    for part in dict.fromkeys(part for part in parts if isinstance(part, sh.FiniteShape) and part not in positions):
         if isinstance(part.type, ty.Order) and part.type not in nodes.of and used + part.size <= _ELEMENTS:
             places[part.type] = used
             used += part.size
@@ -159,7 +159,7 @@ class _LeafSplitter:
 
     def split_variable(self, shape: sh.Shape, whole: StateLeaf) -> Iterator[StateLeaf]:
         match shape:
-            case sh.Mapping(sh.Finite(type_), value) if type_ in self.nodes.of:
+            case sh.Mapping(sh.FiniteShape(type_), value) if type_ in self.nodes.of:
                 if whole.aspect in Aspect.DURABLE | Aspect.VOLATILE and self._is_about_peers(value):
                     whole = replace(whole, aspect=Aspect.PEERS)
                 for code, node in enumerate(self.nodes.of[type_]):
@@ -167,10 +167,10 @@ class _LeafSplitter:
                         code * sh.bits(value), sh.bits(value), _node_label(type_, code)
                     )
                     yield from replace(self, own=(type_, code)).split_value(value, field)
-            case sh.Collection(sh.Finite(type_), None) if type_ in self.nodes.of:
+            case sh.Collection(sh.FiniteShape(type_), None) if type_ in self.nodes.of:
                 for code, node in enumerate(self.nodes.of[type_]):
                     yield replace(whole, node=node).bits(code, 1, _node_label(type_, code))
-            case sh.Optional(sh.Finite(type_)) if type_ in self.nodes.of:
+            case sh.Optional(sh.FiniteShape(type_)) if type_ in self.nodes.of:
                 for code, node in enumerate(self.nodes.of[type_]):
                     yield replace(whole, node=node).equals(code + 1, _node_label(type_, code))
             case _:
@@ -178,20 +178,20 @@ class _LeafSplitter:
 
     def split_value(self, shape: sh.Shape, leaf: StateLeaf) -> Iterator[StateLeaf]:
         match shape:
-            case sh.Multiset() | sh.Line() | sh.Collection(_, int()):
+            case sh.Multiset() | sh.Queue() | sh.Collection(_, int()):
                 yield leaf.bits(0, sh.length_bits(shape), "length")
             case sh.Collection(item) if leaf.aspect is Aspect.MESSAGES or self._names_nodes(item):
                 yield from (replace(piece, reading=LeafMode.MEMBERS) for piece in _raw_leaves(shape, leaf))
                 if (own := self._own_code(item)) is not None:
                     yield leaf.bits(own, 1, "own")
-            case sh.Finite(type_) if type_ in self.ranked:
+            case sh.FiniteShape(type_) if type_ in self.ranked:
                 yield replace(leaf, reading=LeafMode.RANK, operand=self.ranked[type_])
             case sh.Sequence(index, item, longest) if self.lengths:
                 length = leaf.bits(longest * sh.bits(item), sh.length_bits(shape), "length")
                 yield from self.split_value(index, length) if self._has_ranks(index) else [length]
             case _ if not self._names_nodes(shape) and not self._has_ranks(shape):
                 yield from _raw_leaves(shape, leaf)
-            case sh.Finite():
+            case sh.FiniteShape():
                 if (own := self._own_code(shape)) is not None:
                     yield leaf.equals(own, "own")
             case sh.Optional(item):
@@ -218,7 +218,7 @@ class _LeafSplitter:
         if sh.is_wide(shape):
             yield leaf.bits(0, 1, "some")
             yield from self.split_value(item, leaf.bits(1, sh.bits(item), "the"))
-        elif isinstance(item, sh.Finite) and self._names_nodes(item):
+        elif isinstance(item, sh.FiniteShape) and self._names_nodes(item):
             yield leaf.equals(0, "none")
             if (own := self._own_code(item)) is not None:
                 yield leaf.equals(own + 1, "own")
@@ -228,17 +228,17 @@ class _LeafSplitter:
 
     def _own_code(self, shape: sh.Shape) -> int | None:
         """The code of the node itself among the values of a shape."""
-        return self.own[1] if self.own and isinstance(shape, sh.Finite) and shape.type == self.own[0] else None
+        return self.own[1] if self.own and isinstance(shape, sh.FiniteShape) and shape.type == self.own[0] else None
 
     def _names_nodes(self, shape: sh.Shape) -> bool:
         """Whether values of the shape can name nodes."""
-        types = (part.type for part in sh.parts(shape) if isinstance(part, sh.Finite))
+        types = (part.type for part in sh.parts(shape) if isinstance(part, sh.FiniteShape))
         return any(isinstance(t, ty.Quorum) or t in self.nodes.of for t in types)
 
     def _has_ranks(self, shape: sh.Shape) -> bool:
         """Whether values of the shape contain elements that count by rank, other than as keys or in sets."""
         match shape:
-            case sh.Finite(type_):
+            case sh.FiniteShape(type_):
                 return type_ in self.ranked
             case sh.Optional(item) | sh.Mapping(_, item) | sh.Sequence(_, item):
                 return self._has_ranks(item)
@@ -249,7 +249,7 @@ class _LeafSplitter:
 
     def _is_about_peers(self, shape: sh.Shape) -> bool:
         match shape:
-            case sh.Mapping(sh.Finite(type_)) | sh.Collection(sh.Finite(type_)):
+            case sh.Mapping(sh.FiniteShape(type_)) | sh.Collection(sh.FiniteShape(type_)):
                 return type_ in self.nodes.of
             case _:
                 return False

@@ -33,9 +33,9 @@ from quorate.language import ir
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.analyses.liveness import checked_liveness
 from quorate.language.ir import build
-from quorate.native.engine import EVERY
+from quorate.native.engine import POLL_SECONDS
 from quorate.native.fair_goals import FairGoals
-from quorate.native.kernels import MOST_CAPACITY, compiling
+from quorate.native.kernels import MAX_CAPACITY, compile_errors_as_unavailable
 from quorate.native.library import SearchEnd
 from quorate.native.walks.walker import WalkResult, WalkTask, first_capacity
 from quorate.search.engine import Unavailable
@@ -97,11 +97,11 @@ class _FairGraph:
         """
         spec, orders = self.interpreter.spec, self.confirmation.bounds.orders
         interpreter = larger(self.interpreter.instance, spec, {name: n + MORE_ELEMENTS for name, n in orders.items()})
-        return _FairGraph(self.confirmation, interpreter, min(2 * self._capacity, MOST_CAPACITY))
+        return _FairGraph(self.confirmation, interpreter, min(2 * self._capacity, MAX_CAPACITY))
 
     @cached_property
     def goals(self) -> FairGoals:
-        with compiling():
+        with compile_errors_as_unavailable():
             return FairGoals(self.interpreter, sampled=True)
 
     @cached_property
@@ -125,7 +125,7 @@ class _FairGraph:
     def walker(self, starts: Sequence[State]) -> FairWalker:
         if self._walker is None or self._walker.program.capacity < self._capacity:
             problem = Problem(self.interpreter, tuple(self.goals.goals))
-            self._walker = FairWalker.compiled(problem, self._capacity, self._all_starts or starts)
+            self._walker = FairWalker.compile_problem(problem, self._capacity, self._all_starts or starts)
         return self._walker
 
     def record_round(self, result: WalkResult) -> None:
@@ -133,7 +133,7 @@ class _FairGraph:
         self._rounds += 1
         is_full = STEPS_PER_DROPPED * result.dropped > result.steps
         if is_full and self._rounds >= self._may_grow_from and self._walker is not None:
-            self._capacity = min(2 * self._walker.program.capacity, MOST_CAPACITY)
+            self._capacity = min(2 * self._walker.program.capacity, MAX_CAPACITY)
             self._may_grow_from = WAIT_FACTOR * self._rounds + ROUNDS_PER_TURN
 
 
@@ -327,7 +327,7 @@ class LivenessHunt:
 
     def _await_round(self, walking: FairRound, future: Future[_Outcome]) -> _Outcome:
         try:
-            while not wait([future], EVERY).done:
+            while not wait([future], POLL_SECONDS).done:
                 self.options.budget.check_time()
                 self._report_progress(walking.counts.states, walking.counts.steps)
         finally:

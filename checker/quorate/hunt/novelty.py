@@ -12,7 +12,7 @@ from pathlib import Path
 from quorate.hunt.features import StateLeaf, state_leaves
 from quorate.hunt.strategies import ModelFacts, Strategy, facts_of
 from quorate.hunt.structures import CDigit, CLeaf, CStrategy, CView
-from quorate.native.walks.walker import LabelledRun, Walker, Walking, Walks, WalkTask
+from quorate.native.walks.walker import LabelledRun, Walker, Walks, WalkSearch, WalkTask
 
 SOURCE = Path(__file__).parent / "runtime" / "hunt.c"
 
@@ -28,9 +28,9 @@ class NoveltyWalks(Walks):
     def leaves(self, ranks: bool = False, lengths: bool = False) -> list[StateLeaf]:
         """The leaves of a packed state; see features.py."""
 
-    def novelty_search(self, task: WalkTask, strategy: Strategy, best_run: LabelledRun | None = None) -> Walking:
+    def novelty_search(self, task: WalkTask, strategy: Strategy, best_run: LabelledRun | None = None) -> WalkSearch:
         """A novelty search. Its runs have fewer costly steps than a `best_run` from the first start state."""
-        return Walking(self, task, self.searches.novelty, byref(self.to_c_strategy(strategy, best_run)))
+        return WalkSearch(self, task, self.searches.novelty, byref(self.to_c_strategy(strategy, best_run)))
 
     def to_c_strategy(self, strategy: Strategy, best_run: LabelledRun | None = None) -> CStrategy:
         views = [
@@ -42,7 +42,7 @@ class NoveltyWalks(Walks):
         return CStrategy(
             leaves=parts,
             views=(CView * len(views))(*views),
-            best_run=None if best_run is None else ctypes.pointer(best_run.for_c()),
+            best_run=None if best_run is None else ctypes.pointer(best_run.to_c_run()),
             weights=(c_uint32 * (len(strategy.weights) + 1))(*strategy.weights),
             leaf_count=len(parts),
             view_count=len(views),

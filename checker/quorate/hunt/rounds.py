@@ -23,10 +23,10 @@ from quorate.hunt.shortening import shorten_run, tidy_run
 from quorate.hunt.strategies import PORTFOLIO, Strategy, ViewChoice, draw_strategy
 from quorate.interpret.interpreter import State
 from quorate.native.build import Optimiser, compiler_notes
-from quorate.native.engine import EVERY, SECONDS_PER_CHARACTER
-from quorate.native.kernels import MOST_CAPACITY
+from quorate.native.engine import POLL_SECONDS, SECONDS_PER_CHARACTER
+from quorate.native.kernels import MAX_CAPACITY
 from quorate.native.library import SearchEnd
-from quorate.native.walks.walker import LabelledRun, Walking, WalkResult, WalkTask, first_capacity
+from quorate.native.walks.walker import LabelledRun, WalkResult, WalkSearch, WalkTask, first_capacity
 from quorate.search.answer import Answer, End, Found
 from quorate.search.capabilities import Preserves
 from quorate.search.interpreted.simulate import WalkProgress
@@ -105,7 +105,7 @@ def run_rounds(
 @frozen
 class _Round:
     walker: NoveltyWalks
-    walking: Walking
+    walking: WalkSearch
     strategy: Strategy | None
     future: Future[WalkResult]
 
@@ -196,7 +196,7 @@ class Hunter(ABC):
             return End.STATES
         if self.options.budget.is_late:
             return End.TIME
-        wait(self._start_rounds(), EVERY, FIRST_COMPLETED)
+        wait(self._start_rounds(), POLL_SECONDS, FIRST_COMPLETED)
         self.maintain_walker()
         if self.report is not None:
             counts = [each.walking.counts for each in self.pending]
@@ -221,7 +221,7 @@ class Hunter(ABC):
             running.append(self.pending[-1].future)
         return running
 
-    def _make_round(self, number: int) -> tuple[Walking, Strategy | None]:
+    def _make_round(self, number: int) -> tuple[WalkSearch, Strategy | None]:
         chance = random.Random(f"{self.plan.seed} {number}")
         seed = chance.getrandbits(64)
         task = WalkTask(
@@ -229,7 +229,7 @@ class Hunter(ABC):
         )
         choose_views = self.plan.portfolio[number % len(self.plan.portfolio)]
         if choose_views is None:
-            return self.walker.sweep(task), None
+            return self.walker.prepare_sweep(task), None
         drawn = draw_strategy(choose_views, self.walker.facts, chance)
         return self.walker.novelty_search(task, drawn), drawn
 
@@ -328,7 +328,7 @@ class _ProblemHunter(Hunter):
 
     def adapt_walker(self, result: WalkResult) -> None:
         capacity = self.walker.program.capacity
-        if (result.ending is SearchEnd.CAPACITY or self._needs_longer_lists()) and capacity < MOST_CAPACITY:
+        if (result.ending is SearchEnd.CAPACITY or self._needs_longer_lists()) and capacity < MAX_CAPACITY:
             self._compile(2 * capacity)
 
     def maintain_walker(self) -> None:
@@ -351,16 +351,16 @@ class _ProblemHunter(Hunter):
         if not self.dropped or found.end in (End.FOUND, End.COMPLETE):
             return found
         dropped = f"{self.dropped:,} steps were left out, because a collection or a queue was too large"
-        dropped += f": their capacity grows as needed, up to {MOST_CAPACITY:,} items"
+        dropped += f": their capacity grows as needed, up to {MAX_CAPACITY:,} items"
         return replace(found, notes=(dropped, *found.notes))
 
     def _compile(self, capacity: int) -> None:
         """Go on with lists of this capacity. Rounds that are not counted yet start again."""
         self.stop_rounds()
         self.pending.clear()
-        self.walker = NoveltyWalker.compiled(self.problem, capacity, self._starts(0))
+        self.walker = NoveltyWalker.compile_problem(self.problem, capacity, self._starts(0))
         self.compilers.close()
-        self.optimiser = self.compilers.enter_context(closing(Optimiser(self.walker.optimised)))
+        self.optimiser = self.compilers.enter_context(closing(Optimiser(self.walker.optimised_job)))
         patience = max(
             MIN_OPTIMISER_DELAY, OPTIMISER_DELAY_FACTOR * SECONDS_PER_CHARACTER * len(self.walker.program.text)
         )

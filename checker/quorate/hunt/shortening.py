@@ -14,9 +14,9 @@ from typing import TypeAlias, TypeVar
 from quorate.hunt.novelty import NoveltyWalks
 from quorate.hunt.strategies import Strategy, usual_strategy
 from quorate.interpret.interpreter import State
-from quorate.native.engine import EVERY
-from quorate.native.library import in_thread
-from quorate.native.walks.walker import LabelledRun, Walking, WalkTask
+from quorate.native.engine import POLL_SECONDS
+from quorate.native.library import run_in_thread
+from quorate.native.walks.walker import LabelledRun, WalkSearch, WalkTask
 from quorate.support.budget import STOPS, Cause, cause_of
 
 SHRINK_STEPS = 1_000_000
@@ -96,13 +96,13 @@ class _ShorteningWork:
     length: int
     offers_left: int
 
-    def run_search(self, walking: Walking, function: Callable[[], _T]) -> _T:
+    def run_search(self, walking: WalkSearch, function: Callable[[], _T]) -> _T:
         """The result of the function that runs this search."""
         try:
             self.on_length(self.length)
         except STOPS as stop:
             walking.stop(cause_of(stop))
-        result = in_thread(function, lambda: self.on_length(self.length), EVERY, walking.stop)
+        result = run_in_thread(function, lambda: self.on_length(self.length), POLL_SECONDS, walking.stop)
         self.offers_left = 0 if walking.stopped else max(0, self.offers_left - walking.counts.offers)
         if walking.stopped:
             self.on_stop(walking.stopped)
@@ -112,7 +112,7 @@ class _ShorteningWork:
 def _shrink_run(
     walker: NoveltyWalks, subject: int, labelled: LabelledRun, effort: int, seed: int, work: _ShorteningWork
 ) -> tuple[LabelledRun, tuple[State, ...]]:
-    shrinking = walker.shrinking(subject, labelled, effort, seed, work.offers_left)
-    states = work.run_search(shrinking, shrinking.states)
+    shrinking = walker.prepare_shrink(subject, labelled, effort, seed, work.offers_left)
+    states = work.run_search(shrinking, shrinking.run_to_states)
     work.length = min(work.length, len(states) - 1)
-    return shrinking.labelled, states
+    return shrinking.shortest_run, states

@@ -31,11 +31,11 @@ from quorate.support.store import Store
 SOURCES = Path(__file__).parent / "runtime"
 RUNTIME, BREADTH_FIRST, FAIR_RUNS, WALKER = "runtime.c", "breadth_first.c", "liveness/fair_runs.c", "walker.c"
 FLAGS = ("-std=gnu11", "-fPIC", "-pthread", "-w", "-finline-functions-called-once")
-TUNED = "-march=native"
-LEAST_SECONDS = 10.0  # for the compiler, whatever the time limit is: the next run then finds the library in the cache
+NATIVE_ARCH_FLAG = "-march=native"
+MIN_SECONDS = 10.0  # for the compiler, whatever the time limit is: the next run then finds the library in the cache
 STACK_BYTES = 64 << 20  # as in model_thread.h
 _SEARCH_OBJECT, _SEARCH_OPTIONS = "runtime.o", (*FLAGS, "-O2")
-_FOR_ZIG = "-fno-sanitize=undefined"  # for `-Og`, zig would build its sanitizer first, which takes 40 s
+_ZIG_FLAG = "-fno-sanitize=undefined"  # for `-Og`, zig would build its sanitizer first, which takes 40 s
 
 
 class BuildError(Exception):
@@ -44,24 +44,24 @@ class BuildError(Exception):
 
 @frozen
 class Compiler:
-    """The command of a C compiler, and a text that identifies it and its version. `is_wished`: $CC names it."""
+    """The command of a C compiler, and a text that identifies it and its version. `is_from_cc`: $CC names it."""
 
     command: tuple[str, ...]
     identity: str
-    is_wished: bool = False
+    is_from_cc: bool = False
 
 
 @cache
 def find_compiler() -> Compiler | None:
     """The compiler named by $CC, else `cc`, `gcc` or `clang`, else the one in the `ziglang` package, else None."""
-    if found := _working(*_wished()):
-        return replace(found, is_wished=True)
-    found = _working("cc") or _working("gcc") or _working("clang")
+    if found := _working_compiler(*_cc_variable_words()):
+        return replace(found, is_from_cc=True)
+    found = _working_compiler("cc") or _working_compiler("gcc") or _working_compiler("clang")
     if importlib.util.find_spec("ziglang") is None or (found is not None and _has_headers(found)):
         return found
     from importlib import metadata
 
-    return Compiler((*processes.module("ziglang", "cc"), _FOR_ZIG), f"ziglang {metadata.version('ziglang')}")
+    return Compiler((*processes.module("ziglang", "cc"), _ZIG_FLAG), f"ziglang {metadata.version('ziglang')}")
 
 
 def _has_headers(compiler: Compiler) -> bool:
@@ -74,13 +74,13 @@ def _has_headers(compiler: Compiler) -> bool:
 
 def compiler_notes() -> tuple[str, ...]:
     """A note if $CC is set, but another compiler is used."""
-    wished, used = os.environ.get("CC", "").strip(), find_compiler()
-    if not wished or used is None or used.is_wished:
+    requested, used = os.environ.get("CC", "").strip(), find_compiler()
+    if not requested or used is None or used.is_from_cc:
         return ()
-    return (f"`CC` is `{wished}`, which is not a working compiler, so `{shlex.join(used.command)}` was used",)
+    return (f"`CC` is `{requested}`, which is not a working compiler, so `{shlex.join(used.command)}` was used",)
 
 
-def _wished() -> list[str]:
+def _cc_variable_words() -> list[str]:
     """The words of $CC, or an empty list if its quotes do not match."""
     try:
         return shlex.split(os.environ.get("CC", ""))
@@ -88,13 +88,13 @@ def _wished() -> list[str]:
         return []
 
 
-def _working(*words: str) -> Compiler | None:
+def _working_compiler(*words: str) -> Compiler | None:
     """The compiler with this command, or None if `--version` fails."""
     if not words or (path := shutil.which(words[0])) is None:
         return None
     command = (os.path.abspath(path), *words[1:])  # because it runs in another directory
     if any(Path(word).name.startswith("zig") for word in words):
-        command += (_FOR_ZIG,)
+        command += (_ZIG_FLAG,)
     try:
         ran = processes.run([*command, "--version"], seconds=10)
     except OSError:
@@ -103,7 +103,7 @@ def _working(*words: str) -> Compiler | None:
 
 
 @frozen
-class Work:
+class CompileJob:
     """A program to compile: its C text, the macros to define, and the optimisation level, such as `-O2`.
 
     With a `kernel`, the text is a model (model.h). It is compiled with this file, and linked with the search unless it
@@ -116,7 +116,7 @@ class Work:
     kernel: str | None = BREADTH_FIRST
 
 
-def kept(work: Work) -> ctypes.CDLL | None:
+def load_cached(work: CompileJob) -> ctypes.CDLL | None:
     """The cached library of a program, or None. Raises BuildError if there is no compiler."""
     place = cache_store().path(library_name(work))  # loading a damaged library would crash this process
     try:
@@ -136,9 +136,9 @@ def _load(file: Path) -> ctypes.CDLL:
     return ctypes.CDLL(str(file))
 
 
-def build(work: Work, budget: Budget = UNLIMITED) -> ctypes.CDLL:
+def build(work: CompileJob, budget: Budget = UNLIMITED) -> ctypes.CDLL:
     """Compile a program, unless its library is cached, and load it. Raises BuildError, and Stopped."""
-    if (found := kept(work)) is not None:
+    if (found := load_cached(work)) is not None:
         return found
     with closing(Compilation(work)) as compilation:
         return compilation.result(budget)
@@ -147,22 +147,22 @@ def build(work: Work, budget: Budget = UNLIMITED) -> ctypes.CDLL:
 class Compilation:
     """A compilation in the background. Raises BuildError if the compiler cannot be started.
 
-    If the compiler fails, it runs again without `TUNED`, which some compilers reject. If the search is not cached yet,
-    it is compiled at the same time as the program, and linked with it afterwards.
+    If the compiler fails, it runs again without `NATIVE_ARCH_FLAG`, which some compilers reject. If the search is not
+    cached yet, it is compiled at the same time as the program, and linked with it afterwards.
     """
 
-    def __init__(self, work: Work) -> None:
+    def __init__(self, work: CompileJob) -> None:
         self._work = work
         self._scratch = tempfile.TemporaryDirectory(prefix="quorate-")
         self._place = Path(self._scratch.name)
         self._files = ["-include", "model.c", str(SOURCES / work.kernel)] if work.kernel else ["model.c"]
         self._objects: list[str] = []
         self._is_tuned, self._must_link = True, False
-        with ExitStack() as undo, _starting():
+        with ExitStack() as undo, _start_errors_as_build_error():
             undo.enter_context(self._scratch)
             (self._place / "model.c").write_text(work.source, encoding="ascii")
             if work.kernel not in (None, WALKER):
-                cached = cache_store().path(_search_name())
+                cached = cache_store().path(_search_object_name())
                 self._objects, self._must_link = [str(cached or self._place / _SEARCH_OBJECT)], cached is None
             self._start()
             undo.callback(processes.end, self._process)
@@ -172,8 +172,13 @@ class Compilation:
 
     def _start(self) -> None:
         output = ["-c", "-o", "model.o"] if self._must_link else [*self._objects, "-shared", "-o", "model.so"]
-        command = [*_compiler().command, *_options(self._work), *[TUNED] * self._is_tuned, f"-I{SOURCES}"]
-        with _starting():
+        command = [
+            *_require_compiler().command,
+            *_compiler_options(self._work),
+            *[NATIVE_ARCH_FLAG] * self._is_tuned,
+            f"-I{SOURCES}",
+        ]
+        with _start_errors_as_build_error():
             self._process = _start_compiler([*command, *self._files, *output], self._place / "errors")
 
     @property
@@ -193,7 +198,7 @@ class Compilation:
         """The library, after waiting for the compiler. Raises BuildError, and Stopped."""
         while not self.done:
             left = budget.seconds_left
-            if not _ends_within(self._process, None if left is None else max(left, LEAST_SECONDS)):
+            if not _ends_within(self._process, None if left is None else max(left, MIN_SECONDS)):
                 raise Stopped("time", budget)
         if code := self._process.returncode:
             failure = _first_error((self._place / "errors").read_text(errors="replace"), code)
@@ -201,11 +206,11 @@ class Compilation:
         made = self._place / "model.so"
         try:
             cache_store().put(library_name(self._work), made.read_bytes())
-            return kept(self._work) or _load(made)
+            return load_cached(self._work) or _load(made)
         except OSError as error:
             raise BuildError(f"the compiled library cannot be loaded: {error}") from None
 
-    def suspended(self) -> AbstractContextManager[None]:
+    def suspend_compiler(self) -> AbstractContextManager[None]:
         """A block in which the compiler waits."""
         return processes.suspended(self._process)
 
@@ -221,11 +226,11 @@ class Optimiser:
     Call `poll` from time to time, and `close` at the end.
     """
 
-    def __init__(self, work: Work | None) -> None:
+    def __init__(self, work: CompileJob | None) -> None:
         self._work = work
         self._compilation: Compilation | None = None
 
-    def poll(self, is_due: Callable[[Work], bool]) -> ctypes.CDLL | None:
+    def poll(self, is_due: Callable[[CompileJob], bool]) -> ctypes.CDLL | None:
         """Start the compiler when the work is due. Returns the library once, when it is ready."""
         with suppress(BuildError):  # the current code is also correct, only slower
             if self._work is not None and is_due(self._work):
@@ -242,9 +247,9 @@ class Optimiser:
             with suppress(BuildError, Stopped), closing(self):
                 self._compilation.result(budget)
 
-    def suspended(self) -> AbstractContextManager[None]:
+    def suspend_compiler(self) -> AbstractContextManager[None]:
         """A block in which the compiler waits, if it runs."""
-        return nullcontext() if self._compilation is None else self._compilation.suspended()
+        return nullcontext() if self._compilation is None else self._compilation.suspend_compiler()
 
     def close(self) -> None:
         if self._compilation is not None:
@@ -253,7 +258,7 @@ class Optimiser:
 
 
 @contextmanager
-def _starting() -> Iterator[None]:
+def _start_errors_as_build_error() -> Iterator[None]:
     try:
         yield
     except OSError as error:
@@ -263,7 +268,7 @@ def _starting() -> Iterator[None]:
 def _start_compiler(command: list[str], log: Path) -> processes.Process:
     """Start the compiler in the directory of the file that gets its errors. Raises OSError."""
     variables = {"TMPDIR": str(log.parent)}  # a compiler that is killed cannot delete its files
-    if _FOR_ZIG in command and not _zig_has_cache():
+    if _ZIG_FLAG in command and not _zig_has_cache():
         variables["ZIG_GLOBAL_CACHE_DIR"] = str(directory("zig") or log.parent)
     with open(log, "wb") as errors:
         return processes.start(command, stderr=errors.fileno(), directory=log.parent, variables=variables)
@@ -287,20 +292,20 @@ def _ends_within(compiler: processes.Process, seconds: float | None) -> bool:
     return True
 
 
-def _compiler() -> Compiler:
+def _require_compiler() -> Compiler:
     found = find_compiler()
     if found is None:
         raise BuildError(f"there is no C compiler (`cc`, or `{install_command('ziglang')}`)")
     return found
 
 
-def _options(work: Work) -> list[str]:
+def _compiler_options(work: CompileJob) -> list[str]:
     return [*FLAGS, work.level, *(f"-D{name}" for name in work.defines)]
 
 
 def _compile_search(scratch: Path) -> None:
     """Compile the search, which is the same for all programs, and cache it. Raises BuildError or OSError."""
-    command = [*_compiler().command, *_SEARCH_OPTIONS, f"-I{SOURCES}", "-c", str(SOURCES / RUNTIME)]
+    command = [*_require_compiler().command, *_SEARCH_OPTIONS, f"-I{SOURCES}", "-c", str(SOURCES / RUNTIME)]
     log = scratch / "search-errors"
     process = _start_compiler([*command, "-o", _SEARCH_OBJECT], log)
     try:
@@ -309,7 +314,7 @@ def _compile_search(scratch: Path) -> None:
         processes.end(process)
     if code := process.returncode:
         raise BuildError(f"the C compiler rejected the search: {_first_error(log.read_text(errors='replace'), code)}")
-    cache_store().put(_search_name(), (scratch / _SEARCH_OBJECT).read_bytes())
+    cache_store().put(_search_object_name(), (scratch / _SEARCH_OBJECT).read_bytes())
 
 
 def _first_error(output: str, code: int) -> str:
@@ -324,21 +329,21 @@ def cache_store() -> Store:
     return Store(directory("native"))
 
 
-def library_name(work: Work) -> str:
-    return _key(work.source, work.kernel or "", *_options(work)) + ".so"
+def library_name(work: CompileJob) -> str:
+    return _cache_key(work.source, work.kernel or "", *_compiler_options(work)) + ".so"
 
 
-def _search_name() -> str:
-    return _key(*_SEARCH_OPTIONS) + ".o"
+def _search_object_name() -> str:
+    return _cache_key(*_SEARCH_OPTIONS) + ".o"
 
 
-def _key(*parts: str) -> str:
+def _cache_key(*parts: str) -> str:
     """The cache key for the result of compiling these parts."""
-    return digest(*parts, source_digest(SOURCES), _compiler().identity, _machine())
+    return digest(*parts, source_digest(SOURCES), _require_compiler().identity, _processor_features())
 
 
 @cache
-def _machine() -> str:
+def _processor_features() -> str:
     """The processor features that the compiler can use. Machines with other features can share the cache."""
     try:
         text = Path("/proc/cpuinfo").read_text(encoding="utf-8", errors="replace")

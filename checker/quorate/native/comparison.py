@@ -16,7 +16,7 @@ from quorate.interpret.expansion import Expansion
 from quorate.interpret.interpreter import State
 from quorate.native.compiler.state_packing import TooLong
 from quorate.native.library import LevelSample, Library, Search, Settings
-from quorate.native.models import CALL, NativeModel
+from quorate.native.models import CALL_WORK, NativeModel
 from quorate.search.answer import Answer, End
 from quorate.search.interpreted.sample import EnginesDiffer, SampledSteps, work_for
 from quorate.search.problem import Problem
@@ -30,19 +30,21 @@ class StoredStates(Protocol):
 
     def samples(self) -> list[LevelSample]: ...
 
-    def has(self, packed: bytes) -> bool: ...
+    def has_state(self, packed: bytes) -> bool: ...
 
 
-def compare(problem: Problem, model: NativeModel, library: Library, stored: StoredStates, answer: Answer) -> None:
+def compare_with_interpreter(
+    problem: Problem, model: NativeModel, library: Library, stored: StoredStates, answer: Answer
+) -> None:
     """Test the answer of a search that is complete, or complete to its depth. Raises EnginesDiffer and OutOfMemory."""
     sample = SampledSteps(problem, {each.subject for each in answer.found}, work_for(answer.transitions))
     last = answer.depth if answer.end is End.DEPTH else None
     with closing(library.search(Settings(1, (), memory=1 << 20, slots=1))) as stepper, sample.exploring():
         comparison = _Comparison(sample, model, library, stored, stepper, last)
-        take_turns(comparison.run, stored.samples(), max(answer.depth - (last is not None), 0))
+        interleave_runs(comparison.compare_run, stored.samples(), max(answer.depth - (last is not None), 0))
 
 
-def take_turns(
+def interleave_runs(
     run_from: Callable[[LevelSample | None], Iterator[bool]], samples: list[LevelSample], deepest: int
 ) -> None:
     """Take runs from the samples and from initial states (None), one state of each in turn. The deepest comes first."""
@@ -65,21 +67,21 @@ class _Comparison:
         stepper: Search,
         last: int | None,
     ) -> None:
-        self._sample, self._packing = sample, Packing(sample, model, library)
+        self._sample, self._packing = sample, StatePacker(sample, model, library)
         self._stored, self._stepper, self._last = stored, stepper, last
 
-    def run(self, start: LevelSample | None) -> Iterator[bool]:
+    def compare_run(self, start: LevelSample | None) -> Iterator[bool]:
         """Compare the states of a random run from a stored or an initial state. Pauses after each."""
         sample = self._sample
-        state, depth = (sample.initial(), 0) if start is None else (self._packing.unpacked(start.packed), start.depth)
+        state, depth = (sample.initial(), 0) if start is None else (self._packing.unpack(start.packed), start.depth)
         may_hide = sample.problem.view is not None and sample.problem.view.unsoundness_reason is not None
         while True:
             if may_hide and (start is None or depth > start.depth):
-                self._look_up(state, depth)
+                self._require_stored(state, depth)
                 return
             if not sample.reach(state):
                 return
-            self._look_up(state, depth)
+            self._require_stored(state, depth)
             if depth == self._last:
                 return
             self._compare_steps(state, depth, expansion := sample.expand(state))
@@ -88,19 +90,21 @@ class _Comparison:
             state, depth = after, depth + 1
             yield True
 
-    def _look_up(self, state: State, depth: int) -> None:
+    def _require_stored(self, state: State, depth: int) -> None:
         self._sample.meter.spend(_LOOKUP)
-        if not self._stored.has(self._packing.stored(state, self._packing.packed(state))):
+        if not self._stored.has_state(self._packing.stored_form(state, self._packing.pack(state))):
             raise EnginesDiffer(self._sample.problem, f"it has missed a state that {depth} steps lead to")
 
     def _compare_steps(self, state: State, depth: int, expansion: Expansion) -> None:
         """Compiled code does not report the steps to the same state."""
-        packed, problem = self._packing.packed(state), self._sample.problem
+        packed, problem = self._packing.pack(state), self._sample.problem
         actions = {after: action for action, after in expansion.steps if after != state}
-        wanted = {self._packing.stored(after, self._packing.packed(after)): action for after, action in actions.items()}
+        wanted = {
+            self._packing.stored_form(after, self._packing.pack(after)): action for after, action in actions.items()
+        }
         found, same = (
             self._stepper.successors(packed, len(expansion.steps)),
-            {packed, self._packing.stored(state, packed)},
+            {packed, self._packing.stored_form(state, packed)},
         )
         if found is None or not found <= wanted.keys() | same:
             raise EnginesDiffer(problem, f"a state at depth {depth} has a successor too many")
@@ -109,31 +113,31 @@ class _Comparison:
             raise EnginesDiffer(problem, f"a state at depth {depth} lacks a step of `{name}`")
 
 
-class Packing:
+class StatePacker:
     """Converts the states of a sample to those of a model and back, and counts this work."""
 
     def __init__(self, sample: SampledSteps, model: NativeModel, library: Library) -> None:
         self._sample, self._model, self._library = sample, model, library
 
-    def canonical(self, packed: bytes) -> bytes:
+    def canonical_form(self, packed: bytes) -> bytes:
         return self._library.canonical(packed) if self._model.sorts else packed
 
-    def stored(self, state: State, packed: bytes) -> bytes:
+    def stored_form(self, state: State, packed: bytes) -> bytes:
         """A state as the search stores it: canonical, or else unchanged and with its canonical view."""
         if self._sample.problem.view is None:
-            return self.canonical(packed)
+            return self.canonical_form(packed)
         if (view := self._sample.problem.view_of(state)) is None:
             raise EnginesDiffer(self._sample.problem, "the view is undefined")
-        encoded = int.from_bytes(self.canonical(self._model.packed_view(view)))
-        self._sample.meter.spend(CALL * len(view) + 6 * encoded.bit_count())
+        encoded = int.from_bytes(self.canonical_form(self._model.pack_view(view)))
+        self._sample.meter.spend(CALL_WORK * len(view) + 6 * encoded.bit_count())
         return (int.from_bytes(packed) | encoded).to_bytes(len(packed))
 
-    def packed(self, state: State) -> bytes:
+    def pack(self, state: State) -> bytes:
         try:
-            return self._model.packed(state, self._sample.meter.spend)
+            return self._model.pack_state(state, self._sample.meter.spend)
         except TooLong as variable:
             raise EnginesDiffer(self._sample.problem, f"it has missed a long `{variable}`") from None
 
-    def unpacked(self, packed: bytes) -> State:
-        self._sample.meter.spend(CALL + 6 * int.from_bytes(packed).bit_count() + 2 * len(packed))
-        return self._model.state(packed)
+    def unpack(self, packed: bytes) -> State:
+        self._sample.meter.spend(CALL_WORK + 6 * int.from_bytes(packed).bit_count() + 2 * len(packed))
+        return self._model.unpack_state(packed)

@@ -15,16 +15,16 @@ from typing import Protocol
 from quorate.interpret.interpreter import State
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
-from quorate.native.build import Optimiser, Work, build, compiler_notes, kept
-from quorate.native.capacities import Capacities, probed
-from quorate.native.comparison import StoredStates, compare
+from quorate.native.build import CompileJob, Optimiser, build, compiler_notes, load_cached
+from quorate.native.capacities import Capacities, probe_capacities
+from quorate.native.comparison import StoredStates, compare_with_interpreter
 from quorate.native.compiler.lower.functions.branches import branch_findings
 from quorate.native.compiler.program import Program, generate
-from quorate.native.kernels import compiling
+from quorate.native.kernels import compile_errors_as_unavailable
 from quorate.native.library import Counts, Library, OutOfMemory, Search, SearchEnd, Settings, Stop
 from quorate.native.models import GeneratedModel, NativeModel, packed_form, state_of
-from quorate.native.spread import stored_spread
-from quorate.native.symmetric_runs import unfold
+from quorate.native.spread import measure_spread
+from quorate.native.symmetric_runs import concretise_run
 from quorate.search.answer import DEADLOCK, ERROR, Answer, End, Found
 from quorate.search.engine import GOALS, nothing, require
 from quorate.search.problem import Options, Problem
@@ -52,13 +52,13 @@ The compiler needs about the same time. So if the search ends before the compile
 the search.
 """
 
-KERNEL = 70_000
+KERNEL_CHARACTERS = 70_000
 """The kernel takes the compiler as long as this many characters of a program."""
 
-LONG = 60_000
+LONG_PROGRAM = 60_000
 """A program with more characters gains less from optimisation, so its search waits up to three times as long."""
 
-EVERY = 0.1  # seconds between two calls of `SearchWatch.poll`
+POLL_SECONDS = 0.1  # seconds between two calls of `SearchMonitor.poll`
 
 
 class SearchResults(StoredStates, Protocol):
@@ -66,14 +66,14 @@ class SearchResults(StoredStates, Protocol):
 
     def counts(self) -> Counts: ...
 
-    def by_action(self) -> tuple[list[int], list[int], list[int]]: ...
+    def action_counts(self) -> tuple[list[int], list[int], list[int]]: ...
 
     def finding(self, number: int) -> tuple[int, bool] | None: ...
 
     def run_to(self, number: int, capacity: int) -> list[bytes]: ...
 
 
-Searcher = Callable[[Problem, Options, Program, Library, "SearchWatch"], Answer | None]
+Searcher = Callable[[Problem, Options, Program, Library, "SearchMonitor"], Answer | None]
 """Runs a search with one program. Returns None if the lists of the program are too short."""
 
 
@@ -100,32 +100,32 @@ def explore(
     capacities = None if is_whole else Capacities()
     while True:
         try:
-            with compiling():
-                capacities = capacities or probed(problem.interpreter)
+            with compile_errors_as_unavailable():
+                capacities = capacities or probe_capacities(problem.interpreter)
                 program = generate(problem, capacities.most, symmetry, (*capacities.shorter.items(),))
-                work = Work(program.text, ("HASH_COMPACT",) if options.hash_compact else (), THOROUGH)
-                library, better = libraries(work, options.budget)
+                work = CompileJob(program.text, ("HASH_COMPACT",) if options.hash_compact else (), THOROUGH)
+                library, better = load_first_library(work, options.budget)
         except STOPS as stop:
             return replace(nothing(problem, End.by(stop)), seconds=clock.seconds)
-        watch = SearchWatch(progress, clock, Optimiser(better))
-        answer = (searcher or _search)(problem, options, program, library, watch)
+        monitor = SearchMonitor(progress, clock, Optimiser(better))
+        answer = (searcher or _search_in_memory)(problem, options, program, library, monitor)
         if answer is not None:
             unreduced = program.unreduced if options.symmetry else ()
             notes = (*answer.notes, *unreduced, *unused, *program.unoptimised, *compiler_notes())
             return replace(answer, seconds=clock.seconds, notes=notes, up_to_symmetry=symmetry)
-        capacities = capacities.grown(program.layout, watch.used_bits)
+        capacities = capacities.grow_after_overflow(program.layout, monitor.used_bits)
 
 
-def libraries(work: Work, budget: Budget = UNLIMITED) -> tuple[Library, Work | None]:
+def load_first_library(work: CompileJob, budget: Budget = UNLIMITED) -> tuple[Library, CompileJob | None]:
     """The library to start with, and the work to compile an optimised one, unless it is cached already."""
-    found = kept(work)
+    found = load_cached(work)
     if found is not None:
         return Library(found), None
     return Library(build(replace(work, level=QUICK), budget)), work
 
 
 @dataclass
-class SearchWatch:
+class SearchMonitor:
     """Periodic work during a search: reports progress, and replaces the code of a long search by optimised code.
 
     The compiler runs while the search continues, and waits with it. `clock` runs since the engine started.
@@ -139,19 +139,19 @@ class SearchWatch:
     used_bits: int = 0
     """`Search.used_bits`, if a list was full. A search on disk does not set it, since a checkpoint has one capacity."""
 
-    def _now(self, search: Search) -> Progress:
+    def _current_progress(self, search: Search) -> Progress:
         counts = search.counts()
         waiting, seconds = counts.states - counts.expanded, self.clock.seconds
-        now = Progress(counts.states, counts.transitions, counts.depth, waiting, seconds, found=search.found())
-        return replace(now, growth=Growth(search.levels(LEVELS), counts.seconds, counts.bytes))
+        now = Progress(counts.states, counts.transitions, counts.depth, waiting, seconds, found=search.found_numbers())
+        return replace(now, growth=Growth(search.level_sizes(LEVELS), counts.seconds, counts.bytes))
 
     def report(self, search: Search) -> None:
         if self.progress is not None and not search.stopped:
             pause = Stopwatch()
             try:
                 search.pause(True)  # the callback may give the processors to another engine
-                with self.optimiser.suspended():
-                    self.progress(self._now(search))
+                with self.optimiser.suspend_compiler():
+                    self.progress(self._current_progress(search))
             finally:
                 search.pause(False)
                 self.paused += pause.seconds
@@ -164,29 +164,29 @@ class SearchWatch:
             except STOPS as stop:
                 search.stopped = cause_of(stop)
 
-    def _is_due(self, search: Search, better: Work) -> bool:
-        return search.counts().seconds - self.paused > _patience(len(better.source))
+    def _should_optimise(self, search: Search, better: CompileJob) -> bool:
+        return search.counts().seconds - self.paused > _seconds_before_optimising(len(better.source))
 
     def run(self, search: Search) -> SearchEnd:
         """Run a search to its end."""
-        return search.run(partial(self.poll, search), EVERY)
+        return search.run(partial(self.poll, search), POLL_SECONDS)
 
     def poll(self, search: Search) -> None:
         """Report progress, and switch to optimised code when it is ready."""
         self.report(search)
-        if (library := self.optimiser.poll(partial(self._is_due, search))) is not None:
-            search.adopt(Library(library))
+        if (library := self.optimiser.poll(partial(self._should_optimise, search))) is not None:
+            search.switch_library(Library(library))
 
     def close(self) -> None:
         self.optimiser.close()
 
 
-def _patience(characters: int) -> float:
-    return SECONDS_PER_CHARACTER * (KERNEL + characters * min(3, max(1, characters / LONG)))
+def _seconds_before_optimising(characters: int) -> float:
+    return SECONDS_PER_CHARACTER * (KERNEL_CHARACTERS + characters * min(3, max(1, characters / LONG_PROGRAM)))
 
 
-def _search(
-    problem: Problem, options: Options, program: Program, library: Library, watch: SearchWatch
+def _search_in_memory(
+    problem: Problem, options: Options, program: Program, library: Library, monitor: SearchMonitor
 ) -> Answer | None:
     """The `Searcher` that keeps all states in memory."""
     try:
@@ -203,16 +203,16 @@ def _search(
 
     keep, is_kept = None if options.hash_compact else options.keep_states, False
     try:
-        outcome = watch.run(search)
-        watch.report_limit(search, outcome)
+        outcome = monitor.run(search)
+        monitor.report_limit(search, outcome)
         if outcome is SearchEnd.CAPACITY:
-            watch.used_bits = search.used_bits()
+            monitor.used_bits = search.used_bits()
             return nothing(problem, End(search.stopped)) if search.stopped else None
         model = GeneratedModel(program, problem.interpreter.instance)
-        answer = answer_of(problem, model, library, search, End(search.stopped) if search.stopped else outcome.end)
+        answer = build_answer(problem, model, library, search, End(search.stopped) if search.stopped else outcome.end)
         if problem.marked is not None:
             taken = frozenset(i for i, number in enumerate(branch_findings(problem)) if search.finding(number))
-            spread = None if options.hash_compact else stored_spread(problem.interpreter.spec, program.layout, search)
+            spread = None if options.hash_compact else measure_spread(problem.interpreter.spec, program.layout, search)
             answer = replace(answer, branches=taken, spread=spread)
         if keep is not None:
             is_kept = True
@@ -220,26 +220,26 @@ def _search(
             keep(Visited(problem.interpreter, answer, state))
         return answer
     finally:
-        watch.close()
+        monitor.close()
         if not is_kept:
             search.close()
 
 
 def settings(problem: Problem, options: Options) -> Settings:
-    return limits_of(options, [Stop.of(problem, subject) for subject in problem.subjects])
+    return settings_from_options(options, [Stop.for_subject(problem, subject) for subject in problem.subjects])
 
 
-def limits_of(options: Options, stop_on: Sequence[Stop]) -> Settings:
+def settings_from_options(options: Options, stop_on: Sequence[Stop]) -> Settings:
     most, left = options.budget.memory, options.budget.seconds_left
     memory = None if most is None else max(1, most - memory_used())
     seconds = None if left is None else max(1e-3, left)
     return Settings(options.threads or machine.cores(), stop_on, options.depth, memory, seconds, states=options.states)
 
 
-def answer_of(problem: Problem, model: NativeModel, library: Library, search: SearchResults, end: End) -> Answer:
+def build_answer(problem: Problem, model: NativeModel, library: Library, search: SearchResults, end: End) -> Answer:
     """The results of a search as Python values. Raises EnginesDiffer if a sample contradicts a "holds"."""
     counts = search.counts()
-    taken, discovered, bounds = search.by_action()
+    taken, discovered, bounds = search.action_counts()
     actions = len(problem.interpreter.spec.actions)
     named = zip(model.bounds, bounds, strict=True)
     answer = Answer(
@@ -251,23 +251,25 @@ def answer_of(problem: Problem, model: NativeModel, library: Library, search: Se
         taken=tuple(taken[:actions]),
         discovered=tuple(discovered[:actions]),
         bounds={bound: count for bound, count in named if count},
-        found=_found(problem, model, library, search),
-        notes=(_loss(counts.states),) if library.shape.hash_compact and counts.states > 1 else (),
+        found=_collect_findings(problem, model, library, search),
+        notes=(_hash_compaction_note(counts.states),) if library.shape.hash_compact and counts.states > 1 else (),
         symmetry=tuple(sort.name for sort in model.sorts),
         view=problem.view,
     )
     if end in (End.COMPLETE, End.DEPTH) and all(each.subject != ERROR for each in answer.found):
-        compare(problem, model, library, search, answer)
+        compare_with_interpreter(problem, model, library, search, answer)
     return answer
 
 
-def _loss(states: int) -> str:
+def _hash_compaction_note(states: int) -> str:
     """The note about hash compaction."""
     loss = states * (states - 1) / 2 / 2**64
     return f"states were compared by 64-bit hashes; the expected number of missed states is {loss:.1g}"
 
 
-def _found(problem: Problem, model: NativeModel, library: Library, search: SearchResults) -> tuple[Found, ...]:
+def _collect_findings(
+    problem: Problem, model: NativeModel, library: Library, search: SearchResults
+) -> tuple[Found, ...]:
     """All findings, with their runs as Python values. Probes have no run."""
     subjects = problem.subjects
     found = []
@@ -289,16 +291,16 @@ def _found(problem: Problem, model: NativeModel, library: Library, search: Searc
             if model.sorts and problem.view is None:
                 # If a step violates a step property, the state after it is not canonical yet.
                 forms = [library.canonical(state) for state in packed]
-                run = unfold(problem, subject, is_step, forms, canonical)
+                run = concretise_run(problem, subject, is_step, forms, canonical)
             else:
-                run = tuple(model.state(state) for state in packed)
+                run = tuple(model.unpack_state(state) for state in packed)
             found.append(Found(subject, run))
     return tuple(sorted(found, key=lambda each: (len(each.run), each.subject)))
 
 
 def _canonical(model: NativeModel, library: Library, state: State) -> bytes | None:
     try:
-        packed = model.packed(state, lambda work: None)
+        packed = model.pack_state(state, lambda work: None)
     except ValueError:  # a list is too short for it, so the search did not reach this state
         return None
     return library.canonical(packed)

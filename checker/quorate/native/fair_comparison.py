@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.expansion import Expansion
 from quorate.interpret.interpreter import State
-from quorate.native.comparison import Packing, take_turns
+from quorate.native.comparison import StatePacker, interleave_runs
 from quorate.native.compiler.lower.functions.actions import FIRST_GOAL
 from quorate.native.library import FairNode, LevelSample, Library, NativeFairGraph, Search
 from quorate.native.models import NativeModel
@@ -29,22 +29,22 @@ def compare_graph(
     counts = search.counts()
     sample = SampledSteps(problem, range(len(problem.goals)), work_for(counts.transitions))
     with sample.exploring():
-        take_turns(_Comparison(sample, model, library, graph).run, search.samples(), counts.depth)
+        interleave_runs(_Comparison(sample, model, library, graph).compare_run, search.samples(), counts.depth)
 
 
 class _Comparison:
     def __init__(self, sample: SampledSteps, model: NativeModel, library: Library, graph: NativeFairGraph) -> None:
-        self._sample, self._packing, self._graph = sample, Packing(sample, model, library), graph
+        self._sample, self._packing, self._graph = sample, StatePacker(sample, model, library), graph
         self._steps, self._actions = FairSteps(sample.interpreter), sample.interpreter.spec.actions
         self._model = model
 
-    def run(self, start: LevelSample | None) -> Iterator[bool]:
+    def compare_run(self, start: LevelSample | None) -> Iterator[bool]:
         """Compare the states of a random run from a stored or an initial state. Pauses after each."""
         sample, packing = self._sample, self._packing
-        state, depth = (sample.initial(), 0) if start is None else (packing.unpacked(start.packed), start.depth)
+        state, depth = (sample.initial(), 0) if start is None else (packing.unpack(start.packed), start.depth)
         while True:
-            if (stored := packing.canonical(packed := packing.packed(state))) != packed:
-                state = packing.unpacked(stored)
+            if (stored := packing.canonical_form(packed := packing.pack(state))) != packed:
+                state = packing.unpack(stored)
             if not sample.reach(state):
                 return
             node = self._graph.node(stored)
@@ -52,7 +52,7 @@ class _Comparison:
                 raise EnginesDiffer(sample.problem, f"its fair runs miss a state that {depth} steps lead to")
             try:
                 enabled = self._steps.enabled(state)
-                difference = self._other_steps(node, enabled) or self._other_formulas(node, state)
+                difference = self._step_difference(node, enabled) or self._formula_difference(node, state)
             except EvaluationError as error:
                 difference = f"the undefined operation `{error.span.text}`"
             if difference:
@@ -63,21 +63,23 @@ class _Comparison:
             state, depth = after, depth + 1
             yield True
 
-    def _other_steps(self, node: FairNode, enabled: Enabled) -> str | None:
+    def _step_difference(self, node: FairNode, enabled: Enabled) -> str | None:
         self._sample.meter.spend(_STEP * (1 + len(enabled.steps) + len(enabled.cut)))
-        steps = {(taken.action, self._key(group), self._packing.packed(taken.state)) for taken, group in enabled.steps}
+        steps = {
+            (taken.action, self._group_key(group), self._packing.pack(taken.state)) for taken, group in enabled.steps
+        }
         if other := steps ^ node.steps:
             return f"a step of `{self._actions[min(other)[0]].qualified}` or its fairness"
-        if {*map(self._key, enabled.cut)} != node.cut or enabled.bounded != node.bounded:
+        if {*map(self._group_key, enabled.cut)} != node.cut or enabled.bounded != node.bounded:
             return "a step that a bound disables"
         return None
 
-    def _other_formulas(self, node: FairNode, state: State) -> str | None:
+    def _formula_difference(self, node: FairNode, state: State) -> str | None:
         for number, goal in enumerate(self._sample.problem.goals, FIRST_GOAL):
             if self._sample.interpreter.holds(goal.clauses, state) != bool(node.goals >> number & 1):
                 return f"the formula in line {goal.span.line}"
         return None
 
-    def _key(self, group: Group | None) -> int:
+    def _group_key(self, group: Group | None) -> int:
         """The key of a fairness group in the graph."""
-        return 0 if group is None else self._model.group(*group) << _ACTION_BITS | group[0]
+        return 0 if group is None else self._model.group_number(*group) << _ACTION_BITS | group[0]

@@ -15,14 +15,14 @@ from quorate.language.ir.build import compare, quantified, use
 from quorate.native.compiler.interchangeable_sorts import permuted_sorts
 from quorate.native.compiler.lower.encoding import encoding_of
 from quorate.native.compiler.lower.functions.actions import FIRST_GOAL
-from quorate.native.compiler.shapes import Unsupported
+from quorate.native.compiler.shapes import UnsupportedError
 from quorate.native.kernels import FIRST_CAPACITY
 from quorate.search.liveness.bound_names import values_of
 from quorate.search.problem import Goal
 from quorate.source import Span
 from quorate.support.frozen import frozen
 
-MOST_GOALS = 62
+MAX_GOALS = 62
 """A state has a word with a bit for each finding."""
 
 SAMPLED_CHOICES, _LISTED_CHOICES = 32, 10_000
@@ -52,38 +52,43 @@ class FairGoals:
         # The elements of these sorts are interchangeable, so one choice stands for all that differ only by a renaming.
         self.alike = {sort.name for sort in permuted_sorts(encoding) if sort.rows is None}
         liveness = interpreter.spec.liveness
-        self.assumed = {p.name: sum(self.add(formula) for formula in p.assumed) for p in liveness}
-        self.choices = {id(clause): [*self.of_clause(clause)] for p in liveness for clause in p.clauses}
+        self.assumed = {p.name: sum(self.add_goal(formula) for formula in p.assumed) for p in liveness}
+        self.choices = {id(clause): [*self.add_clause_goals(clause)] for p in liveness for clause in p.clauses}
 
-    def add(self, formula: ir.Expr) -> int:
+    def add_goal(self, formula: ir.Expr) -> int:
         """The bit of a new goal."""
-        if len(self.goals) == MOST_GOALS and not self.sampled:
-            raise Unsupported(f"the liveness properties have more than {MOST_GOALS} formulas and choices of names")
+        if len(self.goals) == MAX_GOALS and not self.sampled:
+            raise UnsupportedError(f"the liveness properties have more than {MAX_GOALS} formulas and choices of names")
         self.goals.append(Goal(f"formula{len(self.goals)}", "reachable", (formula,), formula.span))
         return 1 << (FIRST_GOAL + len(self.goals) - 1)
 
-    def of_clause(self, clause: ir.LeadsTo) -> Iterator[GoalChoice]:
+    def add_clause_goals(self, clause: ir.LeadsTo) -> Iterator[GoalChoice]:
         domains = self.interpreter.instance.valuations[0].domains
-        types, computed = {b.uid: _simple(domains, b.type) for b in clause.binders}, values_of(self.interpreter, clause)
+        types, computed = (
+            {b.uid: _require_literal_type(domains, b.type) for b in clause.binders},
+            values_of(self.interpreter, clause),
+        )
         pools = (
             dict.fromkeys([*domains.values(types[b.uid], b.span), *computed.get(b.uid, ())]) for b in clause.binders
         )
-        for values in self.chosen(clause.binders, itertools.product(*pools)):
+        for values in self.select_choices(clause.binders, itertools.product(*pools)):
             names = {b.uid: value for b, value in zip(clause.binders, values, strict=True)}
             literals = [_literal(domains, b.type, names[b.uid], b.span) for b in clause.binders]
             true = ir.Const(type=ty.Bool(), span=clause.span, value=True)
-            premise = self.add(_for(clause.binders, literals, clause.premise or true))
-            yield GoalChoice(names, premise, self.add(_for(clause.binders, literals, clause.goal)))
+            premise = self.add_goal(_formula_for_choice(clause.binders, literals, clause.premise or true))
+            yield GoalChoice(names, premise, self.add_goal(_formula_for_choice(clause.binders, literals, clause.goal)))
 
-    def chosen(self, binders: Sequence[ir.Binder], choices: Iterable[Sequence[Value]]) -> Iterable[Sequence[Value]]:
+    def select_choices(
+        self, binders: Sequence[ir.Binder], choices: Iterable[Sequence[Value]]
+    ) -> Iterable[Sequence[Value]]:
         """The choices that get goals. A hunt may reach a situation only with other names, so it also takes these."""
         if not self.sampled:
-            return (values for values in choices if self.is_first(binders, values))
+            return (values for values in choices if self.is_canonical_choice(binders, values))
         listed = list(itertools.islice(choices, _LISTED_CHOICES))
         Random(0).shuffle(listed)
-        return sorted(listed, key=lambda values: not self.is_first(binders, values))[:SAMPLED_CHOICES]
+        return sorted(listed, key=lambda values: not self.is_canonical_choice(binders, values))[:SAMPLED_CHOICES]
 
-    def is_first(self, binders: Sequence[ir.Binder], values: Sequence[int]) -> bool:
+    def is_canonical_choice(self, binders: Sequence[ir.Binder], values: Sequence[int]) -> bool:
         """Whether interchangeable elements occur in order: each new one is the least that did not occur before."""
         seen: dict[str, int] = {}
         for binder, value in zip(binders, values, strict=True):
@@ -95,12 +100,12 @@ class FairGoals:
         return True
 
 
-def _simple(domains: Domains, type_: ty.Type) -> ty.Type:
+def _require_literal_type(domains: Domains, type_: ty.Type) -> ty.Type:
     """The type itself, if its values can be written as constants. Symmetry would rename elements inside of a value."""
     plain = ty.Order | ty.Enum | ty.Bool | ty.Range | ty.Record | ty.Option
     if isinstance(type_, ty.Sort) or all(isinstance(part, plain) for part in ty.types_in(type_, domains.spec)):
         return type_
-    raise Unsupported(f"a clause binds a name of type `{ty.show(type_)}`")
+    raise UnsupportedError(f"a clause binds a name of type `{ty.show(type_)}`")
 
 
 def _literal(domains: Domains, type_: ty.Type, value: Value, span: Span) -> ir.Expr:
@@ -117,10 +122,10 @@ def _literal(domains: Domains, type_: ty.Type, value: Value, span: Span) -> ir.E
         case ty.Sort() | ty.Order() | ty.Enum() | ty.Bool() | ty.Range():
             return ir.Const(value, type=type_, span=span)
         case _:
-            raise Unsupported(f"a clause binds a name with a part of type `{ty.show(type_)}`")
+            raise UnsupportedError(f"a clause binds a name with a part of type `{ty.show(type_)}`")
 
 
-def _for(binders: Sequence[ir.Binder], values: Sequence[ir.Expr], formula: ir.Expr) -> ir.Expr:
+def _formula_for_choice(binders: Sequence[ir.Binder], values: Sequence[ir.Expr], formula: ir.Expr) -> ir.Expr:
     """The formula for one choice of the names, and false if the choice is outside of their domains."""
     if not binders:
         return formula

@@ -16,17 +16,17 @@ from quorate.language import ir
 from quorate.language.analyses.endless import node_orders, stepped_orders
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
-from quorate.native.build import FAIR_RUNS, Optimiser, Work, build
+from quorate.native.build import FAIR_RUNS, CompileJob, Optimiser, build
 from quorate.native.compiler.program import Program, generate
-from quorate.native.engine import QUICK, THOROUGH, SearchWatch, settings
+from quorate.native.engine import QUICK, THOROUGH, SearchMonitor, settings
 from quorate.native.fair_comparison import compare_graph
 from quorate.native.fair_goals import FairGoals, GoalChoice
-from quorate.native.kernels import TooManyItems, capacities, compiling
+from quorate.native.kernels import TooManyItems, capacities_to_try, compile_errors_as_unavailable
 from quorate.native.library import (
     FairStatus,
     Library,
     NativeFairGraph,
-    NativeQuestion,
+    NativeQuery,
     OutOfMemory,
     Search,
     SearchEnd,
@@ -40,9 +40,9 @@ from quorate.search.problem import Options, Problem
 from quorate.search.progress import Progress
 from quorate.support.budget import Limit, Stopped, Stopwatch, stop_for
 
-MOST_FAIR_STEPS, MOST_STATES = 1 << 19, (1 << 31) - 2  # as in fair_graph.h
+MAX_FAIR_STEPS, MAX_STATES = 1 << 19, (1 << 31) - 2  # as in fair_graph.h
 _UNSUPPORTED = (
-    f"an operation is undefined, or there are more than {MOST_FAIR_STEPS:,} fair steps or {MOST_STATES:,} states"
+    f"an operation is undefined, or there are more than {MAX_FAIR_STEPS:,} fair steps or {MAX_STATES:,} states"
 )
 
 ALLOWED = Allowlist(
@@ -57,7 +57,7 @@ ALLOWED = Allowlist(
     | GOALS,
 )
 
-LARGE = 200_000
+OPTIMISE_FROM_STATES = 200_000
 """From this number of states on, optimised code is compiled."""
 
 _LIMITS: dict[SearchEnd, Limit] = {SearchEnd.TIME: "time", SearchEnd.MEMORY: "memory"}
@@ -81,42 +81,44 @@ class NativeRuns:
     notes: tuple[str, ...] = ()
 
     def find(self, question: Question) -> FoundRun | None:
-        for choice, wanted in self._questions(question):
-            found = self.graph.find(wanted)
-            self._check_answer()
+        for choice, wanted in self._queries(question):
+            found = self.graph.find_run(wanted)
+            self._check_graph_status()
             if found is not None:
                 states, loop_from = found
-                return FoundRun(tuple(map(self.model.state, states)), loop_from, choice.names)
+                return FoundRun(tuple(map(self.model.unpack_state, states)), loop_from, choice.names)
         self.compare()
         return None
 
     def dead_end(self, question: Question) -> Sequence[State] | None:
-        for _, wanted in self._questions(question):
+        for _, wanted in self._queries(question):
             found = self.graph.dead_end(wanted)
-            self._check_answer()
+            self._check_graph_status()
             if found is not None:
-                return tuple(map(self.model.state, found[0]))
+                return tuple(map(self.model.unpack_state, found[0]))
         return None
 
     def leads(self, property_: ir.Liveness) -> Iterator[Lead]:
         for clause in property_.clauses:
-            for choice, wanted in self._questions(Question(property_, clause)):
-                found = self.graph.leads(wanted)
-                self._check_answer()
-                yield from (Lead(clause, choice.names, passes, map(self.model.state, run)) for passes, run in found)
+            for choice, wanted in self._queries(Question(property_, clause)):
+                found = self.graph.truncated_runs(wanted)
+                self._check_graph_status()
+                yield from (
+                    Lead(clause, choice.names, passes, map(self.model.unpack_state, run)) for passes, run in found
+                )
 
-    def _questions(self, question: Question) -> Iterator[tuple[GoalChoice, NativeQuestion]]:
+    def _queries(self, question: Question) -> Iterator[tuple[GoalChoice, NativeQuery]]:
         spec, property_, clause = self.goals.interpreter.spec, question.property_, question.clause
         excluded = [action.qualified in property_.excluded for action in spec.actions]
         for choice in self._choices(clause):
             initial = clause is not None and clause.premise is None
             assumed = self.goals.assumed[property_.name]
-            wanted = NativeQuestion(choice.premise, choice.goal, assumed, initial, question.within_bounds, excluded)
+            wanted = NativeQuery(choice.premise, choice.goal, assumed, initial, question.within_bounds, excluded)
             if clause is not None and clause.form == "eventually always":
                 wanted = replace(wanted, avoid=0, missed=choice.goal)
             yield choice, wanted
 
-    def _check_answer(self) -> None:
+    def _check_graph_status(self) -> None:
         check_graph(self.search, self.graph)
         try:
             self.confirm()
@@ -124,14 +126,14 @@ class NativeRuns:
             raise Stopped("memory") from None
 
     def begins(self, clause: ir.LeadsTo) -> bool:
-        return any(self.graph.occurs(choice.premise) for choice in self.goals.choices[id(clause)])
+        return any(self.graph.goals_occur(choice.premise) for choice in self.goals.choices[id(clause)])
 
     def limited(self) -> bool:
-        return self.graph.limited()
+        return self.graph.bound_cuts_fair_step()
 
     def meets_bound(self, clause: ir.LeadsTo | None) -> bool:
         initial = clause is not None and clause.premise is None
-        regions = (NativeQuestion(each.premise, each.goal, 0, initial, False, ()) for each in self._choices(clause))
+        regions = (NativeQuery(each.premise, each.goal, 0, initial, False, ()) for each in self._choices(clause))
         found = any(map(self.graph.meets_bound, regions))
         check_graph(self.search, self.graph)
         return found
@@ -158,21 +160,25 @@ def native_runs(
     if options.hash_compact:
         raise Unavailable("with `--hash-compact`, no states are stored")
     clock = Stopwatch()
-    for capacity in capacities():
-        with compiling():
+    for capacity in capacities_to_try():
+        with compile_errors_as_unavailable():
             goals = FairGoals(interpreter)
             problem = Problem(interpreter, tuple(goals.goals), exact=True)
             require(ALLOWED, problem)
             program = generate(problem, capacity, options.symmetry is not False, fairness=True)
-            library = Library(build(Work(program.text, (), THOROUGH if states > LARGE else QUICK, FAIR_RUNS)))
-        model, watch = GeneratedModel(program, interpreter.instance), SearchWatch(progress, clock, Optimiser(None))
-        found = explored(goals, problem, model, library, options, observed_bits(interpreter, program), watch.run)
+            library = Library(
+                build(CompileJob(program.text, (), THOROUGH if states > OPTIMISE_FROM_STATES else QUICK, FAIR_RUNS))
+            )
+        model, monitor = GeneratedModel(program, interpreter.instance), SearchMonitor(progress, clock, Optimiser(None))
+        found = explore_fair_runs(
+            goals, problem, model, library, options, observed_bits(interpreter, program), monitor.run
+        )
         if found is not None:
             return found
     raise TooManyItems
 
 
-def explored(
+def explore_fair_runs(
     goals: FairGoals,
     problem: Problem,
     model: NativeModel,
@@ -211,7 +217,7 @@ def explored(
                 return None  # a list in a formula
         check_graph(search, graph)
         spec = goals.interpreter.spec
-        if node_orders(spec) & stepped_orders(spec) and graph.limited():
+        if node_orders(spec) & stepped_orders(spec) and graph.bound_cuts_fair_step():
             raise Unavailable("a fair step may pass the last node of an order")
         unless_returned.pop_all()
     compare = cache(partial(compare_graph, problem, model, library, search, graph))

@@ -9,14 +9,14 @@ from collections.abc import Iterator, Sequence
 from contextlib import closing, contextmanager
 from pathlib import Path
 
-from quorate.native.build import SOURCES, BuildError, Compilation, Work, build, kept
-from quorate.native.compiler.shapes import Unsupported
+from quorate.native.build import SOURCES, BuildError, Compilation, CompileJob, build, load_cached
+from quorate.native.compiler.shapes import UnsupportedError
 from quorate.search.engine import Unavailable
 from quorate.support.budget import Budget
 from quorate.support.digests import source_digest
 from quorate.support.nesting import stack_limit
 
-FIRST_CAPACITY, MOST_CAPACITY = 16, 4096
+FIRST_CAPACITY, MAX_CAPACITY = 16, 4096
 """The capacity of lists in the first program, and the maximum capacity."""
 
 
@@ -24,39 +24,41 @@ class TooManyItems(Unavailable):
     """Even the greatest capacity of lists is too small."""
 
     def __init__(self) -> None:
-        super().__init__(f"a collection may have more than {MOST_CAPACITY} items")
+        super().__init__(f"a collection may have more than {MAX_CAPACITY} items")
 
 
-def capacities(capacity: int = FIRST_CAPACITY) -> Iterator[int]:
+def capacities_to_try(capacity: int = FIRST_CAPACITY) -> Iterator[int]:
     """The capacities of lists to try, from this one on."""
-    while capacity <= MOST_CAPACITY:
+    while capacity <= MAX_CAPACITY:
         yield capacity
         capacity *= 2
 
 
 @contextmanager
-def compiling() -> Iterator[None]:
+def compile_errors_as_unavailable() -> Iterator[None]:
     """Raises Unavailable if the block cannot generate or compile a model."""
     try:
         yield
-    except (Unsupported, BuildError) as reason:
+    except (UnsupportedError, BuildError) as reason:
         raise Unavailable(str(reason)) from None
     except RecursionError:
         raise Unavailable(f"a step or expression is nested too deeply to be compiled: {stack_limit()}") from None
 
 
-def including(file: Path) -> str:
+def include_line(file: Path) -> str:
     """The line that includes a C file of this program. It has a digest of that folder, for the cache."""
     return f'#include "{os.path.relpath(file, SOURCES)}" /* {source_digest(file.parent)} */\n'
 
 
-_IN_USE: dict[Work, object] = {}
+_IN_USE: dict[CompileJob, object] = {}
 
 
 @contextmanager
-def own_copy(source: str, defines: Sequence[str], level: str, kernel: str, budget: Budget) -> Iterator[ctypes.CDLL]:
+def private_library(
+    source: str, defines: Sequence[str], level: str, kernel: str, budget: Budget
+) -> Iterator[ctypes.CDLL]:
     """The library of a model with static variables. Users at the same time get different copies. Raises as `build`."""
-    copies = (Work(source, (*defines, f"COPY={n}"), level, kernel) for n in itertools.count())
+    copies = (CompileJob(source, (*defines, f"COPY={n}"), level, kernel) for n in itertools.count())
     work = next(each for each in copies if _IN_USE.setdefault(each, copies) is copies)
     try:
         yield build(work, budget)
@@ -64,14 +66,14 @@ def own_copy(source: str, defines: Sequence[str], level: str, kernel: str, budge
         del _IN_USE[work]
 
 
-def runtime(file: Path) -> Work:
+def runtime_job(file: Path) -> CompileJob:
     """The compilation of a C file that is the same for all models."""
-    return Work(including(file), (), "-O2", kernel=None)
+    return CompileJob(include_line(file), (), "-O2", kernel=None)
 
 
-def with_runtime(shared: Work, model: Work) -> tuple[ctypes.CDLL, ctypes.CDLL]:
+def build_with_runtime(shared: CompileJob, model: CompileJob) -> tuple[ctypes.CDLL, ctypes.CDLL]:
     """The libraries of a runtime and of a model, which are compiled at the same time. Raises BuildError."""
-    if (found := kept(shared)) is not None:
+    if (found := load_cached(shared)) is not None:
         return found, build(model)
     with closing(Compilation(shared)) as compilation:
         made = build(model)

@@ -54,7 +54,7 @@ class Stop(IntEnum):
     IGNORED = 4
 
     @staticmethod
-    def of(problem: Problem, subject: int) -> Stop:
+    def for_subject(problem: Problem, subject: int) -> Stop:
         if subject == problem.target:
             return Stop.TARGET
         if problem.ignores(subject):
@@ -143,7 +143,7 @@ class LevelSample:
     packed: bytes
 
 
-def samples_in(table: int, state_bytes: int) -> list[LevelSample]:
+def read_samples(table: int, state_bytes: int) -> list[LevelSample]:
     """The samples in the table at an address; see `search_samples`."""
     row = 8 * (2 + (state_bytes + 7) // 8)
     heads = ((at, *(ctypes.c_uint64 * 2).from_address(at)) for at in range(table, table + SAMPLES * row, row))
@@ -152,7 +152,7 @@ def samples_in(table: int, state_bytes: int) -> list[LevelSample]:
     ]
 
 
-def _words(packed: bytes) -> ctypes.Array[ctypes.c_uint64]:
+def _word_array(packed: bytes) -> ctypes.Array[ctypes.c_uint64]:
     words = (ctypes.c_uint64 * ((len(packed) + 7) // 8))()
     ctypes.memmove(words, packed, len(packed))
     return words
@@ -162,8 +162,10 @@ class OutOfMemory(MemoryError):
     """The system does not provide the memory that a search needs to start, or to give its results."""
 
 
-def in_thread(function: Callable[[], _T], watch: Callable[[], None], every: float, stop: Callable[[Cause], None]) -> _T:
-    """The result of a function, which runs in its own thread. Calls `watch` every `every` seconds.
+def run_in_thread(
+    function: Callable[[], _T], poll: Callable[[], None], every: float, stop: Callable[[Cause], None]
+) -> _T:
+    """The result of a function, which runs in its own thread. Calls `poll` every `every` seconds.
 
     If one of `STOPS` arrives meanwhile, `stop` must make the function end soon, and keep the cause for the caller.
     """
@@ -189,7 +191,7 @@ def in_thread(function: Callable[[], _T], watch: Callable[[], None], every: floa
         try:
             may_begin.put(None)
             while not (has_ended or running.acquire(timeout=every)):
-                watch()
+                poll()
         except STOPS as reason:
             stop(cause_of(reason))
         except BaseException as error:  # such as a test's timeout; the caller must not free what the function uses
@@ -217,8 +219,8 @@ class Library:
 
         It is the least packed state that results from renaming elements.
         """
-        least = _words(packed)
-        self._c.model_canonical(_words(packed), least)
+        least = _word_array(packed)
+        self._c.model_canonical(_word_array(packed), least)
         return bytes(least)[: len(packed)]
 
     def search(self, settings: Settings) -> Search:
@@ -250,13 +252,13 @@ class Search:
         if not self._search:
             raise OutOfMemory
 
-    def run(self, watch: Callable[[], None], every: float) -> SearchEnd:
-        """Run the search until it ends, and call `watch` every `every` seconds."""
-        return SearchEnd(self.call(lambda: self._c.search_run(self._search), watch, every))
+    def run(self, poll: Callable[[], None], every: float) -> SearchEnd:
+        """Run the search until it ends, and call `poll` every `every` seconds."""
+        return SearchEnd(self.call(lambda: self._c.search_run(self._search), poll, every))
 
-    def call(self, function: Callable[[], _T], watch: Callable[[], None] = lambda: None, every: float = 0.1) -> _T:
+    def call(self, function: Callable[[], _T], poll: Callable[[], None] = lambda: None, every: float = 0.1) -> _T:
         """The result of a function of the library, which runs in its own thread. Each of `STOPS` stops the search."""
-        return in_thread(function, watch, every, self._stop)
+        return run_in_thread(function, poll, every, self._stop)
 
     def _stop(self, why: Cause) -> None:
         self.stopped = why
@@ -271,7 +273,7 @@ class Search:
         """Make the threads of the search wait, or let them go on."""
         self._c.search_pause(self._search, ctypes.c_bool(paused))
 
-    def found(self) -> tuple[int, ...]:
+    def found_numbers(self) -> tuple[int, ...]:
         """The numbers of the findings in the complete levels. Can be called at any time."""
         return tuple(number for number in range(self._shape.findings) if self.finding(number))
 
@@ -286,17 +288,17 @@ class Search:
         self._c.search_progress(self._search, ctypes.byref(p))
         return Counts(p.states, p.transitions, p.expanded, p.depth, p.seconds, p.bytes)
 
-    def levels(self, most: int) -> tuple[int, ...]:
+    def level_sizes(self, most: int) -> tuple[int, ...]:
         """The sizes of the last complete levels. Can be called at any time."""
         sizes = (ctypes.c_uint64 * most)()
         count = self._c.search_levels(self._search, sizes, most)
         return tuple(sizes[:count])
 
-    def adopt(self, other: Library) -> bool:
+    def switch_library(self, other: Library) -> bool:
         """Continue with optimised code for the same program. Returns False if `other` is another program."""
         return bool(self._c.search_adopt(self._search, other.code))
 
-    def by_action(self) -> tuple[list[int], list[int], list[int]]:
+    def action_counts(self) -> tuple[list[int], list[int], list[int]]:
         """The steps taken and states discovered by each action, and the states in which each bound disabled a step."""
         taken = (ctypes.c_uint64 * self._shape.actions)()
         discovered = (ctypes.c_uint64 * self._shape.actions)()
@@ -329,11 +331,11 @@ class Search:
 
     def samples(self) -> list[LevelSample]:
         """A state of each level that was expanded, up to `SAMPLES`. They do not depend on the threads."""
-        return samples_in(self._c.search_samples(self._search), self._shape.state_bytes)
+        return read_samples(self._c.search_samples(self._search), self._shape.state_bytes)
 
-    def has(self, packed: bytes) -> bool:
+    def has_state(self, packed: bytes) -> bool:
         """Whether the search has stored a state, which must be canonical."""
-        return bool(self._c.search_has(self._search, _words(packed)))
+        return bool(self._c.search_has(self._search, _word_array(packed)))
 
     def state(self, number: int) -> bytes:
         """The packed state with a number, after the search. Raises IndexError if it is not stored."""
@@ -351,7 +353,7 @@ class Search:
     def witness(self, number: int) -> tuple[int, bytes, bytes]:
         """The action of a finding, the packed state that shows it, and the state after it if it is about a step."""
         finding, size = _Finding(), 8 * ((self._shape.state_bytes + 7) // 8)
-        words = _words(bytes(2 * size))
+        words = _word_array(bytes(2 * size))
         self._c.search_finding(self._search, number, ctypes.byref(finding))
         self._c.search_witness(self._search, number, words)
         return finding.action, bytes(words)[:size], bytes(words)[size:] if finding.is_step else b""
@@ -363,14 +365,14 @@ class Search:
 
     def used_bits(self) -> int:
         """The bits that are set in some stored state before the last level. They do not depend on the threads."""
-        used, scratch = (_words(bytes(self._shape.state_bytes)) for _ in range(2))
+        used, scratch = (_word_array(bytes(self._shape.state_bytes)) for _ in range(2))
         self._c.search_used_bits(self._search, used, scratch)
         return int.from_bytes(bytes(used), "little")
 
-    def spread(self, numbers: range, masks: Sequence[bytes], sketches: int) -> None:
+    def add_to_sketches(self, numbers: range, masks: Sequence[bytes], sketches: int) -> None:
         """Add the states with these numbers to the sketches at an address, after the search; see spread.h."""
-        first, end, joined = ctypes.c_uint64(numbers.start), ctypes.c_uint64(numbers.stop), _words(b"".join(masks))
-        scratch = _words(masks[0])  # for one state
+        first, end, joined = ctypes.c_uint64(numbers.start), ctypes.c_uint64(numbers.stop), _word_array(b"".join(masks))
+        scratch = _word_array(masks[0])  # for one state
         self._c.search_spread(self._search, first, end, joined, len(masks) - 1, ctypes.c_void_p(sketches), scratch)
 
     def successors(self, packed: bytes, most: int) -> set[bytes] | None:
@@ -378,18 +380,18 @@ class Search:
 
         Steps to the same state may be missing. The search must be one that never runs.
         """
-        state = _words(packed)
+        state = _word_array(packed)
         out = (ctypes.c_uint64 * (len(state) * (most + 1)))()
         count = self._c.search_successors(self._search, state, out, ctypes.c_uint64(most))
         joined, size = bytes(out), 8 * len(state)
         return None if count > most else {joined[i * size : i * size + len(packed)] for i in range(count)}
 
     def fair_graph(
-        self, observed: bytes, strong: Sequence[bool], watch: Callable[[], None] = lambda: None
+        self, observed: bytes, strong: Sequence[bool], poll: Callable[[], None] = lambda: None
     ) -> NativeFairGraph:
         """The steps of all stored states with their fairness; see stored_graph.h. `observed` are the bits of a state
         whose change counts, and `strong` has an entry for each action. Close it before the search."""
-        return NativeFairGraph(self, self._c, self._shape.state_bytes, observed, strong, watch)
+        return NativeFairGraph(self, self._c, self._shape.state_bytes, observed, strong, poll)
 
     def close(self) -> None:
         """Free the memory of the search."""
@@ -407,7 +409,7 @@ class FairStatus(IntEnum):
     UNSUPPORTED = 4
 
 
-class _Question(ctypes.Structure):
+class _CQuery(ctypes.Structure):
     _fields_ = (
         ("begin", ctypes.c_uint64),
         ("avoid", ctypes.c_uint64),
@@ -420,7 +422,7 @@ class _Question(ctypes.Structure):
 
 
 @frozen
-class NativeQuestion:
+class NativeQuery:
     """A kind of run, as `FairQuestion` in fair_graph.h. Sets of goals are given as bits."""
 
     begin: int
@@ -432,15 +434,15 @@ class NativeQuestion:
     missed: int = 0
 
 
-def _question(wanted: NativeQuestion) -> _Question:
+def _to_c_query(wanted: NativeQuery) -> _CQuery:
     excluded = bytes(wanted.excluded)
-    return _Question(wanted.begin, wanted.avoid, wanted.lasting, wanted.initial, wanted.within, excluded, wanted.missed)
+    return _CQuery(wanted.begin, wanted.avoid, wanted.lasting, wanted.initial, wanted.within, excluded, wanted.missed)
 
 
-LEADS = 64  # as in leads.h
+MAX_TRUNCATED_RUNS = 64  # as in leads.h
 
 
-class _FairLead(ctypes.Structure):
+class _TruncatedRun(ctypes.Structure):
     _fields_ = tuple((name, ctypes.c_uint32) for name in ("passes", "state", "first", "end"))
 
 
@@ -485,7 +487,7 @@ class NativeFairGraph:
         library.fair_graph.restype = ctypes.c_void_p
         library.fair_occurs.restype = library.fair_limited.restype = library.fair_meets_bound.restype = ctypes.c_bool
         library.fair_node.restype = library.fair_edge.restype = ctypes.c_bool
-        bits, kinds = _words(observed.ljust(state_bytes, b"\0")), bytes(strong)
+        bits, kinds = _word_array(observed.ljust(state_bytes, b"\0")), bytes(strong)
         self._kept = (bits, kinds)  # the graph reads them
         self._graph = ctypes.c_void_p(search.call(lambda: library.fair_graph(search.handle, bits, kinds), watch))
 
@@ -499,17 +501,17 @@ class NativeFairGraph:
         """What stopped the work, if the status is STOPPED."""
         return SearchEnd(self._c.fair_outcome(self._graph))
 
-    def find(self, wanted: NativeQuestion) -> tuple[list[bytes], int] | None:
+    def find_run(self, wanted: NativeQuery) -> tuple[list[bytes], int] | None:
         """The packed states of a run, and the place where its loop begins. None if there is none, or if the status has
         changed."""
         return self._run(self._c.fair_run, wanted)
 
-    def dead_end(self, wanted: NativeQuestion) -> tuple[list[bytes], int] | None:
+    def dead_end(self, wanted: NativeQuery) -> tuple[list[bytes], int] | None:
         """The same for a run to a dead end; see dead_ends.h."""
         return self._run(self._c.fair_dead_end, wanted)
 
-    def _run(self, look: Callable[..., int], wanted: NativeQuestion) -> tuple[list[bytes], int] | None:
-        question = _question(wanted)
+    def _run(self, look: Callable[..., int], wanted: NativeQuery) -> tuple[list[bytes], int] | None:
+        question = _to_c_query(wanted)
         status = self._search.call(lambda: look(self._graph, ctypes.byref(question)))
         if FairStatus(status) is not FairStatus.RUN:
             return None
@@ -517,9 +519,9 @@ class NativeFairGraph:
         length = self._c.fair_path(self._graph, ctypes.byref(loop_from))
         return [*map(self._state, range(length))], loop_from.value
 
-    def leads(self, wanted: NativeQuestion) -> list[tuple[int, list[bytes]]]:
-        """The passes and the packed states of each lead; see leads.h. Check `status` afterwards."""
-        question, leads = _question(wanted), (_FairLead * LEADS)()
+    def truncated_runs(self, wanted: NativeQuery) -> list[tuple[int, list[bytes]]]:
+        """The passes and the packed states of each truncated run; see leads.h. Check `status` afterwards."""
+        question, leads = _to_c_query(wanted), (_TruncatedRun * MAX_TRUNCATED_RUNS)()
         self._search.call(lambda: self._c.fair_leads(self._graph, ctypes.byref(question), leads))
         found = (lead for lead in leads if lead.passes and self.status is FairStatus.NONE)
         return [(lead.passes, [*map(self._state, range(lead.first, lead.end))]) for lead in found]
@@ -532,7 +534,7 @@ class NativeFairGraph:
     def node(self, packed: bytes) -> FairNode | None:
         """What the graph has for a canonical state, or None if it is not stored."""
         node, steps, cut = _FairNode(), set[tuple[int, int, bytes]](), set[int]()
-        if not self._c.fair_node(self._graph, _words(packed), ctypes.byref(node)):
+        if not self._c.fair_node(self._graph, _word_array(packed), ctypes.byref(node)):
             return None
         action, key, after = ctypes.c_uint32(), ctypes.c_uint64(), (ctypes.c_uint8 * len(packed))()
         for number in range(node.first, node.end):
@@ -542,16 +544,16 @@ class NativeFairGraph:
                 cut.add(key.value)
         return FairNode(frozenset(steps), frozenset(cut), node.goals, node.initial, node.bounded)
 
-    def occurs(self, goals: int) -> bool:
+    def goals_occur(self, goals: int) -> bool:
         """Whether all these goals are true in some state."""
         return bool(self._c.fair_occurs(self._graph, ctypes.c_uint64(goals)))
 
-    def meets_bound(self, wanted: NativeQuestion) -> bool:
+    def meets_bound(self, wanted: NativeQuery) -> bool:
         """Whether a bound disables any step of a run of this kind after it has begun. Check `status` afterwards."""
-        question = _question(wanted)
+        question = _to_c_query(wanted)
         return bool(self._search.call(lambda: self._c.fair_meets_bound(self._graph, ctypes.byref(question))))
 
-    def limited(self) -> bool:
+    def bound_cuts_fair_step(self) -> bool:
         """Whether a bound disables a fair step."""
         return bool(self._c.fair_limited(self._graph))
 

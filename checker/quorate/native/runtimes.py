@@ -10,12 +10,12 @@ import ctypes
 from dataclasses import replace
 from pathlib import Path
 
-from quorate.native.build import Optimiser, cache_store, kept, library_name
+from quorate.native.build import Optimiser, cache_store, library_name, load_cached
 from quorate.native.engine import QUICK
-from quorate.native.kernels import runtime
+from quorate.native.kernels import runtime_job
 from quorate.support.budget import Stopwatch
 
-PATIENCE = 20
+QUICK_CODE_SECONDS = 20
 """The processor seconds of quick code in which it loses about as much as the compiler needs to optimise it."""
 
 
@@ -23,8 +23,8 @@ class TieredRuntime:
     """The `work` for the code to start with. Call `poll` while this runs, and `close` afterwards."""
 
     def __init__(self, file: Path) -> None:
-        optimised = runtime(file)
-        is_optimised = kept(optimised) is not None
+        optimised = runtime_job(file)
+        is_optimised = load_cached(optimised) is not None
         self.work = optimised if is_optimised else replace(optimised, level=QUICK)
         self.optimiser = Optimiser(None if is_optimised else optimised)
         self._entry, self._clock, self._seconds = f"{library_name(self.work)}.seconds", Stopwatch(), 0
@@ -36,7 +36,7 @@ class TieredRuntime:
             store, self._clock = cache_store(), Stopwatch()
             self._seconds = seconds + max(self._seconds, int(store.get(self._entry) or 0))
             store.put(self._entry, str(self._seconds).encode())
-            self._counts = self._seconds < PATIENCE
+            self._counts = self._seconds < QUICK_CODE_SECONDS
         return self.optimiser.poll(lambda _: not self._counts)
 
     def close(self) -> None:

@@ -13,7 +13,7 @@ from quorate.search.reporting.spread import parts_of, ranked
 from quorate.support.budget import Stopwatch
 from quorate.verdict.coverage import Spread, VariableSpread
 
-MOST_SECONDS = 3.0
+MAX_SECONDS = 3.0
 _AT_ONCE = 1 << 16  # states
 _NOISE = 0.02  # three standard deviations of an estimate
 
@@ -22,8 +22,8 @@ class _Sketch(ctypes.Structure):
     _fields_ = (("count", ctypes.c_uint64), ("level", ctypes.c_uint64), ("slots", ctypes.c_uint64 * (1 << 16)))
 
 
-def stored_spread(spec: ir.Spec, layout: Layout, search: Search) -> Spread | None:
-    """The spread of as many states of a search that has ended as can be read in `MOST_SECONDS`."""
+def measure_spread(spec: ir.Spec, layout: Layout, search: Search) -> Spread | None:
+    """The spread of as many states of a search that has ended as can be read in `MAX_SECONDS`."""
     parts = parts_of(spec)
     groups = [layout.fields, *(tuple(layout.fields[i] for i in part) for part in parts.values())]
     masks = [mask_of(group).to_bytes(8 * layout.state_words, "little") for group in groups]
@@ -32,9 +32,9 @@ def stored_spread(spec: ir.Spec, layout: Layout, search: Search) -> Spread | Non
     except MemoryError:
         return None
     clock, stored, done = Stopwatch(), search.counts().states, 0
-    while done < stored and (not done or clock.seconds < MOST_SECONDS):
+    while done < stored and (not done or clock.seconds < MAX_SECONDS):
         first, done = done, min(stored, done + _AT_ONCE)
-        search.spread(range(first, done), masks, ctypes.addressof(sketches))
+        search.add_to_sketches(range(first, done), masks, ctypes.addressof(sketches))
 
     def distinct(sketch: _Sketch) -> int:
         """An estimate that is near the number of all states is that number, so that chance does not decide a rank."""

@@ -16,19 +16,21 @@ Canonical = Callable[[State], bytes | None]
 """The packed canonical form of a state, or None if the state does not fit into the packed form."""
 
 
-def unfold(
+def concretise_run(
     problem: Problem, subject: int, is_step: bool, run: Sequence[bytes], canonical: Canonical
 ) -> tuple[State, ...]:
     """A run of the spec whose states have the given canonical forms and whose end shows the finding `subject`.
 
     `is_step`: the finding is about the last step. Raises NotARun if there is no such run.
     """
-    states = [_first(problem.initial(), run[0], canonical)]
+    states = [_matching_initial_state(problem.initial(), run[0], canonical)]
     for n, form in enumerate(run[1:], start=1):
         before = states[-1]
-        found = _with_form(problem.interpreter.steps(before), form, canonical)
+        found = _successors_with_form(problem.interpreter.steps(before), form, canonical)
         if is_step and n == len(run) - 1:
-            found = chain(found, _with_form(problem.interpreter.constraint_cut_steps(before), form, canonical))
+            found = chain(
+                found, _successors_with_form(problem.interpreter.constraint_cut_steps(before), form, canonical)
+            )
             found = (after for after in found if problem.step_shows(subject, before, after))
         after = next(found, None)
         if after is None:
@@ -37,14 +39,14 @@ def unfold(
     return tuple(states)
 
 
-def _first(initial: Iterator[State], form: bytes, canonical: Canonical) -> State:
+def _matching_initial_state(initial: Iterator[State], form: bytes, canonical: Canonical) -> State:
     for state in initial:
         if canonical(state) == form:
             return state
     raise NotARun("no initial state has the canonical form of the first state")
 
 
-def _with_form(steps: Iterator[object], form: bytes, canonical: Canonical) -> Iterator[State]:
+def _successors_with_form(steps: Iterator[object], form: bytes, canonical: Canonical) -> Iterator[State]:
     for taken in steps:
         if isinstance(taken, EnabledStep) and canonical(taken.state) == form:
             yield taken.state

@@ -19,7 +19,7 @@ from quorate.language.analyses.ranges import in_range_conditions
 from quorate.language.ir import build
 from quorate.language.passes.constraints import constraint_statements
 from quorate.language.traverse import assigned_variables, substitute
-from quorate.native.compiler.local_properties import for_one
+from quorate.native.compiler.local_properties import condition_for_node
 from quorate.reduction import locality
 from quorate.reduction.widening import with_actions
 from quorate.search.problem import Problem
@@ -66,7 +66,7 @@ class _Step:
             case ir.Call(_, arguments) if all(isinstance(each, ir.Local | ir.Const) for each in arguments):
                 return self._test(self.analysis.unfold_call(formula))
             case ir.Quantified("forall", (first, *_)) if first.domain is None or not self._changed(first.domain):
-                inner = for_one(formula, first)
+                inner = condition_for_node(formula, first)
                 if (own := self._only_element(first, inner)) is None:
                     return build.quantified("forall", (first,), self._test(inner))
                 test, premises = substitute(inner, {first.uid: own}), self._membership(own, first)

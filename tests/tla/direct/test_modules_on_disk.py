@@ -199,8 +199,8 @@ def test_an_interrupt_saves_the_search_in_memory(from_memory, tmp_path):
 
 
 def test_a_search_with_full_memory_moves_to_disk(from_memory, monkeypatch):
-    limits_of = safety.limits_of
-    monkeypatch.setattr(safety, "limits_of", lambda *given: replace(limits_of(*given), memory=600_000))
+    limits_of = safety.settings_from_options
+    monkeypatch.setattr(safety, "settings_from_options", lambda *given: replace(limits_of(*given), memory=600_000))
     verdict = from_memory(LOGS.replace("Most = 3", "Most = 4"))
     assert result_of(verdict) == str(31**3) and "MiB" in verdict.notes[-1]
 

@@ -21,7 +21,7 @@ from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.analyses.transit import message_kinds_in
 from quorate.native.compiler import shapes as sh
-from quorate.native.compiler.lower.encoding import WORLD, Encoding
+from quorate.native.compiler.lower.encoding import VALUATION_FIELD, Encoding
 from quorate.native.compiler.state_packing import Layout, lay_out
 
 MAX_ELEMENTS = 100
@@ -118,7 +118,7 @@ def pack_states(tables: Tables, instance: Instance, state: State, *others: State
         for each in (state, *others)
     )
     shapes = sh.Shapes(valuation.domains, max(1, _largest_set_size(rows), *copies))
-    layout = lay_out((v.name, shapes.of(v.type)) for v in kept.values())
+    layout = lay_out((v.name, shapes.shape_of(v.type)) for v in kept.values())
     return describe_packing(tables, alone, layout), b"".join(pack_values(layout, row) for row in rows)
 
 
@@ -141,7 +141,7 @@ def describe_packing(tables: Tables, instance: Instance, layout: Layout) -> CPac
     capacity = max(1, *(_largest_set_size(value) for _, values in fixed for value in values), 1)
     encoding = Encoding(instance, domains, sh.Shapes(domains, capacity), layout, Analysis(spec))
     constants_layout = lay_out(
-        (str(i), encoding.fitting(stored.type, values)) for i, (stored, values) in enumerate(fixed)
+        (str(i), encoding.shape_for_values(stored.type, values)) for i, (stored, values) in enumerate(fixed)
     )
     valuations = b"".join(
         pack_values(constants_layout, (values[i] for _, values in fixed)) for i in range(len(instance.valuations))
@@ -153,7 +153,7 @@ def describe_packing(tables: Tables, instance: Instance, layout: Layout) -> CPac
     lows = [domains.bounds(each)[0] if isinstance(each, ty.Range) else 0 for each in tables.domains]
     types = (ty.Set(each.of) if isinstance(each, Subsets) else each for each in tables.domains)
     sizes = [-1 if isinstance(each, Slots) else min(MAX_ELEMENTS, domains.size(each)) for each in types]
-    valuation_field = layout.by_name.get(WORLD)
+    valuation_field = layout.field_by_name.get(VALUATION_FIELD)
     return CPacking(
         (CPart * (len(parts) + 1))(*parts),
         *(int32_array(roots), valuations, int32_array(lows), int32_array(sizes)),
@@ -167,7 +167,7 @@ def describe_packing(tables: Tables, instance: Instance, layout: Layout) -> CPac
 
 def _describe_copies(part: CPart, kind: ty.Type, store: sh.Shape) -> sh.Shape:
     """Describe the messages of a kind in a bag or in channels, and return their shape."""
-    listed = next(each for each in sh.parts(store) if isinstance(each, sh.Multiset | sh.Line))
+    listed = next(each for each in sh.parts(store) if isinstance(each, sh.Multiset | sh.Queue))
     part.form, part.count, part.bits = _Form.COPIES, store.bits // listed.bits, listed.bits
     part.head, part.entry, part.payload = sh.length_bits(listed), listed.item.bits, listed.item.bits
     if isinstance(listed, sh.Multiset):
@@ -183,8 +183,8 @@ def _describe_parts(queue: list[tuple[TableLayout, sh.Shape]]) -> Iterator[CPart
         part = CPart(shape.codes or 0, _Form.IGNORED, stored.table, stored.domain, len(queue), bits=shape.bits)
         inner: list[sh.Shape] = []
         if isinstance(stored.type, ty.Bag):
-            inner = [_describe_copies(part, stored.type.item, shape), sh.Nothing()]
-        elif isinstance(shape, sh.Finite | sh.Integer):
+            inner = [_describe_copies(part, stored.type.item, shape), sh.EmptyShape()]
+        elif isinstance(shape, sh.FiniteShape | sh.Integer):
             part.form, part.low = _Form.SCALAR, shape.low if isinstance(shape, sh.Integer) else 0
         elif isinstance(shape, sh.Optional):
             part.form, inner = _Form.OPTION, [shape.item]

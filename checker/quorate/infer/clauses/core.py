@@ -12,7 +12,7 @@ from typing import Any
 from quorate.infer.clauses.gates import MAX_HOLES
 from quorate.infer.clauses.tables import MAX_KEYS
 from quorate.native.build import build
-from quorate.native.kernels import compiling, runtime
+from quorate.native.kernels import compile_errors_as_unavailable, runtime_job
 
 RUNTIME = Path(__file__).parent / "runtime" / "core.c"
 LANES = 256
@@ -169,8 +169,8 @@ _FUNCTIONS: dict[str, tuple[Any, ...]] = {
 @cache
 def core_library() -> ctypes.CDLL:
     """The library. Raises Unavailable if it cannot be compiled."""
-    with compiling():
-        library = build(runtime(RUNTIME))
+    with compile_errors_as_unavailable():
+        library = build(runtime_job(RUNTIME))
     for name, (result, *parameters) in _FUNCTIONS.items():
         function = getattr(library, name)
         function.restype, function.argtypes = result, parameters

@@ -55,7 +55,7 @@ class InstanceSample:
         starts = interpreter.initial_if_few(MAX_STARTS)
         starts = interpreter.sample_initial(MAX_STARTS, chance) if starts is None else starts
         problem = Problem(interpreter)
-        self._walker = _ProofWalker.compiled(problem, first_capacity(instance.spec), starts)
+        self._walker = _ProofWalker.compile_problem(problem, first_capacity(instance.spec), starts)
         program = self._walker.program
         self._size = 8 * program.layout.state_words
         self._totals = TotalMaps(
@@ -67,7 +67,7 @@ class InstanceSample:
         costs = [min(_action_cost(instance, action), WORK + 1) for action in instance.spec.actions] or [0]  # C has one
         self._task = CSampling(
             model=ctypes.addressof(ctypes.c_uint32.in_dll(self._walker.model, "walker")),
-            starts=b"".join(pack_values(program.layout, s if program.has_world else s[:-1]) for s in starts),
+            starts=b"".join(pack_values(program.layout, s if program.has_valuation else s[:-1]) for s in starts),
             views=b"".join(view.to_bytes(self._size, "little") for view in views),
             costs=(ctypes.c_uint64 * len(costs))(*costs),
             work=WORK,

@@ -36,12 +36,12 @@ class TotalMaps:
     def __init__(self, tables: Tables, shapes: Shapes, sparse: Layout) -> None:
         self._domains, self._code = shapes.domains, cache(self._total_map_code)
         self._maps: list[tuple[ty.Map, Field, Field]] = []
-        fields, end = dict(sparse.by_name), 64 * sparse.state_words
+        fields, end = dict(sparse.field_by_name), 64 * sparse.state_words
         for each in tables.variables:
             is_sparse = each.name in fields and isinstance(fields[each.name].shape, Collection)
             if each.name in tables.roots and isinstance(each.type, ty.Map) and is_sparse:
-                fields[each.name] = total = Field(each.name, shapes.of(each.type), end)
-                self._maps.append((each.type, sparse.by_name[each.name], total))
+                fields[each.name] = total = Field(each.name, shapes.shape_of(each.type), end)
+                self._maps.append((each.type, sparse.field_by_name[each.name], total))
                 end += total.shape.bits
         self.layout = replace(sparse, fields=tuple(fields.values()))
 

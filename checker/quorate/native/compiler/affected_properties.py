@@ -20,7 +20,7 @@ from quorate.language.constructs.allowlist import Allowlist
 from quorate.language.control_paths import Path
 from quorate.language.traverse import rewrite_bottom_up
 from quorate.native.compiler import local_properties
-from quorate.native.compiler.local_properties import Local, local_form, written_at
+from quorate.native.compiler.local_properties import LocalProperty, local_form, writes_only_at_node
 from quorate.search.answer import ERROR
 from quorate.search.engine import GOALS
 from quorate.search.problem import Goal
@@ -35,14 +35,14 @@ NODE_AT = 56
 
 The lower bits are those of goals (GOAL_BITS in model.h)."""
 
-MOST_NODES = 255
+MAX_NODES = 255
 """The largest number that fits there."""
 
 SHARED_BIT = NODE_AT - 1
 """All goals from this number on share one bit."""
 
 
-class Touch:
+class AffectedGoals:
     """The goals of a search that each step can affect.
 
     `still`: the step properties that can be violated even if a step changes nothing that they read. `local`: for each
@@ -65,49 +65,49 @@ class Touch:
         reads = (frozenset[str]().union(*map(analysis.variables_read, goal.clauses)) for goal in goals)
         self.reads = [analysis.variables] * len(goals) if unknown else [*reads]
         steps = ((i, goal) for i, goal in enumerate(goals) if goal.kind == "step")
-        self.still = sum({self.bit(i) for i, goal in steps if unknown or not _stays(analysis, goal)})
+        self.still = sum({self.goal_bit(i) for i, goal in steps if unknown or not _holds_if_unchanged(analysis, goal)})
         whole = whole or bool(self.obstacles)
         forms = () if whole else ((i, local_form(analysis, goal)) for i, goal in enumerate(goals[:SHARED_BIT]))
         self.partial = frozenset(i for i, goal in enumerate(goals) if goal.is_partial(analysis))
         hiding = {i for i in self.partial if ERROR in passed or (i in passed and len(goals[i].clauses) > 1)}
-        self.local: dict[int, Local] = {i: form for i, form in forms if form and i not in hiding}
+        self.local: dict[int, LocalProperty] = {i: form for i, form in forms if form and i not in hiding}
 
-    def bit(self, goal: int) -> int:
+    def goal_bit(self, goal: int) -> int:
         """The bit of a goal, by its number."""
         return 1 << min(goal, SHARED_BIT)
 
-    def by(self, path: Path) -> int:
+    def goal_bits_of(self, path: Path) -> int:
         """The goals that a step along the path can affect, including those in `still`."""
-        touched = {self.bit(i) for i, reads in enumerate(self.reads) if reads & path.writes}
+        touched = {self.goal_bit(i) for i, reads in enumerate(self.reads) if reads & path.writes}
         return sum(touched) | self.still
 
-    def node(self, path: Path) -> ir.Binder | None:
+    def affected_node(self, path: Path) -> ir.Binder | None:
         """The parameter with the only node for which the path can affect local goals. None: all nodes, or no goal."""
         written = {i: self.reads[i] & path.writes for i in self.local if self.reads[i] & path.writes}
         if not written or not path.parameters or any(self.local[i].sort != path.parameters[0].type for i in written):
             return None
-        there = written_at(self._analysis, path, path.parameters[0].uid)
+        there = writes_only_at_node(self._analysis, path, path.parameters[0].uid)
         if all(each <= there - self.local[i].elsewhere for i, each in written.items()):
             return path.parameters[0]
         return None
 
 
-def _stays(analysis: Analysis, goal: Goal) -> bool:
+def _holds_if_unchanged(analysis: Analysis, goal: Goal) -> bool:
     """Whether a step property is certainly true if the step changes nothing that the property reads."""
     for clause in goal.clauses:
         if not analysis.is_total(clause) or not analysis.expansion.is_small(clause):
             return False
-        still = rewrite_bottom_up(analysis.inline_calls(clause), _without_old)
-        if not _evident(still, frozenset()):
+        still = rewrite_bottom_up(analysis.inline_calls(clause), _strip_old)
+        if not _follows_syntactically(still, frozenset()):
             return False
     return True
 
 
-def _without_old(expr: ir.Expr) -> ir.Expr:
+def _strip_old(expr: ir.Expr) -> ir.Expr:
     return expr.operand if isinstance(expr, ir.Old) else expr
 
 
-def _evident(expr: ir.Expr, given: Set[ir.Expr]) -> bool:
+def _follows_syntactically(expr: ir.Expr, given: Set[ir.Expr]) -> bool:
     """Whether a condition follows from the given ones by its syntax alone. It must be defined in all states."""
     if expr in given:
         return True
@@ -115,16 +115,16 @@ def _evident(expr: ir.Expr, given: Set[ir.Expr]) -> bool:
         case ir.Const(value=value):
             return value is True
         case ir.And(items=items):
-            return all(_evident(item, given) for item in items)
+            return all(_follows_syntactically(item, given) for item in items)
         case ir.Or(items=items):
-            return any(_evident(item, given) for item in items)
+            return any(_follows_syntactically(item, given) for item in items)
         case ir.Binary(operator="=>", left=left, right=right):
-            return _evident(right, {*given, *(left.items if isinstance(left, ir.And) else (left,))})
+            return _follows_syntactically(right, {*given, *(left.items if isinstance(left, ir.And) else (left,))})
         case ir.Binary(operator="<=" | ">=", left=left, right=right):
             return left == right and not isinstance(left.type, ty.Option)
         case ir.Binary(operator="==" | "<=>" | "subset", left=left, right=right):
             return left == right
         case ir.Quantified(kind="forall", where=where, body=body):
-            return _evident(body, given if where is None else {*given, where})
+            return _follows_syntactically(body, given if where is None else {*given, where})
         case _:
             return False

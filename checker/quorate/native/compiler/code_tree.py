@@ -152,7 +152,7 @@ class Block(Node):
 
 
 @frozen
-class Kept(Node):
+class CachedValue(Node):
     """A costly value. It is computed once, and read by its name wherever the name is visible.
 
     Two of these with the same name have the same value, so comparisons ignore the value. `movable`: the value is
@@ -165,7 +165,7 @@ class Kept(Node):
 
 
 Term: TypeAlias = (
-    Name | Constant | Table | Bound | Operation | Bits | Part | Select | Exists | Filter | Block | Kept
+    Name | Constant | Table | Bound | Operation | Bits | Part | Select | Exists | Filter | Block | CachedValue
 )  # fmt: skip
 Operand: TypeAlias = "Node | int"
 
@@ -211,7 +211,7 @@ class Declare(Node):
 
 
 @frozen
-class Next(Node):
+class StateCopy(Node):
     """Declaration of a state as a copy of another state or of a row."""
 
     name: Name
@@ -240,14 +240,14 @@ class Put(Node):
 
 
 @frozen
-class Do(Node):
+class CallStatement(Node):
     """Call of a function for its side effects."""
 
     call: Term
 
 
 @frozen
-class When(Node):
+class IfStatement(Node):
     condition: Term
     then: Body
     otherwise: Body = ()
@@ -277,7 +277,9 @@ class Return(Node):
     value: Term
 
 
-Statement: TypeAlias = Let | Declare | Next | Assign | Put | Do | When | Loop | Attempt | Leave | Return
+Statement: TypeAlias = (
+    Let | Declare | StateCopy | Assign | Put | CallStatement | IfStatement | Loop | Attempt | Leave | Return
+)
 Body: TypeAlias = tuple[Statement, ...]
 
 
@@ -312,28 +314,28 @@ def operation(operator: str, *operands: Operand) -> Operation:
     return Operation(operator, tuple(map(term, operands)))
 
 
-def negated(condition: Term) -> Term:
+def negation(condition: Term) -> Term:
     """The negation of a condition."""
     return operation("!", condition)
 
 
-def both(*conditions: Term) -> Term:
+def conjunction(*conditions: Term) -> Term:
     """The conjunction of conditions. Evaluation goes from left to right and stops at the first false one."""
     needed = [condition for condition in conditions if condition is not TRUE] or [TRUE]
     return reduce(lambda left, right: Select(left, right, FALSE), needed)
 
 
-def either(*conditions: Term) -> Term:
+def disjunction(*conditions: Term) -> Term:
     """The disjunction of conditions. Evaluation goes from left to right and stops at the first true one."""
     return reduce(lambda left, right: Select(left, TRUE, right), conditions or (FALSE,))
 
 
-def leave_unless(condition: Term) -> When:
+def leave_unless(condition: Term) -> IfStatement:
     """The statement that leaves the innermost `Attempt` unless the condition holds."""
-    return When(negated(condition), (Leave(),))
+    return IfStatement(negation(condition), (Leave(),))
 
 
-def entry(name_hint: str, entries: Sequence[int], index: Term, width: int) -> Bits:
+def table_entry(name_hint: str, entries: Sequence[int], index: Term, width: int) -> Bits:
     """An entry of a constant table of numbers, each of at most `width` bits."""
     if len(entries) * width > 62:
         step = 1 << (width - 1).bit_length()  # so that no entry crosses a word boundary
@@ -360,7 +362,7 @@ def type_of(of: Term) -> str:
         case Select():
             types = {type_of(each) for each in (of.then, of.otherwise) if not _is_truth_value(each)}
             return SIGNED if SIGNED in types else BOOL if types <= {BOOL} else WORD
-        case Kept():
+        case CachedValue():
             return of.name.type
         case Table() | Part():
             return ROW
@@ -404,7 +406,7 @@ N = TypeVar("N", bound=Any)
 
 
 @cache
-def _parts(kind: Any) -> tuple[tuple[str, bool], ...]:
+def _child_fields(kind: Any) -> tuple[tuple[str, bool], ...]:
     """The fields that contain terms or statements, in order of evaluation, and whether each contains several."""
     several = {"Term": False, "Source": False, "Body": True, "tuple[Term, ...]": True}
     return tuple((f.name, several[f.type]) for f in fields(kind) if f.type in several)
@@ -413,7 +415,7 @@ def _parts(kind: Any) -> tuple[tuple[str, bool], ...]:
 def children(node: Any) -> list[Any]:
     """The immediate children in order of evaluation, without the declared name."""
     found = []
-    for name, several in _parts(node.__class__):
+    for name, several in _child_fields(node.__class__):
         if several:
             found += getattr(node, name)
         else:
@@ -424,14 +426,14 @@ def children(node: Any) -> list[Any]:
 _LEAVES: frozenset[Any] = frozenset({Name, Constant})
 
 
-def inside(node: Any) -> list[Any]:
-    """The node and all its descendants, parents first. The descendants of each kept value are visited once."""
+def all_nodes(node: Any) -> list[Any]:
+    """The node and all its descendants, parents first. The descendants of each cached value are visited once."""
     found, todo, seen = [], [node], set()
     while todo:
         found.append(here := todo.pop())
         if here.__class__ in _LEAVES:
             continue
-        if here.__class__ is Kept:
+        if here.__class__ is CachedValue:
             if here.name in seen:
                 continue
             seen.add(here.name)
@@ -439,17 +441,17 @@ def inside(node: Any) -> list[Any]:
     return found
 
 
-def rebuilt(node: N, change: Callable[[Any], Any]) -> N:
+def map_children(node: N, change: Callable[[Any], Any]) -> N:
     """The node after applying `change` to each of its `children`, or the same object if nothing changes.
 
     To replace a statement by any number of statements, `change` returns a tuple.
     """
     copy = node
-    for name, several in _parts(node.__class__):
+    for name, several in _child_fields(node.__class__):
         old = getattr(node, name)
         if old.__class__ is Constant:
             continue
-        new = _each(old, change) if several else change(old)
+        new = _map_all(old, change) if several else change(old)
         if new is not old:
             if copy is node:  # `dataclasses.replace` takes five times as long
                 copy = object.__new__(node.__class__)
@@ -458,7 +460,7 @@ def rebuilt(node: N, change: Callable[[Any], Any]) -> N:
     return copy
 
 
-def _each(parts: tuple[Any, ...], change: Callable[[Any], Any]) -> tuple[Any, ...]:
+def _map_all(parts: tuple[Any, ...], change: Callable[[Any], Any]) -> tuple[Any, ...]:
     new: list[Any] = []
     is_same = True
     for part in parts:
@@ -471,20 +473,20 @@ def _each(parts: tuple[Any, ...], change: Callable[[Any], Any]) -> tuple[Any, ..
     return parts if is_same else tuple(new)
 
 
-_DECLARATIONS: frozenset[Any] = frozenset({Let, Declare, Next, Loop, Exists, Filter})
+_DECLARATIONS: frozenset[Any] = frozenset({Let, Declare, StateCopy, Loop, Exists, Filter})
 
 
-def declared(node: Any) -> Name | None:
+def declared_name(node: Any) -> Name | None:
     """The name that the node itself declares."""
     return node.name if node.__class__ in _DECLARATIONS else None
 
 
 def may_leave(node: Any) -> bool:
     """Whether the node contains a `Leave` or `Return`, which can also end statements around the node."""
-    return not {Leave, Return}.isdisjoint(map(type, inside(node)))
+    return not {Leave, Return}.isdisjoint(map(type, all_nodes(node)))
 
 
-def free(node: Any) -> frozenset[Name]:
+def free_names(node: Any) -> frozenset[Name]:
     """The names that occur in the node and are not declared in it."""
-    parts = inside(node)
-    return frozenset(part for part in parts if isinstance(part, Name)) - {declared(part) for part in parts}
+    parts = all_nodes(node)
+    return frozenset(part for part in parts if isinstance(part, Name)) - {declared_name(part) for part in parts}

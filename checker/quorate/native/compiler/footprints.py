@@ -12,9 +12,9 @@ from quorate.language import types as ty
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
 from quorate.native.compiler import shapes as sh
-from quorate.native.compiler.affected_properties import MOST_NODES, SHARED_BIT, Touch
+from quorate.native.compiler.affected_properties import MAX_NODES, SHARED_BIT, AffectedGoals
 from quorate.native.compiler.local_properties import SENDER
-from quorate.native.compiler.lower.encoding import WORLD, Encoding
+from quorate.native.compiler.lower.encoding import VALUATION_FIELD, Encoding
 from quorate.native.compiler.lower.values import stride
 from quorate.native.compiler.state_packing import Field
 from quorate.search.engine import GOALS
@@ -37,7 +37,7 @@ class GoalFootprint:
     masks: tuple[int, ...]
 
 
-def footprints(encoding: Encoding, touch: Touch, goals: Iterable[int]) -> tuple[GoalFootprint, ...]:
+def footprints(encoding: Encoding, touch: AffectedGoals, goals: Iterable[int]) -> tuple[GoalFootprint, ...]:
     """The footprints of the goals with these numbers, which must be properties of states.
 
     Goals share a footprint if they read the same variables, or if they are local properties of the same sort.
@@ -56,17 +56,22 @@ def footprints(encoding: Encoding, touch: Touch, goals: Iterable[int]) -> tuple[
     return tuple(each for each in found if each.masks[-1] != everything)  # no state is checked twice
 
 
-def _footprint(encoding: Encoding, touch: Touch, sort: ty.Type | None, goals: list[int]) -> GoalFootprint:
-    reads = {WORLD}.union(*(touch.reads[goal] for goal in goals))
+def _footprint(encoding: Encoding, touch: AffectedGoals, sort: ty.Type | None, goals: list[int]) -> GoalFootprint:
+    reads = {VALUATION_FIELD}.union(*(touch.reads[goal] for goal in goals))
     fields = [field for field in encoding.layout.fields if field.name in reads]
     masks = [sum(field.mask for field in fields)]
-    if sort is not None and sh.size(encoding.shapes.of(sort)) <= MOST_NODES:
-        nodes, elsewhere = encoding.shapes.of(sort), {WORLD}.union(*(touch.local[goal].elsewhere for goal in goals))
-        masks += (sum(_bits_of(field, nodes, node, elsewhere) for field in fields) for node in range(sh.size(nodes)))
-    return GoalFootprint(sum(map(touch.bit, goals)), tuple(masks))
+    if sort is not None and sh.size(encoding.shapes.shape_of(sort)) <= MAX_NODES:
+        nodes, elsewhere = (
+            encoding.shapes.shape_of(sort),
+            {VALUATION_FIELD}.union(*(touch.local[goal].elsewhere for goal in goals)),
+        )
+        masks += (
+            sum(_bits_read_by_node(field, nodes, node, elsewhere) for field in fields) for node in range(sh.size(nodes))
+        )
+    return GoalFootprint(sum(map(touch.goal_bit, goals)), tuple(masks))
 
 
-def _bits_of(field: Field, nodes: sh.Shape, node: int, elsewhere: Set[str]) -> int:
+def _bits_read_by_node(field: Field, nodes: sh.Shape, node: int, elsewhere: Set[str]) -> int:
     """The bits of a variable that the condition of one node can read: its entry, or the messages that it sent."""
     match field.shape:
         case _ if field.name in elsewhere:

@@ -19,7 +19,7 @@ from quorate.language.analyses.first_elements import sorts_ordered_by_choose
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
 from quorate.native.compiler.lower.encoding import Encoding
-from quorate.native.compiler.shapes import Finite, Shape, parts
+from quorate.native.compiler.shapes import FiniteShape, Shape, parts
 from quorate.search.engine import GOALS
 from quorate.search.problem import Goal
 from quorate.support.frozen import frozen
@@ -29,13 +29,13 @@ ALLOWED = Allowlist(
 )
 """The constructs that treat all elements of a sort alike, and `choose`, whose sorts are not permuted."""
 
-MOST_SORTS, MOST_ELEMENTS, MOST_LISTED = 8, 16, 7
+MAX_SORTS, MAX_ELEMENTS, MAX_LISTED = 8, 16, 7
 """Two limits of model.h, and the maximum size of a sort whose permutations are listed because only some are
 allowed."""
 
 
 @frozen
-class Permuted:
+class PermutedSort:
     """A sort whose elements can be permuted. `rows`: the allowed permutations, or None for all.
 
     `fixed`: this many elements, from the first on, keep their names.
@@ -47,29 +47,31 @@ class Permuted:
     fixed: int = 0
 
 
-def permuted_sorts(encoding: Encoding, goals: Sequence[Goal] = ()) -> tuple[Permuted, ...]:
+def permuted_sorts(encoding: Encoding, goals: Sequence[Goal] = ()) -> tuple[PermutedSort, ...]:
     """The sorts that symmetry reduction permutes, in order of declaration."""
-    if _obstacle(encoding, goals):
+    if _symmetry_obstacle(encoding, goals):
         return ()
     found, ordered = [], sorts_ordered_by_choose(encoding.instance.spec, encoding.instance.decl, *goals)
-    for name, size in _in_states(encoding):
+    for name, size in _sorts_in_states(encoding):
         if name in ordered:
             continue
-        if not _distinguishing(encoding, name) and size <= MOST_ELEMENTS:
-            found.append(Permuted(name, size, None))
-        elif size <= MOST_LISTED:
-            rows = tuple(row for row in itertools.permutations(range(size)) if _keeps(encoding, name, row))
+        if not _symmetry_breakers(encoding, name) and size <= MAX_ELEMENTS:
+            found.append(PermutedSort(name, size, None))
+        elif size <= MAX_LISTED:
+            rows = tuple(
+                row for row in itertools.permutations(range(size)) if _preserves_constants(encoding, name, row)
+            )
             if len(rows) > 1:
-                found.append(Permuted(name, size, None if len(rows) == factorial(size) else rows))
-    return tuple(found[:MOST_SORTS])
+                found.append(PermutedSort(name, size, None if len(rows) == factorial(size) else rows))
+    return tuple(found[:MAX_SORTS])
 
 
-def why_unreduced(encoding: Encoding, goals: Sequence[Goal], sorts: Iterable[Permuted]) -> Iterator[str]:
+def explain_unpermuted_sorts(encoding: Encoding, goals: Sequence[Goal], sorts: Iterable[PermutedSort]) -> Iterator[str]:
     """A sentence for each sort that is not among the permuted ones, although it could make a difference."""
-    if obstacle := _obstacle(encoding, goals):
+    if obstacle := _symmetry_obstacle(encoding, goals):
         yield f"symmetry reduction is not used: {obstacle}"
         return
-    permuted, relevant = [sort.name for sort in sorts], [*_in_states(encoding)]
+    permuted, relevant = [sort.name for sort in sorts], [*_sorts_in_states(encoding)]
     if not relevant:
         yield "symmetry reduction is not used: no sort with several elements is part of the state"
     ordered = sorts_ordered_by_choose(
@@ -78,10 +80,10 @@ def why_unreduced(encoding: Encoding, goals: Sequence[Goal], sorts: Iterable[Per
     for name, size in relevant:
         if name in permuted or name in ordered:
             continue
-        lists = ", ".join(f"`{each}`" for each in _distinguishing(encoding, name))
-        most = MOST_LISTED if lists else MOST_ELEMENTS
-        if len(permuted) == MOST_SORTS:
-            why = f"it supports at most {MOST_SORTS} sorts"
+        lists = ", ".join(f"`{each}`" for each in _symmetry_breakers(encoding, name))
+        most = MAX_LISTED if lists else MAX_ELEMENTS
+        if len(permuted) == MAX_SORTS:
+            why = f"it supports at most {MAX_SORTS} sorts"
         elif size > most:
             why = f"it supports at most {most} elements" + (f" of a sort that occurs in {lists}" if lists else "")
         elif len(encoding.instance.valuations) > 1:
@@ -91,19 +93,19 @@ def why_unreduced(encoding: Encoding, goals: Sequence[Goal], sorts: Iterable[Per
         yield f"symmetry reduction is not used for `{name}`: {why}"
 
 
-def _obstacle(encoding: Encoding, goals: Sequence[Goal]) -> str | None:
+def _symmetry_obstacle(encoding: Encoding, goals: Sequence[Goal]) -> str | None:
     return ALLOWED.obstacle(encoding.instance.spec, encoding.instance.decl, *goals)
 
 
-def _in_states(encoding: Encoding) -> Iterator[tuple[str, int]]:
+def _sorts_in_states(encoding: Encoding) -> Iterator[tuple[str, int]]:
     """The names and sizes of the sorts that have several elements and occur in states."""
     for decl in encoding.analysis.spec.sorts:
         size = encoding.domains.sizes[decl.name]
-        if size > 1 and any(mentions(encoding, field.shape, {decl.name}) for field in encoding.layout.fields):
+        if size > 1 and any(contains_sorts(encoding, field.shape, {decl.name}) for field in encoding.layout.fields):
             yield decl.name, size
 
 
-def for_liveness(sorts: Iterable[Permuted], spec: ir.Spec) -> Iterator[Permuted]:
+def fix_liveness_elements(sorts: Iterable[PermutedSort], spec: ir.Spec) -> Iterator[PermutedSort]:
     """The permutations that fix the elements for which liveness properties are checked.
 
     If a clause binds k names of a sort, these are its first k elements. If not all permutations of the sort are
@@ -116,52 +118,56 @@ def for_liveness(sorts: Iterable[Permuted], spec: ir.Spec) -> Iterator[Permuted]
             yield replace(sort, fixed=fixed)
 
 
-def mentions(encoding: Encoding, shape: Shape, sorts: set[str]) -> bool:
+def contains_sorts(encoding: Encoding, shape: Shape, sorts: set[str]) -> bool:
     """Whether values of the shape contain elements of one of the sorts, or quorums of them."""
     for part in parts(shape):
         match part:
-            case Finite(ty.Sort(name), _) if name in sorts:
+            case FiniteShape(ty.Sort(name), _) if name in sorts:
                 return True
-            case Finite(ty.Quorum(name), _) if _elements(encoding, name) in sorts:
+            case FiniteShape(ty.Quorum(name), _) if _quorum_sort_name(encoding, name) in sorts:
                 return True
     return False
 
 
-def _elements(encoding: Encoding, quorum: str) -> str:
+def _quorum_sort_name(encoding: Encoding, quorum: str) -> str:
     of = encoding.element_shape(quorum).type
     assert isinstance(of, ty.Sort | ty.Order)
     return of.name
 
 
-def _distinguishing(encoding: Encoding, sort: str) -> list[str]:
+def _symmetry_breakers(encoding: Encoding, sort: str) -> list[str]:
     """The listed quorums and the constants that can distinguish elements of the sort."""
     spec, families = encoding.analysis.spec, dict(encoding.instance.decl.quorums)
     listed = [q.name for q in spec.quorums if isinstance(families.get(q.name), ir.Listed)]
-    constants = [c.name for c in spec.constants if mentions(encoding, encoding.constant(c.name)[0], {sort})]
-    return [name for name in listed if _elements(encoding, name) == sort] + constants
+    constants = [c.name for c in spec.constants if contains_sorts(encoding, encoding.constant(c.name)[0], {sort})]
+    return [name for name in listed if _quorum_sort_name(encoding, name) == sort] + constants
 
 
-def _keeps(encoding: Encoding, sort: str, row: tuple[int, ...]) -> bool:
+def _preserves_constants(encoding: Encoding, sort: str, row: tuple[int, ...]) -> bool:
     """Whether a permutation preserves all quorum families and constants of the instance."""
     for quorum in encoding.analysis.spec.quorums:
         family = set(encoding.domains.families[quorum.name])
-        if _elements(encoding, quorum.name) == sort and {frozenset(row[e] for e in m) for m in family} != family:
+        if (
+            _quorum_sort_name(encoding, quorum.name) == sort
+            and {frozenset(row[e] for e in m) for m in family} != family
+        ):
             return False
     return all(
-        renamed(encoding, constant.type, world.constants[constant.name], sort, row) == world.constants[constant.name]
+        permute_value(encoding, constant.type, world.constants[constant.name], sort, row)
+        == world.constants[constant.name]
         for world in encoding.instance.valuations
         for constant in encoding.analysis.spec.constants
     )
 
 
-def renamed(encoding: Encoding, type_: ty.Type, value: Value, sort: str, row: tuple[int, ...]) -> Value:
+def permute_value(encoding: Encoding, type_: ty.Type, value: Value, sort: str, row: tuple[int, ...]) -> Value:
     """A value after a permutation of the elements of a sort: element e becomes row[e]."""
 
     def go(type_: ty.Type, value: Value) -> Value:
         match type_:
             case ty.Sort(name):
                 return row[value] if name == sort else value
-            case ty.Quorum(name) if _elements(encoding, name) == sort:
+            case ty.Quorum(name) if _quorum_sort_name(encoding, name) == sort:
                 family = encoding.domains.families[name]
                 return family.index(frozenset(row[e] for e in family[value]))
             case ty.Option(item):

@@ -30,7 +30,7 @@ SENDER = "from"
 
 
 @frozen
-class Local:
+class LocalProperty:
     """A local property. For each clause, `nodes` has the binder of the node, and `conditions` the condition for it.
 
     `elsewhere`: the variables of which a condition also reads parts that do not belong to the node.
@@ -46,7 +46,7 @@ class Local:
         return self.nodes[0].type
 
 
-def local_form(analysis: Analysis, goal: Goal) -> Local | None:
+def local_form(analysis: Analysis, goal: Goal) -> LocalProperty | None:
     """The form of a goal as a local property, or None if it is not one.
 
     Step properties are usually so simple that a loop over all nodes, which the compiler unrolls, is faster.
@@ -58,7 +58,7 @@ def local_form(analysis: Analysis, goal: Goal) -> Local | None:
     nodes, conditions, elsewhere = zip(*found, strict=True)
     if len({node.type for node in nodes}) > 1:
         return None
-    return Local(nodes, conditions, frozenset[str]().union(*elsewhere))
+    return LocalProperty(nodes, conditions, frozenset[str]().union(*elsewhere))
 
 
 def _local_clause(analysis: Analysis, clause: ir.Expr) -> tuple[ir.Binder, ir.Expr, frozenset[str]] | None:
@@ -68,13 +68,13 @@ def _local_clause(analysis: Analysis, clause: ir.Expr) -> tuple[ir.Binder, ir.Ex
     whole, reads, found = analysis.inline_calls(clause), analysis.variables_read(clause), []
     for binder in clause.binders:
         if binder.domain is None and isinstance(binder.type, ty.Sort):
-            elsewhere = analysis.variables & {*_read_elsewhere(analysis, whole, binder.uid)}
-            found.append((binder, for_one(clause, binder), elsewhere))
+            elsewhere = analysis.variables & {*_reads_outside_node(analysis, whole, binder.uid)}
+            found.append((binder, condition_for_node(clause, binder), elsewhere))
     best = min(found, key=lambda each: len(each[2]), default=None)
     return None if best is None or best[2] == reads else best
 
 
-def for_one(clause: ir.Quantified, node: ir.Binder) -> ir.Expr:
+def condition_for_node(clause: ir.Quantified, node: ir.Binder) -> ir.Expr:
     """The condition that a `forall` states for one value of its binder `node`."""
     rest = tuple(binder for binder in clause.binders if binder is not node)
     if rest:
@@ -84,52 +84,54 @@ def for_one(clause: ir.Quantified, node: ir.Binder) -> ir.Expr:
     return ir.Binary("=>", clause.where, clause.body, type=ty.Bool(), span=clause.span)
 
 
-def _is(expr: ir.Expr | None, uid: int) -> bool:
+def _is_bound_name(expr: ir.Expr | None, uid: int) -> bool:
     return isinstance(expr, ir.Local) and expr.uid == uid
 
 
-def _read_elsewhere(analysis: Analysis, expr: ir.Expr, node: int) -> Iterator[str]:
+def _reads_outside_node(analysis: Analysis, expr: ir.Expr, node: int) -> Iterator[str]:
     """The variables and constants of which an expression reads more than the part of the node."""
     match expr:
         case ir.Read(name=name):
             yield name
-        case ir.At(operand=ir.Read(), key=key) if _is(key, node):
+        case ir.At(operand=ir.Read(), key=key) if _is_bound_name(key, node):
             pass
         case ir.SentMatch(messages=ir.Read(), fields=fields) if _is_sender(analysis, expr.messages.type, fields, node):
             for field in fields:
                 if field is not None:
-                    yield from _read_elsewhere(analysis, field, node)
+                    yield from _reads_outside_node(analysis, field, node)
         case _:
             for child in children(expr):
-                yield from _read_elsewhere(analysis, child, node)
+                yield from _reads_outside_node(analysis, child, node)
 
 
 def _is_sender(analysis: Analysis, messages: ty.Type, fields: Sequence[ir.Expr | None], node: int) -> bool:
     """Whether the node is the sender of messages with these fields."""
     assert isinstance(messages, ty.Set)
     names = analysis.field_names(messages.item)
-    return SENDER in names and _is(fields[names.index(SENDER)], node)
+    return SENDER in names and _is_bound_name(fields[names.index(SENDER)], node)
 
 
 # --- steps ------------------------------------------------------------------------------------------
 
 
-def written_at(analysis: Analysis, path: Path, node: int) -> frozenset[str]:
+def writes_only_at_node(analysis: Analysis, path: Path, node: int) -> frozenset[str]:
     """The variables of which the path changes only the part that belongs to a node."""
-    return path.writes - {u.variable for u in path.updates if not _changes_part(analysis, u.value, u.variable, node)}
+    return path.writes - {
+        u.variable for u in path.updates if not _changes_only_node(analysis, u.value, u.variable, node)
+    }
 
 
-def _changes_part(analysis: Analysis, value: ir.Expr, variable: str, node: int) -> bool:
+def _changes_only_node(analysis: Analysis, value: ir.Expr, variable: str, node: int) -> bool:
     """Whether a value equals the variable, except for the part that belongs to the node."""
     match value:
         case ir.Read(name=name):
             return name == variable
         case ir.WithAt(operand=operand, key=key):
-            return _is(key, node) and _changes_part(analysis, operand, variable, node)
+            return _is_bound_name(key, node) and _changes_only_node(analysis, operand, variable, node)
         case ir.If(then=then, otherwise=otherwise):
-            return all(_changes_part(analysis, each, variable, node) for each in (then, otherwise))
+            return all(_changes_only_node(analysis, each, variable, node) for each in (then, otherwise))
         case ir.Binary(operator="union", left=left, right=ir.SetLiteral(items=items)):
-            return _changes_part(analysis, left, variable, node) and all(
+            return _changes_only_node(analysis, left, variable, node) and all(
                 isinstance(item, ir.Construct) and _is_sender(analysis, value.type, item.fields, node) for item in items
             )
         case _:

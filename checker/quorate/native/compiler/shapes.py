@@ -20,19 +20,19 @@ from quorate.interpret.domains import Domains
 from quorate.language import types as ty
 from quorate.support.frozen import frozen
 
-MOST_BITS = 62
-MOST_CODES = 1 << MOST_BITS
+MAX_BITS = 62
+MAX_CODES = 1 << MAX_BITS
 """A shape with more codes than this is wide: its values are rows of bits."""
 
 BIT_SET = 512
 """Sets over at most this many codes are bit sets. Sets over more codes are bit sets or lists, whichever is smaller."""
 
 
-class Unsupported(Exception):
+class UnsupportedError(Exception):
     """The native engine does not support something that the interpreter supports. The message is one clause."""
 
 
-class Sized:
+class SizedShape:
     """A shape with cached sizes, see the functions `codes` and `bits`."""
 
     @cached_property
@@ -45,12 +45,12 @@ class Sized:
 
 
 @frozen
-class Nothing(Sized):
+class EmptyShape(SizedShape):
     """The shape without values, for the items of an empty collection and the content of `none`."""
 
 
 @frozen
-class Finite(Sized):
+class FiniteShape(SizedShape):
     """Elements that are numbered from 0: booleans, sorts, orders, enumerators, members of a quorum family."""
 
     type: ty.Bool | ty.Sort | ty.Order | ty.Enum | ty.Quorum
@@ -58,24 +58,24 @@ class Finite(Sized):
 
 
 @frozen
-class Integer(Sized):
+class Integer(SizedShape):
     """Integers from `low` to `high`. A C variable contains the integer, a row or state its distance from `low`."""
 
     low: int
     high: int
 
     def __post_init__(self) -> None:
-        if self.low < -MOST_CODES or self.high > MOST_CODES:
-            raise Unsupported(f"an integer may need more than {MOST_BITS} bits")
+        if self.low < -MAX_CODES or self.high > MAX_CODES:
+            raise UnsupportedError(f"an integer may need more than {MAX_BITS} bits")
 
 
 @frozen
-class Optional(Sized):
+class Optional(SizedShape):
     item: Shape
 
 
 @frozen
-class Tuple(Sized):
+class Tuple(SizedShape):
     """A record or message: its fields by name, in order. For an enum with fields, `cases` are `types.case_layouts`."""
 
     type: ty.Record | ty.Message
@@ -88,7 +88,7 @@ class Tuple(Sized):
 
 
 @frozen
-class Mapping(Sized):
+class Mapping(SizedShape):
     """A total map: the values of all keys, in order of their codes."""
 
     key: Shape
@@ -96,7 +96,7 @@ class Mapping(Sized):
 
 
 @frozen
-class Collection(Sized):
+class Collection(SizedShape):
     """A set.
 
     If `capacity` is None, it has one bit for each code of an item, else it is a sorted list of at most `capacity`
@@ -108,7 +108,7 @@ class Collection(Sized):
 
 
 @frozen
-class Sequence(Sized):
+class Sequence(SizedShape):
     """A sequence of at most `longest` items whose positions are values of `index`."""
 
     index: Shape
@@ -117,7 +117,7 @@ class Sequence(Sized):
 
 
 @frozen
-class Multiset(Sized):
+class Multiset(SizedShape):
     """A bag: a sorted list in which items can be repeated."""
 
     item: Shape
@@ -125,19 +125,19 @@ class Multiset(Sized):
 
 
 @frozen
-class Line(Sized):
+class Queue(SizedShape):
     """A queue of messages of several kinds. The head comes first."""
 
     kinds: tuple[Tuple, ...]
     capacity: int
 
     @cached_property
-    def item(self) -> Tagged:
-        return Tagged(self.kinds)
+    def item(self) -> TaggedMessage:
+        return TaggedMessage(self.kinds)
 
 
 @frozen
-class Tagged(Sized):
+class TaggedMessage(SizedShape):
     """A message of one of several kinds. The low bits are the message, and the high bits the index of its kind."""
 
     kinds: tuple[Tuple, ...]
@@ -148,13 +148,23 @@ class Tagged(Sized):
 
 
 Shape: TypeAlias = (
-    Nothing | Finite | Integer | Optional | Tuple | Mapping | Collection | Sequence | Multiset | Line | Tagged
+    EmptyShape
+    | FiniteShape
+    | Integer
+    | Optional
+    | Tuple
+    | Mapping
+    | Collection
+    | Sequence
+    | Multiset
+    | Queue
+    | TaggedMessage
 )
 
-List: TypeAlias = Collection | Multiset | Line
+List: TypeAlias = Collection | Multiset | Queue
 """Shapes whose values are lists. Sets can also be bit sets."""
 
-BOOL = Finite(ty.Bool(), 2)
+BOOL = FiniteShape(ty.Bool(), 2)
 
 # --- sizes ------------------------------------------------------------------------------------------
 
@@ -166,18 +176,18 @@ def codes(shape: Shape) -> int | None:
 
 def _codes(shape: Shape) -> int | None:
     match shape:
-        case Nothing():
+        case EmptyShape():
             return 0
-        case Finite(_, count):
+        case FiniteShape(_, count):
             return count
         case Integer(low, high):
             return max(0, high - low + 1)
         case Optional(item):
             inside = codes(item)
-            return None if inside is None else _bearable(inside + 1)
+            return None if inside is None else _count_if_narrow(inside + 1)
         case Tuple(_, fields):
             is_row = any(is_wide(part) for _, part in fields)
-            return None if is_row else _bearable(prod(size(part) for _, part in fields))
+            return None if is_row else _count_if_narrow(prod(size(part) for _, part in fields))
         case Collection(item, capacity):
             inside = codes(item)
             return None if inside is None or capacity is not None else _power_of_two(inside)
@@ -185,16 +195,16 @@ def _codes(shape: Shape) -> int | None:
             return None if is_wide(value) else _power_of_two(_row_bits(shape))
         case Sequence(_, item, _):
             return None if is_wide(item) else _power_of_two(_row_bits(shape))
-        case Tagged(kinds):
+        case TaggedMessage(kinds):
             return None if any(map(is_wide, kinds)) else _power_of_two(_row_bits(shape))
-        case Multiset() | Line():
+        case Multiset() | Queue():
             return None
         case _:
             assert_never(shape)
 
 
-def _bearable(count: int) -> int | None:
-    return count if count <= MOST_CODES else None
+def _count_if_narrow(count: int) -> int | None:
+    return count if count <= MAX_CODES else None
 
 
 def _power_of_two(width: int) -> int | None:
@@ -228,11 +238,11 @@ def _row_bits(shape: Shape) -> int:
             return size(item)
         case Sequence(_, item, longest):
             return length_bits(shape) + longest * bits(item)
-        case Collection(_, int(capacity)) | Multiset(_, capacity) | Line(_, capacity):
+        case Collection(_, int(capacity)) | Multiset(_, capacity) | Queue(_, capacity):
             return length_bits(shape) + capacity * bits(shape.item)
-        case Tagged(kinds):
+        case TaggedMessage(kinds):
             return shape.payload + max(0, len(kinds) - 1).bit_length()
-        case Nothing() | Finite() | Integer():
+        case EmptyShape() | FiniteShape() | Integer():
             raise AssertionError("always a code")
         case Collection():
             raise AssertionError("capacity is None or a number")
@@ -244,7 +254,7 @@ def size(shape: Shape) -> int:
     """The number of codes of a shape that must not be wide: keys of maps, items of bit sets."""
     count = codes(shape)
     if count is None:
-        raise Unsupported(f"a domain has more than 2^{MOST_BITS} values")
+        raise UnsupportedError(f"a domain has more than 2^{MAX_BITS} values")
     return count
 
 
@@ -258,7 +268,7 @@ def length_bits(shape: Sequence | List) -> int:
 def is_dense(shape: Shape) -> bool:
     """Whether every code below `codes` represents a value."""
     match shape:
-        case Nothing() | Finite() | Integer():
+        case EmptyShape() | FiniteShape() | Integer():
             return True
         case Optional(item):
             return is_dense(item)
@@ -266,7 +276,7 @@ def is_dense(shape: Shape) -> bool:
             return not shape.cases and all(is_dense(part) for _, part in fields)
         case Collection(item, capacity):
             return capacity is None and is_dense(item)
-        case Mapping() | Sequence() | Multiset() | Line() | Tagged():
+        case Mapping() | Sequence() | Multiset() | Queue() | TaggedMessage():
             return False
         case _:
             assert_never(shape)
@@ -282,33 +292,33 @@ class Shapes:
     domains: Domains
     capacity: int
 
-    def of(self, type_: ty.Type) -> Shape:
+    def shape_of(self, type_: ty.Type) -> Shape:
         """The shape for a variable or part of this type."""
         match type_:
             case ty.Bool() | ty.Sort() | ty.Order() | ty.Enum() | ty.Quorum():
-                return Finite(type_, self.domains.size(type_))
+                return FiniteShape(type_, self.domains.size(type_))
             case ty.Range():
                 return Integer(*self.domains.bounds(type_))
             case ty.Option(item):
-                return Optional(self.of(item))
+                return Optional(self.shape_of(item))
             case ty.Record() | ty.Message():
                 fields, union = self.domains.fields(type_), ty.union_decl(self.domains.spec, type_)
                 cases = ty.case_layouts(union) if union else ()
                 named = ty.Record(type_.name) if isinstance(type_, ty.Entry) else type_  # without its ranges
-                return Tuple(named, tuple((name, self.of(item)) for name, item in fields), cases)
+                return Tuple(named, tuple((name, self.shape_of(item)) for name, item in fields), cases)
             case ty.Map(key, value):
-                return Mapping(self.of(key), self.of(value))
+                return Mapping(self.shape_of(key), self.shape_of(value))
             case ty.Set(item):
-                return self.set_of(self.of(item))
+                return self.set_of(self.shape_of(item))
             case ty.Seq(index, item):
-                return Sequence(self.of(index), self.of(item), self.domains.max_length(type_))
+                return Sequence(self.shape_of(index), self.shape_of(item), self.domains.max_length(type_))
             case ty.Bag(item):
-                return Multiset(self.of(item), self.capacity)
+                return Multiset(self.shape_of(item), self.capacity)
             case ty.Queue(kinds):
-                tuples = tuple(self.of(ty.Message(kind)) for kind in kinds)
-                return Line(tuple(t for t in tuples if isinstance(t, Tuple)), self.capacity)
+                tuples = tuple(self.shape_of(ty.Message(kind)) for kind in kinds)
+                return Queue(tuple(t for t in tuples if isinstance(t, Tuple)), self.capacity)
             case ty.Int():
-                raise Unsupported("an integer without bounds is stored")
+                raise UnsupportedError("an integer without bounds is stored")
             case _:
                 assert_never(type_)
 
@@ -320,10 +330,10 @@ class Shapes:
         return listed
 
 
-def shortened(shape: Shape, capacity: int) -> Shape:
+def with_capacity(shape: Shape, capacity: int) -> Shape:
     """The shape of a list, or of a map of lists, with another capacity."""
     if isinstance(shape, Mapping):
-        return replace(shape, value=shortened(shape.value, capacity))
+        return replace(shape, value=with_capacity(shape.value, capacity))
     return replace(shape, capacity=capacity) if isinstance(shape, List) and shape.capacity else shape
 
 
@@ -332,10 +342,10 @@ def shortened(shape: Shape, capacity: int) -> Shape:
 
 def join(left: Shape, right: Shape) -> Shape:
     """The smallest shape for the values of both shapes, which may differ only in ranges and capacities."""
-    if left == right or isinstance(right, Nothing):
+    if left == right or isinstance(right, EmptyShape):
         return left
     match left, right:
-        case Nothing(), _:
+        case EmptyShape(), _:
             return right
         case Integer(), Integer():
             return Integer(min(left.low, right.low), max(left.high, right.high))
@@ -352,7 +362,7 @@ def join(left: Shape, right: Shape) -> Shape:
             return _joined_sets(left, right)
         case Multiset(), Multiset():
             return Multiset(join(left.item, right.item), max(left.capacity, right.capacity))
-        case Line(), Line():
+        case Queue(), Queue():
             return replace(left, capacity=max(left.capacity, right.capacity))
         case _:
             raise AssertionError(f"{left} and {right} have no values in common")
@@ -378,10 +388,10 @@ def parts(shape: Shape) -> Iterator[Shape]:
         case Mapping(key, value):
             yield from parts(key)
             yield from parts(value)
-        case Line(kinds) | Tagged(kinds):
+        case Queue(kinds) | TaggedMessage(kinds):
             for kind in kinds:
                 yield from parts(kind)
-        case Nothing() | Finite() | Integer():
+        case EmptyShape() | FiniteShape() | Integer():
             pass
         case _:
             assert_never(shape)

@@ -20,19 +20,19 @@ _RECENT = 256
 
 
 class TooLong(ValueError):
-    """A value has more items than its list has room for."""
+    """A value has more items than its list can hold."""
 
 
 @frozen
 class Field:
-    """A variable, or the index of the world: its shape, and its first bit in the state."""
+    """A variable, or the index of the valuation: its shape, and its first bit in the state."""
 
     name: str
     shape: sh.Shape
     at: int
 
     def value(self, state: int) -> Value:
-        """The value of the field in a packed state. Recent values are kept, since most steps change few fields."""
+        """The value of the field in a packed state. Recent values are cached, since most steps change few fields."""
         code = state >> self.at & self._ones
         value = self._recent.get(code)
         if value is None:
@@ -57,20 +57,20 @@ class Field:
 
 @frozen
 class Layout:
-    """The fields of a state in order of declaration. `least_bytes` can leave room for a view."""
+    """The fields of a state in order of declaration. `min_bytes` can leave space for a view."""
 
     fields: tuple[Field, ...]
-    least_bytes: int = dataclasses.field(default=1, compare=False)  # not part of the identity of a search on disk
+    min_bytes: int = dataclasses.field(default=1, compare=False)  # not part of the identity of a search on disk
 
     @cached_property
-    def by_name(self) -> Dictionary[str, Field]:
+    def field_by_name(self) -> Dictionary[str, Field]:
         return {field.name: field for field in self.fields}
 
     @property
     def state_bytes(self) -> int:
         """The size of a packed state, at least 1."""
         end = max((field.at + sh.bits(field.shape) for field in self.fields), default=0)
-        return max(self.least_bytes, (end + 7) // 8)
+        return max(self.min_bytes, (end + 7) // 8)
 
     @property
     def state_words(self) -> int:
@@ -79,7 +79,7 @@ class Layout:
 
     def words_of(self, names: Iterable[str]) -> list[int]:
         """The indices of the 64-bit words that contain these fields, in order."""
-        fields = [self.by_name[name] for name in names]
+        fields = [self.field_by_name[name] for name in names]
         ends = [(field.at, field.at + sh.bits(field.shape)) for field in fields]
         return sorted({word for first, end in ends for word in range(first // 64, (end + 63) // 64)})
 
@@ -103,15 +103,15 @@ def lay_out(shapes: Iterable[tuple[str, sh.Shape]]) -> Layout:
     """
     named = list(shapes)
     assert len(dict(named)) == len(named), "two fields of a state have one name"
-    tight, loose = _tight(named), _within_words(named)
-    return loose if _units(loose) <= _units(tight) else tight
+    tight, loose = _gapless_layout(named), _word_aligned_layout(named)
+    return loose if _size_in_units(loose) <= _size_in_units(tight) else tight
 
 
-def _units(layout: Layout) -> int:
+def _size_in_units(layout: Layout) -> int:
     return (layout.state_bytes + 3) // 4
 
 
-def _tight(named: list[tuple[str, sh.Shape]]) -> Layout:
+def _gapless_layout(named: list[tuple[str, sh.Shape]]) -> Layout:
     fields, at = [], 0
     for name, shape in named:
         fields.append(Field(name, shape, at))
@@ -119,7 +119,7 @@ def _tight(named: list[tuple[str, sh.Shape]]) -> Layout:
     return Layout(tuple(fields))
 
 
-def _within_words(named: list[tuple[str, sh.Shape]]) -> Layout:
+def _word_aligned_layout(named: list[tuple[str, sh.Shape]]) -> Layout:
     """Place the largest fields first, each in the word with the least space that is sufficient (best fit).
 
     Fields of more than 64 bits start at a word boundary.
@@ -142,14 +142,14 @@ def _within_words(named: list[tuple[str, sh.Shape]]) -> Layout:
 # --- values and numbers -----------------------------------------------------------------------------
 
 
-def _cut(number: int, at: int, width: int) -> int:
+def _extract_bits(number: int, at: int, width: int) -> int:
     return number >> at & ((1 << width) - 1)
 
 
 def decode(shape: sh.Shape, number: int) -> Value:
     """The value of a code, or of a row of bits read as a number."""
     match shape:
-        case sh.Finite(type_, _):
+        case sh.FiniteShape(type_, _):
             return bool(number) if isinstance(type_, ty.Bool) else number
         case sh.Integer(low, _):
             return low + number
@@ -161,33 +161,33 @@ def decode(shape: sh.Shape, number: int) -> Value:
             return _decode_tuple(shape, number)
         case sh.Mapping(key, value):
             width = sh.bits(value)
-            return tuple(decode(value, _cut(number, k * width, width)) for k in range(sh.size(key)))
+            return tuple(decode(value, _extract_bits(number, k * width, width)) for k in range(sh.size(key)))
         case sh.Collection(item, None):
             return frozenset(decode(item, i) for i in range(sh.size(item)) if number >> i & 1)
         case sh.Sequence(_, item, longest):
             width = sh.bits(item)
             count = number >> longest * width
-            return tuple(decode(item, _cut(number, (longest - 1 - i) * width, width)) for i in range(count))
+            return tuple(decode(item, _extract_bits(number, (longest - 1 - i) * width, width)) for i in range(count))
         case sh.Collection(item, _):
-            return frozenset(decode(item, code) for code in _items(shape, item, number))
+            return frozenset(decode(item, code) for code in _item_codes(shape, item, number))
         case sh.Multiset(item, _):
-            listed = _items(shape, item, number)
+            listed = _item_codes(shape, item, number)
             return tuple((decode(item, code), listed.count(code)) for code in dict.fromkeys(listed))
-        case sh.Line():
-            return tuple(decode(shape.item, code) for code in _items(shape, shape.item, number))
-        case sh.Tagged(kinds):
+        case sh.Queue():
+            return tuple(decode(shape.item, code) for code in _item_codes(shape, shape.item, number))
+        case sh.TaggedMessage(kinds):
             kind = kinds[number >> shape.payload]
-            return kind.type.name, decode(kind, _cut(number, 0, shape.payload))
-        case sh.Nothing():
+            return kind.type.name, decode(kind, _extract_bits(number, 0, shape.payload))
+        case sh.EmptyShape():
             raise AssertionError("there are no such values")
         case _:
             assert_never(shape)
 
 
-def _items(shape: sh.Collection | sh.Multiset | sh.Line, item: sh.Shape, number: int) -> list[int]:
+def _item_codes(shape: sh.Collection | sh.Multiset | sh.Queue, item: sh.Shape, number: int) -> list[int]:
     """The codes of the items of a list."""
     head, width = sh.length_bits(shape), sh.bits(item)
-    return [_cut(number, head + i * width, width) for i in range(_cut(number, 0, head))]
+    return [_extract_bits(number, head + i * width, width) for i in range(_extract_bits(number, 0, head))]
 
 
 def _decode_tuple(shape: sh.Tuple, number: int) -> tuple[Value, ...]:
@@ -195,7 +195,7 @@ def _decode_tuple(shape: sh.Tuple, number: int) -> tuple[Value, ...]:
     if sh.codes(shape) is None:
         for _, part in shape.fields:
             width = sh.bits(part)
-            values.append(decode(part, _cut(number, 0, width)))
+            values.append(decode(part, _extract_bits(number, 0, width)))
             number >>= width
         return tuple(values)
     for _, part in reversed(shape.fields):
@@ -207,7 +207,7 @@ def _decode_tuple(shape: sh.Tuple, number: int) -> tuple[Value, ...]:
 def encode(shape: sh.Shape, value: Value) -> int:
     """The code of a value, or its row of bits as a number. Raises TooLong if a list is too short."""
     match shape:
-        case sh.Finite():
+        case sh.FiniteShape():
             return int(value)
         case sh.Integer(low, _):
             return int(value) - low
@@ -230,18 +230,18 @@ def encode(shape: sh.Shape, value: Value) -> int:
             return _encode_items(shape, item, sorted(encode(item, v) for v in value))
         case sh.Multiset(item, _):
             return _encode_items(shape, item, sorted(encode(item, v) for v, n in value for _ in range(n)))
-        case sh.Line():
+        case sh.Queue():
             return _encode_items(shape, shape.item, [encode(shape.item, v) for v in value])
-        case sh.Tagged(kinds):
+        case sh.TaggedMessage(kinds):
             kind = next(i for i, k in enumerate(kinds) if k.type.name == value[0])
             return kind << shape.payload | encode(kinds[kind], value[1])
-        case sh.Nothing():
+        case sh.EmptyShape():
             raise AssertionError("there are no such values")
         case _:
             assert_never(shape)
 
 
-def _encode_items(shape: sh.Collection | sh.Multiset | sh.Line, item: sh.Shape, listed: list[int]) -> int:
+def _encode_items(shape: sh.Collection | sh.Multiset | sh.Queue, item: sh.Shape, listed: list[int]) -> int:
     if shape.capacity is not None and len(listed) > shape.capacity:
         raise TooLong(f"{len(listed)} items in a list with room for {shape.capacity}")
     head, width = sh.length_bits(shape), sh.bits(item)

@@ -27,8 +27,8 @@ constraint cuts off, and did not evaluate a message that nothing reads. Version 
 last node of an order, or in rounds when all nodes had failed. Version 3 did not evaluate a property after it was found.
 In version 4, fewer crashes kept old connections.
 
-Increase it with a correction of findings that a release could miss, and say in `resuming.is_corrected` which specs this
-affects. All states of such a search are then checked again."""
+Increase it with a correction of findings that a release could miss, and say in `resuming.needs_recheck` which specs
+this affects. All states of such a search are then checked again."""
 
 
 class OtherFormat(Exception):
@@ -57,7 +57,7 @@ class RowRange:
 
 
 @dataclass(frozen=True, order=True)
-class Sighting:
+class FindingRecord:
     """A finding, as `Record` in search.h and in the same order. States are words; `after` is empty without a step."""
 
     finding: int
@@ -68,7 +68,7 @@ class Sighting:
     after: tuple[int, ...]
 
 
-def sums(a: Iterable[int], b: Iterable[int]) -> tuple[int, ...]:
+def add_counts(a: Iterable[int], b: Iterable[int]) -> tuple[int, ...]:
     return tuple(x + y for x, y in zip_longest(a, b, fillvalue=0))
 
 
@@ -82,12 +82,12 @@ class StepTotals:
     expanded: int = 0
     taken: tuple[int, ...] = ()
     bounds: tuple[int, ...] = ()
-    sightings: tuple[Sighting, ...] = ()
+    sightings: tuple[FindingRecord, ...] = ()
     remarks: tuple[int, ...] = ()
 
     def __add__(self, other: StepTotals) -> StepTotals:
         least = {each.finding: each for each in sorted(self.sightings + other.sightings, reverse=True)}
-        taken, bounds = sums(self.taken, other.taken), sums(self.bounds, other.bounds)
+        taken, bounds = add_counts(self.taken, other.taken), add_counts(self.bounds, other.bounds)
         remarks = tuple(sorted({*self.remarks, *other.remarks}))
         return StepTotals(self.expanded + other.expanded, taken, bounds, tuple(least.values()), remarks)
 
@@ -158,7 +158,7 @@ class Manifest:
         return [file for file in self.all_files if file.depths[0] <= depth <= file.depths[-1]]
 
 
-def rows_of(files: Iterable[StateFile]) -> int:
+def total_rows(files: Iterable[StateFile]) -> int:
     return sum(file.rows for file in files)
 
 
@@ -188,7 +188,7 @@ def decode(content: bytes) -> Manifest | None:
         data = json.loads(body)
         if data.get("format", 1) != FORMAT:
             raise OtherFormat(data["identity"]["version"])
-        manifest: Manifest = _typed(Manifest, data)
+        manifest: Manifest = _from_json(Manifest, data)
     except (ValueError, TypeError, KeyError, AttributeError, RecursionError):
         return None
     return manifest
@@ -197,12 +197,14 @@ def decode(content: bytes) -> Manifest | None:
 _field_types = cache(get_type_hints)
 
 
-def _typed(kind: Any, value: Any) -> Any:
+def _from_json(kind: Any, value: Any) -> Any:
     """A value of JSON as a value of this type. Members with a default can be missing."""
     if isinstance(kind, type) and is_dataclass(kind):
-        return kind(**{name: _typed(field, value[name]) for name, field in _field_types(kind).items() if name in value})
+        return kind(
+            **{name: _from_json(field, value[name]) for name, field in _field_types(kind).items() if name in value}
+        )
     if get_origin(kind) is tuple:
-        return tuple(_typed(get_args(kind)[0], item) for item in value)
+        return tuple(_from_json(get_args(kind)[0], item) for item in value)
     if type(value) is not kind:
         raise TypeError(value)
     return value

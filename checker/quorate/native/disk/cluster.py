@@ -19,7 +19,7 @@ from functools import partial
 from pathlib import Path
 from typing import Any, cast
 
-from quorate.native.disk.errors import ShardLost, no_cluster
+from quorate.native.disk.errors import ShardLost, cluster_error
 from quorate.native.disk.local.shard import Shard, ShardSettings
 from quorate.support.host import install_command
 from quorate.support.processes import environment
@@ -59,11 +59,11 @@ class _Remote:
 
 
 @contextmanager
-def connected(address: str) -> Iterator[None]:
+def cluster_connection(address: str) -> Iterator[None]:
     """Connect this process to a cluster, unless it is connected already."""
     with ExitStack() as stack:
         own = stack.enter_context(private_cluster()) if address == "local" else {}
-        ray = _ray()
+        ray = _import_ray()
         if not ray.is_initialized():
             stack.enter_context(redirect_stdout(io.StringIO()))  # Ray would print a lost machine into `--json`
             stack.callback(ray.shutdown, wait_for_processes=True)
@@ -96,30 +96,30 @@ def start_shards(
     settings: ShardSettings, count: int | None, threads: int | None, stack: ExitStack
 ) -> list[tuple[Shard, ShardSettings]]:
     """Start shards on the nodes that are alive, by default one on each with all its cores. `stack` ends them."""
-    ray = _ray()
+    ray = _import_ray()
     nodes = [node for node in ray.nodes() if node["Alive"] and node["Resources"].get("CPU", 0) >= 1]
     if not nodes:
-        raise no_cluster("no machine of the cluster has a CPU", "add one with `ray start --address HOST:PORT`")
-    nodes.sort(key=_machine)
+        raise cluster_error("no machine of the cluster has a CPU", "add one with `ray start --address HOST:PORT`")
+    nodes.sort(key=_machine_address)
     places = [nodes[i % len(nodes)] for i in range(count or len(nodes))]
-    sharing, shards = Counter(map(_machine, places)), []
+    sharing, shards = Counter(map(_machine_address, places)), []
     for i, node in enumerate(places):
-        rank = [_machine(other) for other in places[:i]].count(_machine(node))
+        rank = [_machine_address(other) for other in places[:i]].count(_machine_address(node))
         own = replace(
             settings,
             path=settings.path.absolute() / (f"shard-{rank}" if rank else ""),
             threads=threads or max(1, int(node["Resources"]["CPU"]) // places.count(node)),
-            sharing=sharing[_machine(node)],
+            sharing=sharing[_machine_address(node)],
         )
-        shards.append((_start(ray, node, own.threads, stack), own))
+        shards.append((_start_actor(ray, node, own.threads, stack), own))
     return shards
 
 
-def _machine(node: dict[str, Any]) -> str:
+def _machine_address(node: dict[str, Any]) -> str:
     return str(node["NodeManagerAddress"])
 
 
-def _start(ray: Any, node: dict[str, Any], threads: int, stack: ExitStack) -> Shard:
+def _start_actor(ray: Any, node: dict[str, Any], threads: int, stack: ExitStack) -> Shard:
     """Besides its tasks, an actor must be able to receive files and to report its progress."""
     place = ray.util.scheduling_strategies.NodeAffinitySchedulingStrategy(node["NodeID"], soft=False)
     actor = ray.remote(num_cpus=0, max_concurrency=2 * threads + 4, scheduling_strategy=place)(Shard).remote()
@@ -127,45 +127,47 @@ def _start(ray: Any, node: dict[str, Any], threads: int, stack: ExitStack) -> Sh
     return cast(Shard, _Remote(ray, actor))
 
 
-def _ray() -> Any:
+def _import_ray() -> Any:
     os.environ.setdefault("RAY_USAGE_STATS_ENABLED", "0")
     try:
         ray = importlib.import_module("ray")
     except ImportError:
-        raise no_cluster("Ray is not installed", _INSTALL) from None
+        raise cluster_error("Ray is not installed", _INSTALL) from None
     version = getattr(ray, "__version__", "without a version")
     if tuple(map(int, re.findall(r"\d+", version)[:2])) < OLDEST_RAY:
-        raise no_cluster(f"Ray {version} is too old: it accepts connections without a token", _INSTALL)
+        raise cluster_error(f"Ray {version} is too old: it accepts connections without a token", _INSTALL)
     return ray
 
 
 def _connect(ray: Any, address: str, own: Mapping[str, Any]) -> None:
     if address not in ("auto", "local"):
-        _probe(address)
+        _require_listener(address)
     handler = signal.getsignal(signal.SIGTERM)
     try:
         with chdir(Path(__file__).parents[3]):  # Ray adds the working directory to the module path of its workers
             ray.init(address, logging_level=logging.ERROR, log_to_driver=False, **own)
     except ray.exceptions.AuthenticationError:
-        raise no_cluster(f"Ray's token for `{address}` is missing or wrong", _TOKEN) from None
+        raise cluster_error(f"Ray's token for `{address}` is missing or wrong", _TOKEN) from None
     except Exception as error:  # Ray has no common class for these errors
         if address == "local":
-            raise no_cluster(f"Ray does not start: {_last_line(error)}", "remove `--cluster` and `--shards`") from None
-        raise no_cluster(f"cannot connect to `{address}`: {_last_line(error)}", _START) from None
+            raise cluster_error(
+                f"Ray does not start: {_last_line(error)}", "remove `--cluster` and `--shards`"
+            ) from None
+        raise cluster_error(f"cannot connect to `{address}`: {_last_line(error)}", _START) from None
     finally:
         if signal.getsignal(signal.SIGTERM) is not handler:  # Ray's handler exits without a checkpoint
             signal.signal(signal.SIGTERM, handler)
 
 
-def _probe(address: str) -> None:
+def _require_listener(address: str) -> None:
     """Fail at once if nothing listens at an address. Ray would try for many minutes."""
     host, _, port = address.rpartition(":")
     try:
         socket.create_connection((host.strip("[]"), int(port)), timeout=20).close()
     except (ValueError, OverflowError):
-        raise no_cluster(f"`{address}` is not an address", "use `auto`, `local` or HOST:PORT") from None
+        raise cluster_error(f"`{address}` is not an address", "use `auto`, `local` or HOST:PORT") from None
     except OSError:
-        raise no_cluster(f"there is no cluster at `{address}`", _START) from None
+        raise cluster_error(f"there is no cluster at `{address}`", _START) from None
 
 
 def _last_line(error: BaseException) -> str:

@@ -15,10 +15,10 @@ from quorate.native import engine as native
 from quorate.native.build import BuildError
 from quorate.native.disk import cluster
 from quorate.native.disk.checkpoint import Manifest, engine_digest
-from quorate.native.disk.errors import DiskError, ShardLost, Suspended, no_cluster, unusable
+from quorate.native.disk.errors import DiskError, SearchSuspended, ShardLost, cluster_error, unusable_error
 from quorate.native.disk.local.shard import Shard, ShardSettings
 from quorate.native.disk.session import DiskSession
-from quorate.native.disk.shards import Member, Shards
+from quorate.native.disk.shards import OpenShard, Shards
 from quorate.native.disk.storage import Storage
 from quorate.search.answer import Answer
 from quorate.search.engine import GOALS, Unavailable, nothing, require
@@ -34,10 +34,10 @@ ALLOWED = Allowlist(
 )
 """The constructs that the identity of a checkpoint covers (`resuming.identify`)."""
 
-MOST_LOSSES = 5
+MAX_LOSSES = 5
 """How often a search continues after the loss of a shard, without getting any further."""
 
-_LOCK_PATIENCE = 60.0  # seconds until the process of a lost shard must have ended
+_LOCK_WAIT_SECONDS = 60.0  # seconds until the process of a lost shard must have ended
 
 _T = TypeVar("_T")
 
@@ -64,8 +64,8 @@ def explore(
             if options.hash_compact:
                 raise DiskError("Q0713", "`--disk` does not work with `--hash-compact`", "remove `--hash-compact`")
             require(ALLOWED, problem)
-            answer, notes = on_shards(storage, options, attempt)
-    except Suspended as reason:
+            answer, notes = run_on_shards(storage, options, attempt)
+    except SearchSuspended as reason:
         return nothing(problem, reason.end)
     return replace(answer, notes=(*notes, *answer.notes))
 
@@ -84,12 +84,12 @@ def disk_errors() -> Iterator[None]:
     raise SpecError([Diagnostic(code, message, hint=hint)])
 
 
-def on_shards(
+def run_on_shards(
     storage: Storage, options: Options, attempt: Callable[[Shards, Manifest | None], _T]
 ) -> tuple[_T, Sequence[str]]:
     """The result of a search from a checkpoint or from the beginning, and notes. Raises DiskError and Suspended."""
-    with nullcontext() if storage.cluster is None else cluster.connected(storage.cluster):
-        return _Attempts(options, storage).result(attempt)
+    with nullcontext() if storage.cluster is None else cluster.cluster_connection(storage.cluster):
+        return _Attempts(options, storage).run_with_retries(attempt)
 
 
 @dataclass
@@ -101,19 +101,19 @@ class _Attempts:
     own: Manifest | None = None
     losses: Counter[int] = field(default_factory=Counter)
 
-    def result(self, attempt: Callable[[Shards, Manifest | None], _T]) -> tuple[_T, Sequence[str]]:
+    def run_with_retries(self, attempt: Callable[[Shards, Manifest | None], _T]) -> tuple[_T, Sequence[str]]:
         while True:
             try:
                 with ExitStack() as stack:
-                    return self._attempt(self._open(stack), attempt)
+                    return self._attempt(self._open_shards(stack), attempt)
             except ShardLost as reason:
                 self._count_loss(reason)
 
-    def _open(self, stack: ExitStack) -> Shards:
+    def _open_shards(self, stack: ExitStack) -> Shards:
         options, storage = self.options, self.storage
         # A shard outlives the command of a lost machine until Ray notices the loss.
         follows_loss = self.losses or (storage.resume and storage.cluster is not None)
-        threads, patience = options.threads or cores(), _LOCK_PATIENCE if follows_loss else 0.0
+        threads, patience = options.threads or cores(), _LOCK_WAIT_SECONDS if follows_loss else 0.0
         settings = ShardSettings(
             storage.directory, threads, options.budget.memory, storage.space, engine_digest(), 1, patience
         )
@@ -121,10 +121,10 @@ class _Attempts:
             shards = [(Shard(), settings)]
         else:
             shards = cluster.start_shards(settings, storage.shards, options.threads, stack)
-        return Shards([stack.enter_context(closing(Member(*each))) for each in shards])
+        return Shards([stack.enter_context(closing(OpenShard(*each))) for each in shards])
 
     def _attempt(self, shards: Shards, attempt: Callable[[Shards, Manifest | None], _T]) -> tuple[_T, Sequence[str]]:
-        before, resumed, notes = shards.stored, self._resumed(shards.stored), list[str]()
+        before, resumed, notes = shards.stored, self._checkpoint_to_resume(shards.stored), list[str]()
         try:
             result = attempt(shards, resumed)
         finally:
@@ -135,7 +135,7 @@ class _Attempts:
             notes.append(f"`{self.storage.directory}` had no checkpoint, so the search started from the beginning")
         return result, notes
 
-    def _resumed(self, stored: Manifest | None) -> Manifest | None:
+    def _checkpoint_to_resume(self, stored: Manifest | None) -> Manifest | None:
         """The checkpoint to continue from. A new search replaces a finished one, but not an unfinished one."""
         if stored is None or not stored.files:
             return None
@@ -143,13 +143,13 @@ class _Attempts:
             return stored
         if not stored.finished:
             hint = "add `--resume` to continue it, or choose another directory"
-            raise unusable(self.storage.directory, "has an unfinished search", hint)
+            raise unusable_error(self.storage.directory, "has an unfinished search", hint)
         return None
 
     def _count_loss(self, reason: ShardLost) -> None:
         reached = 0 if self.own is None else self.own.totals.expanded + self.own.level.totals.expanded
         self.losses[reached] += 1
-        if self.losses[reached] > MOST_LOSSES:
+        if self.losses[reached] > MAX_LOSSES:
             hint = "check that each machine has Quorate and enough memory, and continue with `--resume`"
-            raise no_cluster(f"shards are lost again and again: {reason}", hint)
+            raise cluster_error(f"shards are lost again and again: {reason}", hint)
         time.sleep(2 ** (self.losses[reached] - 1) - 1)  # Ray needs some time to notice that a machine is gone

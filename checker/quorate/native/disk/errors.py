@@ -13,7 +13,7 @@ class DamagedFile(DiskError):
     """A file is missing, or does not have the content that was written."""
 
 
-class Suspended(Exception):
+class SearchSuspended(Exception):
     """The search must end here, and can be resumed."""
 
     def __init__(self, end: End) -> None:
@@ -29,19 +29,21 @@ class ShardLost(Exception):
     """The process or the machine of a shard no longer answers."""
 
 
-def unusable(path: object, reason: str, hint: str = "choose a new or empty directory on a local disk") -> DiskError:
+def unusable_error(
+    path: object, reason: str, hint: str = "choose a new or empty directory on a local disk"
+) -> DiskError:
     return DiskError("Q0761", f"`--disk`: `{path}` {reason}", hint)
 
 
-def not_resumable(path: object, reason: str, remedy: str = "repeat the original command with `--resume`") -> DiskError:
+def resume_error(path: object, reason: str, remedy: str = "repeat the original command with `--resume`") -> DiskError:
     hint = f"{remedy}, or start again in an empty directory"
     return DiskError("Q0762", f"the search in `{path}` cannot be resumed: {reason}", hint)
 
 
-def damaged(path: object) -> DamagedFile:
+def damage_error(path: object) -> DamagedFile:
     hint = "restore the file and use `--resume`, or start again in an empty directory"
     return DamagedFile("Q0763", f"`{path}` is missing or damaged", hint)
 
 
-def no_cluster(reason: str, hint: str) -> DiskError:
+def cluster_error(reason: str, hint: str) -> DiskError:
     return DiskError("Q0764", f"`--cluster`: {reason}", hint)

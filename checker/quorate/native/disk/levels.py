@@ -14,10 +14,10 @@ from dataclasses import replace
 from functools import partial
 from itertools import pairwise
 
-from quorate.native.disk.checkpoint import NOT_BEGUN, Manifest, OpenLevel, RowRange, sums
-from quorate.native.disk.errors import Suspended
-from quorate.native.disk.merging import fewer_runs, fewer_spills, merged, task_count
-from quorate.native.disk.shards import Member, Shards
+from quorate.native.disk.checkpoint import NOT_BEGUN, Manifest, OpenLevel, RowRange, add_counts
+from quorate.native.disk.errors import SearchSuspended
+from quorate.native.disk.merging import compact_runs, compact_spills, merge_files, task_count
+from quorate.native.disk.shards import OpenShard, Shards
 from quorate.native.library import Settings, Stop
 from quorate.search.answer import End
 
@@ -35,35 +35,35 @@ class LevelSearch:
 
     def __init__(self, shards: Shards, state: Manifest, settings: Settings, interval: float | None) -> None:
         self.shards, self.state, self._settings = shards, state, settings
-        self._is_kept, self._interval = interval is not None, _FOREVER if interval is None else interval
+        self._writes_checkpoints, self._interval = interval is not None, _FOREVER if interval is None else interval
         self._committed = time.monotonic()
 
     def run(self) -> End:
         """Search until the end or until the shards are stopped, and write a checkpoint."""
         try:
-            while (end := self._end() or self.shards.stopped) is None:
+            while (end := self._end_reason() or self.shards.stopped) is None:
                 self._advance()
-        except Suspended as reason:
+        except SearchSuspended as reason:
             end = self.shards.stopped or reason.end
-        with suppress(Suspended):  # the disk is full, and the checkpoint before remains valid
-            self.shards.commit(replace(self.state, finished=self._end() is not None))
+        with suppress(SearchSuspended):  # the disk is full, and the checkpoint before remains valid
+            self.shards.commit(replace(self.state, finished=self._end_reason() is not None))
         return end
 
-    def reaches(self, goal: Callable[[Manifest], bool]) -> bool:
+    def search_until(self, goal: Callable[[Manifest], bool]) -> bool:
         """Search until a state satisfies `goal`. False if the search ends before. Raises Suspended."""
         while not goal(self.state):
             if self.shards.stopped is not None:
-                raise Suspended(self.shards.stopped)
-            if self._end() is not None:
+                raise SearchSuspended(self.shards.stopped)
+            if self._end_reason() is not None:
                 return False
             self._advance()
         return True
 
-    def successors(self, rows: RowRange, found: Collection[int], member: Member) -> OpenLevel:
+    def successors(self, rows: RowRange, found: Collection[int], member: OpenShard) -> OpenLevel:
         """A task that expands any stored states, and looks for all findings but those `found`."""
-        return self._expand(rows, found, time.monotonic() + _FOREVER, True, member)
+        return self._expand_range(rows, found, time.monotonic() + _FOREVER, True, member)
 
-    def _end(self) -> End | None:
+    def _end_reason(self) -> End | None:
         """The same decision as `advance` in runtime.c."""
         state, stop_on = self.state, self._settings.stop_on
         if state.depth >= 0 and not state.files_at(state.depth):
@@ -77,37 +77,37 @@ class LevelSearch:
         """Do the next piece of work, and write a checkpoint if it is due."""
         level, interval = self.state.level, self._interval
         if level == NOT_BEGUN:
-            self.state = replace(self.state, level=self._opened())
+            self.state = replace(self.state, level=self._open_level())
             return
         if level.waiting:
-            self.state = replace(self.state, level=self._expanded(level))
-        elif (spills := fewer_spills(self.shards, level.spills)) is not None:
+            self.state = replace(self.state, level=self._expand_level(level))
+        elif (spills := compact_spills(self.shards, level.spills)) is not None:
             self.state = replace(self.state, level=replace(level, spills=spills))
         else:
-            self.state, interval = self._closed(self.state), min(interval, SHORT_LEVELS)
-        if self._is_kept and time.monotonic() - self._committed >= interval:
+            self.state, interval = self._close_level(self.state), min(interval, SHORT_LEVELS)
+        if self._writes_checkpoints and time.monotonic() - self._committed >= interval:
             self.shards.commit(self.state)
             self._committed = time.monotonic()
         elif not level.waiting:
-            self.shards.tidy(self.state.all_files)
+            self.shards.delete_unneeded(self.state.all_files)
 
-    def _opened(self) -> OpenLevel:
+    def _open_level(self) -> OpenLevel:
         if self.state.depth < 0:
             first = self.shards.members[0]
-            return self.shards.delivered(first, first.shard.begin())
+            return self.shards.deliver_spills(first, first.shard.write_initial_states())
         return OpenLevel(tuple(RowRange(file, 0, file.rows) for file in self.state.files_at(self.state.depth)))
 
-    def _expanded(self, level: OpenLevel) -> OpenLevel:
+    def _expand_level(self, level: OpenLevel) -> OpenLevel:
         """Expand waiting states until the next checkpoint is due."""
         deadline, found = self._committed + self._interval, [each.finding for each in self.state.totals.sightings]
         tasks = [
-            (member, partial(self._expand, rows, found, deadline, number == 0))
+            (member, partial(self._expand_range, rows, found, deadline, number == 0))
             for member in self.shards.members
             for number, rows in enumerate(self._ranges(member, level.waiting))
         ]
         return sum(self.shards.run(tasks), replace(level, waiting=()))
 
-    def _ranges(self, member: Member, waiting: Sequence[RowRange]) -> Iterator[RowRange]:
+    def _ranges(self, member: OpenShard, waiting: Sequence[RowRange]) -> Iterator[RowRange]:
         """The waiting states of a shard, in ranges of similar size."""
         own = [rows for rows in waiting if self.shards.owners[rows.file.part] is member]
         total = sum(rows.end - rows.start for rows in own)
@@ -117,26 +117,26 @@ class LevelSearch:
             for start, end in pairwise(rows.start + size * i // count for i in range(count + 1)):
                 yield RowRange(rows.file, start, end)
 
-    def _expand(
-        self, rows: RowRange, found: Collection[int], deadline: float, at_least_once: bool, member: Member
+    def _expand_range(
+        self, rows: RowRange, found: Collection[int], deadline: float, at_least_once: bool, member: OpenShard
     ) -> OpenLevel:
         """Expand a range, one table after the other. If the search must end, the complete tables are kept."""
         done = OpenLevel((rows,))
         try:
             while done.waiting and not self.shards.stopped and (at_least_once or time.monotonic() < deadline):
                 more = member.shard.expand(done.waiting[0], found, deadline - time.monotonic())
-                done, at_least_once = replace(done, waiting=()) + self.shards.delivered(member, more), False
-        except Suspended as reason:
+                done, at_least_once = replace(done, waiting=()) + self.shards.deliver_spills(member, more), False
+        except SearchSuspended as reason:
             self.shards.stop(reason.end)
         return done
 
-    def _closed(self, state: Manifest) -> Manifest:
-        frontier, discovered = merged(self.shards, state.level.spills, state.files)
+    def _close_level(self, state: Manifest) -> Manifest:
+        frontier, discovered = merge_files(self.shards, state.level.spills, state.files)
         return replace(
             state,
             depth=state.depth + 1,
-            files=fewer_runs(self.shards, state.files + frontier),
-            discovered=sums(state.discovered, discovered),
+            files=compact_runs(self.shards, state.files + frontier),
+            discovered=add_counts(state.discovered, discovered),
             totals=state.totals + state.level.totals,
             level=NOT_BEGUN,
         )

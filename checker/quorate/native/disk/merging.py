@@ -7,8 +7,8 @@ from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from functools import partial, reduce
 
-from quorate.native.disk.checkpoint import StateFile, rows_of, sums
-from quorate.native.disk.shards import Member, Shards
+from quorate.native.disk.checkpoint import StateFile, add_counts, total_rows
+from quorate.native.disk.shards import OpenShard, Shards
 
 SMALLEST_TASK = 1 << 16
 """Fewer states are not divided among threads."""
@@ -16,7 +16,7 @@ SMALLEST_TASK = 1 << 16
 FAN_IN = 64
 """The most spills that are merged at once. Each needs a buffer."""
 
-MOST_RUNS, JOINED_RUNS = 64, 16
+MAX_RUNS, JOINED_RUNS = 64, 16
 """A *run* consists of the files with the same levels. If there are too many runs, several are joined."""
 
 _RECENT = 3  # levels that stay on their own: the frontier, and those that the estimate of progress needs
@@ -24,19 +24,21 @@ _RECENT = 3  # levels that stay on their own: the frontier, and those that the e
 _Merged = tuple[tuple[StateFile, ...], tuple[int, ...]]
 
 
-def task_count(member: Member, rows: int) -> int:
+def task_count(member: OpenShard, rows: int) -> int:
     """The number of tasks for some states. Tasks differ in their cost, so there are more tasks than threads."""
     threads = member.settings.threads
     return 1 if threads == 1 else max(1, min(2 * threads, rows // SMALLEST_TASK))
 
 
-def merged(shards: Shards, files: Sequence[StateFile], old: Sequence[StateFile] = ()) -> _Merged:
+def merge_files(shards: Shards, files: Sequence[StateFile], old: Sequence[StateFile] = ()) -> _Merged:
     """Files with each state of `files` that is not `old`, and the number of these states for each action."""
-    results = shards.run(list(_tasks(shards, files, old)))
-    return tuple(file for made, _ in results for file in made), reduce(sums, (counts for _, counts in results), ())
+    results = shards.run(list(_merge_tasks(shards, files, old)))
+    return tuple(file for made, _ in results for file in made), reduce(
+        add_counts, (counts for _, counts in results), ()
+    )
 
 
-def fewer_spills(shards: Shards, spills: Sequence[StateFile]) -> tuple[StateFile, ...] | None:
+def compact_spills(shards: Shards, spills: Sequence[StateFile]) -> tuple[StateFile, ...] | None:
     """The same states in fewer files. None if they can already be merged at once."""
     groups = []
     for part in range(len(shards.owners)):
@@ -53,34 +55,36 @@ def fewer_spills(shards: Shards, spills: Sequence[StateFile]) -> tuple[StateFile
     return (*(file for file in spills if file not in replaced), *(file for made, _ in results for file in made))
 
 
-def fewer_runs(shards: Shards, files: tuple[StateFile, ...]) -> tuple[StateFile, ...]:
+def compact_runs(shards: Shards, files: tuple[StateFile, ...]) -> tuple[StateFile, ...]:
     """The same states, with the smallest neighbouring runs joined if there are too many."""
     sizes: Counter[tuple[int, ...]] = Counter()
     for file in files:
         sizes[file.depths] += file.rows
     runs = sorted(sizes)[:-_RECENT]
-    if len(runs) <= MOST_RUNS:
+    if len(runs) <= MAX_RUNS:
         return files
     neighbours = (runs[first : first + JOINED_RUNS] for first in range(len(runs) - JOINED_RUNS + 1))
     chosen = min(neighbours, key=lambda some: sum(sizes[run] for run in some))
-    made, _ = merged(shards, [file for file in files if file.depths in chosen])
+    made, _ = merge_files(shards, [file for file in files if file.depths in chosen])
     joined = (replace(file, depths=(chosen[0][0], chosen[-1][-1])) for file in made)
-    return fewer_runs(shards, (*(file for file in files if file.depths not in chosen), *joined))
+    return compact_runs(shards, (*(file for file in files if file.depths not in chosen), *joined))
 
 
-def _tasks(
+def _merge_tasks(
     shards: Shards, files: Sequence[StateFile], old: Sequence[StateFile]
-) -> Iterator[tuple[Member, Callable[[Member], _Merged]]]:
+) -> Iterator[tuple[OpenShard, Callable[[OpenShard], _Merged]]]:
     for part in sorted({file.part for file in files}):
         owner = shards.owners[part]
         new, seen = ([file for file in some if file.part == part] for some in (files, old))
-        count = task_count(owner, rows_of(new))
+        count = task_count(owner, total_rows(new))
         splitters = owner.shard.splitters(new, count) if count > 1 else []
         for low, high in zip(["", *splitters], [*splitters, None], strict=True):
             yield owner, partial(_merge, new, seen, low, high)
 
 
-def _merge(files: Sequence[StateFile], old: Sequence[StateFile], low: str, high: str | None, owner: Member) -> _Merged:
+def _merge(
+    files: Sequence[StateFile], old: Sequence[StateFile], low: str, high: str | None, owner: OpenShard
+) -> _Merged:
     made, discovered = owner.shard.merge(files, old, low, high)
-    owner.made(made)
+    owner.register_files(made)
     return made, discovered

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from quorate.native.disk.checkpoint import Manifest, rows_of
+from quorate.native.disk.checkpoint import Manifest, total_rows
 from quorate.native.disk.shards import Shards
 from quorate.search.progress import DiskProgress, Progress
 
@@ -12,7 +12,7 @@ _HORIZON = 200  # levels
 _TRUSTED = 12  # an estimate of more than this many times the last level is too uncertain
 
 
-def states_to_come(sizes: Sequence[int]) -> int | None:
+def estimate_future_states(sizes: Sequence[int]) -> int | None:
     """An estimate of the states after three levels of these sizes, if the growth keeps slowing down in the same way."""
     first, second, third = sizes
     if not all(sizes):
@@ -33,7 +33,7 @@ class Estimator:
         self._shards, self._began = shards, began
         self._counted, _ = self.status()
         self._before = first.totals.expanded + first.level.totals.expanded
-        self._inherited = rows_of(first.files) if resumed else 0
+        self._inherited = total_rows(first.files) if resumed else 0
 
     def status(self) -> tuple[int, int]:
         """The sums of `Shard.status`."""
@@ -42,10 +42,10 @@ class Estimator:
 
     def progress(self, state: Manifest, seconds: float) -> Progress:
         counted, stored = self.status()
-        states, expanded = rows_of(state.files), counted - self._counted
+        states, expanded = total_rows(state.files), counted - self._counted
         waiting = max(0, states - self._before - expanded)
-        sizes = [rows_of(state.files_at(state.depth - back)) for back in (2, 1, 0)]
-        to_come = states_to_come(sizes)
+        sizes = [total_rows(state.files_at(state.depth - back)) for back in (2, 1, 0)]
+        to_come = estimate_future_states(sizes)
         left = (waiting + (to_come or 0)) * (seconds - self._began) / expanded if expanded else None
         disk = DiskProgress(stored, self._inherited, None if to_come is None else states + to_come, left)
         return Progress(states, sum(state.totals.taken), max(0, state.depth), waiting, seconds, disk)

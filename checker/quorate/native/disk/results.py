@@ -5,9 +5,9 @@ from __future__ import annotations
 import struct
 from functools import partial
 
-from quorate.native.disk.checkpoint import Manifest, Sighting, StateFile, rows_of, sums
-from quorate.native.disk.local.operations import StoredState, packed
-from quorate.native.disk.shards import Member, Shards
+from quorate.native.disk.checkpoint import FindingRecord, Manifest, StateFile, add_counts, total_rows
+from quorate.native.disk.local.operations import StoredState, pack_words
+from quorate.native.disk.shards import OpenShard, Shards
 from quorate.native.library import SAMPLES, Counts, LevelSample, Library
 
 
@@ -22,12 +22,14 @@ class DiskResults:
     def counts(self) -> Counts:
         depth = max((file.depths[-1] for file in self._state.files), default=0)
         # A level counts as the frontier until the next one is complete.
-        return Counts(rows_of(self._state.files), sum(self._totals.taken), self._state.totals.expanded, depth, 0.0, 0)
+        return Counts(
+            total_rows(self._state.files), sum(self._totals.taken), self._state.totals.expanded, depth, 0.0, 0
+        )
 
-    def by_action(self) -> tuple[list[int], list[int], list[int]]:
+    def action_counts(self) -> tuple[list[int], list[int], list[int]]:
         actions, bounds = [0] * self._shape.actions, [0] * self._shape.bounds
-        taken, discovered = sums(actions, self._totals.taken), sums(actions, self._state.discovered)
-        return list(taken), list(discovered), list(sums(bounds, self._totals.bounds))
+        taken, discovered = add_counts(actions, self._totals.taken), add_counts(actions, self._state.discovered)
+        return list(taken), list(discovered), list(add_counts(bounds, self._totals.bounds))
 
     def finding(self, number: int) -> tuple[int, bool] | None:
         sighting = self._sightings.get(number)
@@ -35,27 +37,27 @@ class DiskResults:
 
     def run_to(self, number: int, capacity: int) -> list[bytes]:
         sighting = self._sightings[number]
-        run = [self._stored(sighting)]
+        run = [self._state_of_finding(sighting)]
         while run[-1].depth > 0:
             run.append(self._parent(run[-1]))
         states = [*(each.words for each in reversed(run)), sighting.after][:capacity]
-        return [packed(words)[: self._state_bytes] for words in states if words]
+        return [pack_words(words)[: self._state_bytes] for words in states if words]
 
     def samples(self) -> list[LevelSample]:
-        def of_file(file: StateFile, owner: Member) -> list[LevelSample]:
+        def of_file(file: StateFile, owner: OpenShard) -> list[LevelSample]:
             return owner.shard.samples(file, self._state.depth)
 
         found = self._shards.run((self._shards.owners[file.part], partial(of_file, file)) for file in self._state.files)
         descending = sorted((each for some in found for each in some), key=lambda each: -each.hash)
         return [*{each.depth % SAMPLES: each for each in descending}.values()]
 
-    def has(self, packed: bytes) -> bool:
+    def has_state(self, packed: bytes) -> bool:
         padded = packed + bytes(-len(packed) % 8)
         words = struct.unpack(f"<{len(padded) // 8}Q", padded)
         files = (file for file in self._state.files if file.first <= padded.hex() <= file.last)
         return any(self._shards.owners[file.part].shard.link(file, words) for file in files)
 
-    def _stored(self, sighting: Sighting) -> StoredState:
+    def _state_of_finding(self, sighting: FindingRecord) -> StoredState:
         if sighting.depth == 0:  # a constraint or a view can leave it out
             return StoredState(sighting.state, 0, 0)
         files = self._state.files_at(sighting.depth)
@@ -63,7 +65,7 @@ class DiskResults:
         return StoredState(sighting.state, min(filter(None, links)), sighting.depth)
 
     def _parent(self, state: StoredState) -> StoredState:
-        def parents(file: StateFile, owner: Member) -> list[StoredState]:
+        def parents(file: StateFile, owner: OpenShard) -> list[StoredState]:
             return owner.shard.parents(file, state)
 
         files = self._state.files_at(state.depth - 1)

@@ -9,15 +9,15 @@ from functools import partial
 from quorate.native import engine as native
 from quorate.native.compiler.program import Program
 from quorate.native.disk import resuming
-from quorate.native.disk.checkpoint import NOT_BEGUN, Manifest, SearchIdentity, rows_of
-from quorate.native.disk.errors import ListsTooShort, Suspended, not_resumable
+from quorate.native.disk.checkpoint import NOT_BEGUN, Manifest, SearchIdentity, total_rows
+from quorate.native.disk.errors import ListsTooShort, SearchSuspended, resume_error
 from quorate.native.disk.from_memory import MemoryLevels
 from quorate.native.disk.levels import LevelSearch
 from quorate.native.disk.results import DiskResults
 from quorate.native.disk.shards import Shards
 from quorate.native.disk.storage import Storage
-from quorate.native.disk.watching import EVERY, DiskWatch
-from quorate.native.library import Library, OutOfMemory, SearchEnd, Settings, in_thread
+from quorate.native.disk.watching import POLL_SECONDS, DiskMonitor
+from quorate.native.library import Library, OutOfMemory, SearchEnd, Settings, run_in_thread
 from quorate.native.models import GeneratedModel
 from quorate.search.answer import Answer, End
 from quorate.search.engine import nothing
@@ -45,18 +45,18 @@ class _Task:
     options: Options
     program: Program
     library: Library
-    watch: native.SearchWatch
+    watch: native.SearchMonitor
 
     @property
     def settings(self) -> Settings:
         return native.settings(self.problem, self.options)
 
-    def watch_on(self, search: LevelSearch, *, is_resumed: bool) -> DiskWatch:
-        return DiskWatch(search, self.options.budget, self.watch.progress, self.watch.clock, is_resumed=is_resumed)
+    def monitor_for(self, search: LevelSearch, *, is_resumed: bool) -> DiskMonitor:
+        return DiskMonitor(search, self.options.budget, self.watch.progress, self.watch.clock, is_resumed=is_resumed)
 
-    def answer(self, results: native.SearchResults, end: End) -> Answer:
+    def build_answer(self, results: native.SearchResults, end: End) -> Answer:
         model = GeneratedModel(self.program, self.problem.interpreter.instance)
-        return native.answer_of(self.problem, model, self.library, results, end)
+        return native.build_answer(self.problem, model, self.library, results, end)
 
 
 class DiskSession:
@@ -67,31 +67,31 @@ class DiskSession:
         self._stopped: Cause | None = None
 
     def search(
-        self, problem: Problem, options: Options, program: Program, library: Library, watch: native.SearchWatch
+        self, problem: Problem, options: Options, program: Program, library: Library, watch: native.SearchMonitor
     ) -> Answer | None:
         task = _Task(problem, options, program, library, watch)
-        identity = resuming.identify(problem, options, program)
+        identity = resuming.search_identity(problem, options, program)
         try:
             if self._resumed is None:
                 return self._begin(task, Manifest(identity, program.capacity, len(self._shards.members)))
-            if program.capacity >= self._resumed.room and resuming.lacks_states(
+            if program.capacity >= self._resumed.room and resuming.misses_old_connections(
                 self._resumed.identity, identity, problem
             ):
                 return self._begin_again(task, identity)
-            if refusal := resuming.refusal(self._resumed, identity, program, options.depth):
-                raise not_resumable(self._storage.directory, *refusal)
+            if refusal := resuming.refusal_reason(self._resumed, identity, program, options.depth):
+                raise resume_error(self._storage.directory, *refusal)
             return self._resume(task, self._resumed, identity) if program.capacity == self._resumed.room else None
         except ListsTooShort:
             self._resumed = None
             return None
-        except Suspended as reason:
+        except SearchSuspended as reason:
             return nothing(problem, self._shards.stopped or reason.end)
 
     def _begin(self, task: _Task, empty: Manifest) -> Answer:
         self._shards.load(task.program.text, empty.parts)
         self._shards.start(empty)
-        reached = empty if self._storage.cluster is not None else self._in_memory(task, empty)
-        return reached if isinstance(reached, Answer) else self._on_disk(task, reached)
+        reached = empty if self._storage.cluster is not None else self._search_in_memory(task, empty)
+        return reached if isinstance(reached, Answer) else self._search_on_disk(task, reached)
 
     def _begin_again(self, task: _Task, identity: SearchIdentity) -> Answer:
         self._resumed = None
@@ -101,16 +101,16 @@ class DiskSession:
     def _resume(self, task: _Task, stored: Manifest, identity: SearchIdentity) -> Answer:
         self._shards.load(task.program.text, stored.parts)
         state, was = self._shards.restore(stored), stored.identity
-        notes = [f"resumed from a checkpoint with {rows_of(stored.files):,} states"]
-        identified = resuming.is_identified(was, identity)
+        notes = [f"resumed from a checkpoint with {total_rows(stored.files):,} states"]
+        identified = resuming.has_same_program(was, identity)
         identity = replace(identity, assumed=was.assumed or not identified)
-        corrected = resuming.is_corrected(was, identity, task.problem)
+        corrected = resuming.needs_recheck(was, identity, task.problem)
         if was.engine != identity.engine or not identified or corrected:
             again = resuming.Recomputation(self._shards, state, task.problem, task.settings, corrected)
             outdated = corrected or (was.meaning < identity.meaning and not identified)
-            if not self._confirms(task, again, stored, identity, outdated):
+            if not self._verify_checkpoint(task, again, stored, identity, outdated):
                 return self._begin_again(task, replace(identity, assumed=False))
-            if again.is_whole:
+            if again.is_complete:
                 state, identity = again.search.state, replace(identity, assumed=False)
                 notes.append(_CONFIRMED)
             elif outdated:
@@ -119,10 +119,10 @@ class DiskSession:
         level = NOT_BEGUN if state.depth == task.options.depth else state.level
         state = replace(state, identity=identity, level=level, finished=False)
         self._shards.commit(state)
-        answer = self._on_disk(task, state)
+        answer = self._search_on_disk(task, state)
         return replace(answer, notes=(*notes, *[_ASSUMED] * identity.assumed, *answer.notes))
 
-    def _confirms(
+    def _verify_checkpoint(
         self, task: _Task, again: resuming.Recomputation, stored: Manifest, now: SearchIdentity, outdated: bool
     ) -> bool:
         """Compare a checkpoint of another version with this program. All states are checked if it is `outdated`.
@@ -130,26 +130,26 @@ class DiskSession:
         Returns False if it belongs to this search, but its findings are not right. Raises DiskError if it does not.
         """
         was = stored.identity
-        identified, corrected = resuming.is_identified(was, now), resuming.is_corrected(was, now, task.problem)
+        identified, corrected = resuming.has_same_program(was, now), resuming.needs_recheck(was, now, task.problem)
         states = resuming.STATES_IF_IDENTIFIED if identified else resuming.STATES_IF_NOT
-        watch = task.watch_on(again.search, is_resumed=False)
+        watch = task.monitor_for(again.search, is_resumed=False)
         try:
-            agrees = watch.result_of(partial(again.agrees, states))
-            agrees = agrees and (again.is_whole or not resuming.may_be_edited(was, now))
-            if agrees and (not outdated or watch.result_of(again.has_all_findings)):
+            agrees = watch.run_monitored(partial(again.agrees_with_checkpoint, states))
+            agrees = agrees and (again.is_complete or not resuming.may_be_edited(was, now))
+            if agrees and (not outdated or watch.run_monitored(again.has_all_findings)):
                 return True
-        except Suspended:
-            self._shards.tidy(())
+        except SearchSuspended:
+            self._shards.delete_unneeded(())
             raise
-        self._shards.tidy(())
+        self._shards.delete_unneeded(())
         if corrected and (agrees or (was.source == now.source and not identified)):
             return False
         if identified:
             reason = f"Quorate {was.version} computed other states for this spec"
-            raise not_resumable(self._storage.directory, reason, "use the Quorate that started it")
-        raise not_resumable(self._storage.directory, resuming.CHANGED)
+            raise resume_error(self._storage.directory, reason, "use the Quorate that started it")
+        raise resume_error(self._storage.directory, resuming.CHANGED)
 
-    def _in_memory(self, task: _Task, empty: Manifest) -> Answer | Manifest:
+    def _search_in_memory(self, task: _Task, empty: Manifest) -> Answer | Manifest:
         """Search until memory is full or a checkpoint is due. Returns the answer, or the state to continue from."""
         settings, interval = task.settings, self._storage.interval
         try:
@@ -158,16 +158,16 @@ class DiskSession:
             return empty
         with closing(search), closing(task.watch):
             levels = MemoryLevels(search, self._shards, empty)
-            outcome = search.run(lambda: task.watch.poll(search), native.EVERY)
+            outcome = search.run(lambda: task.watch.poll(search), native.POLL_SECONDS)
             if outcome is SearchEnd.CAPACITY:
                 raise ListsTooShort
-            answer = task.answer(search, outcome.end)
+            answer = task.build_answer(search, outcome.end)
             if answer.end in (End.COMPLETE, End.FOUND, End.DEPTH):
                 return answer
             try:
-                state = in_thread(levels.move, lambda: None, EVERY, self._note_stop)
-            except Suspended as reason:
-                self._shards.tidy(())
+                state = run_in_thread(levels.move_to_disk, lambda: None, POLL_SECONDS, self._note_stop)
+            except SearchSuspended as reason:
+                self._shards.delete_unneeded(())
                 return replace(answer, end=reason.end)
         if why := self._stopped or search.stopped:
             return replace(answer, end=End(why))
@@ -176,10 +176,10 @@ class DiskSession:
     def _note_stop(self, why: Cause) -> None:
         self._stopped = why
 
-    def _on_disk(self, task: _Task, state: Manifest) -> Answer:
+    def _search_on_disk(self, task: _Task, state: Manifest) -> Answer:
         search = LevelSearch(self._shards, state, task.settings, self._storage.interval)
-        watch = task.watch_on(search, is_resumed=self._resumed is not None)
-        end = watch.result_of(search.run)
+        watch = task.monitor_for(search, is_resumed=self._resumed is not None)
+        end = watch.run_monitored(search.run)
         results = DiskResults(self._shards, search.state, task.library, task.library.shape.state_bytes)
-        answer = task.answer(results, end)
-        return replace(answer, notes=(*answer.notes, watch.note(self._storage)))
+        answer = task.build_answer(results, end)
+        return replace(answer, notes=(*answer.notes, watch.location_note(self._storage)))

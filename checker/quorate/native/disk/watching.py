@@ -11,17 +11,17 @@ from quorate.native.disk.levels import LevelSearch
 from quorate.native.disk.progress import Estimator
 from quorate.native.disk.shards import Shards
 from quorate.native.disk.storage import Storage
-from quorate.native.library import in_thread
+from quorate.native.library import run_in_thread
 from quorate.search.answer import End
 from quorate.search.progress import OnProgress
 from quorate.support.budget import Budget, Stopwatch
 
-EVERY = 0.25  # seconds between two reports of progress
+POLL_SECONDS = 0.25  # seconds between two reports of progress
 
 _T = TypeVar("_T")
 
 
-class DiskWatch:
+class DiskMonitor:
     """Follows a search from its present state on. `clock` runs since the engine started."""
 
     def __init__(
@@ -31,11 +31,11 @@ class DiskWatch:
         self._shards: Shards = search.shards
         self._estimator = Estimator(search.shards, search.state, clock.seconds, is_resumed)
 
-    def result_of(self, work: Callable[[], _T]) -> _T:
+    def run_monitored(self, work: Callable[[], _T]) -> _T:
         """The result of work on the search, which stops at the time limit or at Ctrl-C."""
-        return in_thread(work, self._poll, EVERY, lambda why: self._shards.stop(End(why)))
+        return run_in_thread(work, self._poll, POLL_SECONDS, lambda why: self._shards.stop(End(why)))
 
-    def note(self, storage: Storage) -> str:
+    def location_note(self, storage: Storage) -> str:
         count = len(set(self._shards.owners))
         where = "" if storage.cluster is None else f" on {count} shard{'s' * (count > 1)}"
         size = f"{self._estimator.status()[1] / (1 << 20):,.1f} MiB"

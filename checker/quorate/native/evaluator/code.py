@@ -7,12 +7,12 @@ from enum import IntEnum
 from typing import NamedTuple
 
 from quorate.bounds import Bound
-from quorate.native.compiler.shapes import Unsupported
+from quorate.native.compiler.shapes import UnsupportedError
 
-MOST_BOUNDS, MOST_INPUTS = 64, 14
+MAX_BOUNDS, MAX_INPUTS = 64, 14
 UNDEFINED = -(1 << 31)
 CUT = UNDEFINED + 1
-NONE = CUT + MOST_BOUNDS
+NONE = CUT + MAX_BOUNDS
 GREATEST = (1 << 31) - 1
 
 WORTH_CACHING = 12
@@ -37,7 +37,7 @@ _LOOPS |= {Op.INTERVAL, Op.SUBSETS, Op.FIRST, Op.ORDERED, Op.JOIN, Op.SELECT, Op
 _COSTS = dict.fromkeys(_LOOPS, WORTH_CACHING) | {Op.LITERAL: 5, Op.WITH_AT: 5, Op.CACHED: 4}
 
 
-class Collecting(IntEnum):
+class CollectionKind(IntEnum):
     LIST, BAG, SET = range(3)
 
 
@@ -60,7 +60,7 @@ class Term(NamedTuple):
         assert self.operand < 0
         return ~self.operand
 
-    def given(self, names: Iterable[Term]) -> Term:
+    def with_bound(self, names: Iterable[Term]) -> Term:
         """The term as an operand of a node that binds these registers for it."""
         return self._replace(reads=self.reads.difference(name.register for name in names))
 
@@ -70,9 +70,9 @@ ANY_REGISTER = -1
 
 
 def integer(value: int) -> int:
-    """The same number. Raises Unsupported if a value has no room for it."""
+    """The same number. Raises Unsupported if it does not fit into a value."""
     if not NONE < value <= GREATEST:
-        raise Unsupported("an integer needs more than 32 bits")
+        raise UnsupportedError("an integer needs more than 32 bits")
     return int(value)
 
 
@@ -108,8 +108,8 @@ class Code:
 
     def cut(self, bound: Bound) -> int:
         """The failure with which a bound disables a step."""
-        if self.bounds.setdefault(bound, len(self.bounds)) >= MOST_BOUNDS:
-            raise Unsupported(f"there are more than {MOST_BOUNDS} bounds")
+        if self.bounds.setdefault(bound, len(self.bounds)) >= MAX_BOUNDS:
+            raise UnsupportedError(f"there are more than {MAX_BOUNDS} bounds")
         return CUT + self.bounds[bound]
 
     def node(self, op: Op, *operands: Term, a: int = 0, b: int = 0, risk: Risk = Risk.TOTAL) -> Term:
@@ -122,8 +122,8 @@ class Code:
             reads, risk, cost = reads | each.reads, max(risk, each.risk), cost + each.cost
         return Term(position, reads, risk, cost)
 
-    def cached(self, term: Term) -> Term:
+    def cache_if_costly(self, term: Term) -> Term:
         """The same expression, whose results are remembered if that pays."""
-        if term.cost < WORTH_CACHING or len(term.reads) > MOST_INPUTS or ANY_REGISTER in term.reads:
+        if term.cost < WORTH_CACHING or len(term.reads) > MAX_INPUTS or ANY_REGISTER in term.reads:
             return term
         return self.node(Op.CACHED, term._replace(cost=0), *(Term(~each) for each in sorted(term.reads)))

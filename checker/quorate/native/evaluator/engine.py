@@ -15,22 +15,22 @@ from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
 from quorate.native.build import BREADTH_FIRST, FAIR_RUNS, Optimiser, compiler_notes
 from quorate.native.compiler.interchangeable_sorts import (
-    MOST_SORTS,
-    Permuted,
-    for_liveness,
+    MAX_SORTS,
+    PermutedSort,
+    explain_unpermuted_sorts,
+    fix_liveness_elements,
     permuted_sorts,
-    why_unreduced,
 )
 from quorate.native.compiler.lower.encoding import encoding_of
-from quorate.native.compiler.lower.functions.views import compiled_view
-from quorate.native.compiler.shapes import Unsupported
-from quorate.native.engine import EVERY, SearchWatch, answer_of, settings
+from quorate.native.compiler.lower.functions.views import compile_view
+from quorate.native.compiler.shapes import UnsupportedError
+from quorate.native.engine import POLL_SECONDS, SearchMonitor, build_answer, settings
 from quorate.native.evaluator.hand_over import allowance
-from quorate.native.evaluator.library import BUNDLES, Allowance, GaveUp, Trouble, opened
+from quorate.native.evaluator.library import BUNDLES, Allowance, GaveUp, Trouble, open_runtime
 from quorate.native.evaluator.program import OBSERVED, EvaluatedModel
 from quorate.native.fair_goals import FairGoals
-from quorate.native.fair_runs import NativeRuns, explored
-from quorate.native.kernels import FIRST_CAPACITY, compiling
+from quorate.native.fair_runs import NativeRuns, explore_fair_runs
+from quorate.native.kernels import FIRST_CAPACITY, compile_errors_as_unavailable
 from quorate.native.library import Search, SearchEnd
 from quorate.search.answer import Answer, End
 from quorate.search.engine import GOALS, Unavailable, nothing, require
@@ -61,10 +61,10 @@ def explore(
     """Solve a problem. Up to `unreduced` states are counted without symmetry reduction. Raises Unavailable."""
     clock, symmetric = Stopwatch(), options.symmetry is not False and not problem.exact
     sorts, why = _sorts(problem) if symmetric else ((), ())
-    defines = [f"SORTS={MOST_SORTS}", *([] if problem.view is None else [f"VIEW_AT={BUNDLES // 2}"])]
+    defines = [f"SORTS={MAX_SORTS}", *([] if problem.view is None else [f"VIEW_AT={BUNDLES // 2}"])]
     try:
-        with _model(problem, options, sorts, BREADTH_FIRST, defines, brief) as model, _confirmed(model):
-            running = _Running(model, progress, clock, brief)
+        with _model(problem, options, sorts, BREADTH_FIRST, defines, brief) as model, _raise_if_gave_up(model):
+            running = _SearchRunner(model, progress, clock, brief)
             if sorts and unreduced and running.ends_within(unreduced, problem, options):
                 symmetric = False
             else:
@@ -72,8 +72,8 @@ def explore(
             with running.search(problem, options) as search:
                 outcome = running.run(search)
                 end = End(search.stopped) if search.stopped else outcome.end
-                answer = answer_of(problem, model, model.runtime.library, search, end)
-            if unchecked := model.runtime.unchecked:
+                answer = build_answer(problem, model, model.runtime.library, search, end)
+            if unchecked := model.runtime.unchecked_states:
                 answer = replace(answer, states=answer.states - unchecked)
     except STOPS as stop:
         answer = nothing(problem, End.by(stop))
@@ -86,21 +86,23 @@ def fair_runs(
 ) -> NativeRuns:
     """Like `native_runs`."""
     clock, options = Stopwatch(), replace(options, threads=1, coverage=False, keep_states=None)
-    with compiling():
+    with compile_errors_as_unavailable():
         goals = FairGoals(interpreter)
     problem = Problem(interpreter, tuple(goals.goals), exact=True)
-    sorts = () if options.symmetry is False else tuple(for_liveness(_sorts(problem)[0], interpreter.spec))
+    sorts = () if options.symmetry is False else tuple(fix_liveness_elements(_sorts(problem)[0], interpreter.spec))
     defines = ["FAIRNESS", *([f"SORTS={len(sorts)}"] if sorts else [])]  # each step stores a renaming of each sort
     with ExitStack() as resources:
         model = resources.enter_context(_model(problem, options, sorts, FAIR_RUNS, defines, brief))
         model.use_symmetry()
         running, library, confirm = (
-            _Running(model, progress, clock, brief),
+            _SearchRunner(model, progress, clock, brief),
             model.runtime.library,
             model.runtime.confirm,
         )
         try:
-            runs = explored(goals, problem, model, library, options, OBSERVED, running.run, confirm, running.building)
+            runs = explore_fair_runs(
+                goals, problem, model, library, options, OBSERVED, running.run, confirm, running.graph_building_block
+            )
         except Stopped as stop:
             if brief and cause_of(stop) == "memory":
                 raise GaveUp(Trouble.NO_MEMORY) from None
@@ -109,15 +111,15 @@ def fair_runs(
         return replace(runs, release=resources.pop_all().close)
 
 
-def _sorts(problem: Problem) -> tuple[tuple[Permuted, ...], tuple[str, ...]]:
+def _sorts(problem: Problem) -> tuple[tuple[PermutedSort, ...], tuple[str, ...]]:
     """The sorts that generated code permutes, and why it does not permute others."""
     try:
         encoding = encoding_of(problem.interpreter.instance, FIRST_CAPACITY)
         if problem.view is not None:
-            encoding = replace(encoding, layout=compiled_view(encoding, problem.view).layout)
+            encoding = replace(encoding, layout=compile_view(encoding, problem.view).layout)
         sorts = permuted_sorts(encoding, problem.evaluated)
-        return sorts, tuple(why_unreduced(encoding, problem.evaluated, sorts))
-    except Unsupported as reason:
+        return sorts, tuple(explain_unpermuted_sorts(encoding, problem.evaluated, sorts))
+    except UnsupportedError as reason:
         if problem.orbits:
             raise Unavailable(str(reason)) from None
         return (), (f"symmetry reduction is not used: {reason}",)
@@ -125,12 +127,12 @@ def _sorts(problem: Problem) -> tuple[tuple[Permuted, ...], tuple[str, ...]]:
 
 @contextmanager
 def _model(
-    problem: Problem, options: Options, sorts: tuple[Permuted, ...], kernel: str, defines: list[str], brief: bool
+    problem: Problem, options: Options, sorts: tuple[PermutedSort, ...], kernel: str, defines: list[str], brief: bool
 ) -> Iterator[EvaluatedModel]:
     if options.hash_compact or options.inspects_states:
         raise Unavailable("the evaluator does not store hashes, count branches or keep its states")
     require(ALLOWED, problem)
-    with compiling(), opened(kernel, defines, options.budget, brief=brief) as runtime:
+    with compile_errors_as_unavailable(), open_runtime(kernel, defines, options.budget, brief=brief) as runtime:
         model = EvaluatedModel(runtime, problem, sorts, BRIEFLY_LISTED if brief else MAX_VALUES)
         try:
             model.load(options.budget, fairness=kernel == FAIR_RUNS)
@@ -140,7 +142,7 @@ def _model(
 
 
 @contextmanager
-def _confirmed(model: EvaluatedModel) -> Iterator[None]:
+def _raise_if_gave_up(model: EvaluatedModel) -> Iterator[None]:
     """If the evaluator gives up in this block, GaveUp replaces its result, and any error that follows from this."""
     try:
         yield
@@ -150,34 +152,34 @@ def _confirmed(model: EvaluatedModel) -> Iterator[None]:
     model.runtime.confirm()
 
 
-class _Running:
+class _SearchRunner:
     """Runs the searches of a model."""
 
     def __init__(self, model: EvaluatedModel, progress: OnProgress, clock: Stopwatch, brief: bool) -> None:
         self._runtime, self._brief = model.runtime, brief
         self._allowance = allowance(model.instance, model.size) if brief else Allowance()
         report: OnProgress = None if progress is None else lambda now: progress(replace(now, is_brief=brief))
-        self._watch = SearchWatch(report, clock, Optimiser(None))
+        self._monitor = SearchMonitor(report, clock, Optimiser(None))
 
     def search(self, problem: Problem, options: Options) -> closing[Search]:
         return closing(self._runtime.library.search(replace(settings(problem, options), threads=1)))
 
     def run(self, search: Search) -> SearchEnd:
         """Raises GaveUp. A brief search also does so at the memory limit, since generated code may need less."""
-        with self._runtime.running(search, self._allowance):
-            outcome = search.run(lambda: self._watch.report(search), EVERY)
+        with self._runtime.limit_work(search, self._allowance):
+            outcome = search.run(lambda: self._monitor.report(search), POLL_SECONDS)
         if search.stopped and self._runtime.trouble:
             raise stop_for(search.stopped)
         self._runtime.confirm()
         if outcome is SearchEnd.MEMORY and self._brief and not search.stopped:
             raise GaveUp(Trouble.NO_MEMORY)
-        self._watch.report_limit(search, outcome)
+        self._monitor.report_limit(search, outcome)
         return outcome
 
-    def building(self, search: Search) -> AbstractContextManager[None]:
+    def graph_building_block(self, search: Search) -> AbstractContextManager[None]:
         """The block in which the graph of fair runs is built. It may take twice the work of a search."""
         most = self._runtime.work + 2 * self._allowance.most
-        return self._runtime.running(search, Allowance(most, most) if self._brief else Allowance())
+        return self._runtime.limit_work(search, Allowance(most, most) if self._brief else Allowance())
 
     def ends_within(self, states: int, problem: Problem, options: Options) -> bool:
         with self.search(problem, replace(options, states=min(states, options.states or states))) as search:

@@ -13,8 +13,8 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.traverse import binders, subterms
-from quorate.native.compiler.shapes import Unsupported
-from quorate.native.evaluator.code import ANY_REGISTER, NONE, UNDEFINED, Code, Collecting, Op, Risk, Term, integer
+from quorate.native.compiler.shapes import UnsupportedError
+from quorate.native.evaluator.code import ANY_REGISTER, NONE, UNDEFINED, Code, CollectionKind, Op, Risk, Term, integer
 from quorate.native.evaluator.types import Types
 from quorate.native.evaluator.values import Values
 
@@ -33,14 +33,14 @@ _OF_VALUES = {
 }
 _OF_SETS = {
     "subset": (Op.SUBSET, 0),
-    "union": (Op.JOIN, Collecting.SET),
+    "union": (Op.JOIN, CollectionKind.SET),
     "intersect": (Op.SELECT, 1),
     "minus": (Op.SELECT, 0),
 }
 
 
 class Variable(NamedTuple):
-    """The key of the register of a variable. The name None stands for the number of the world."""
+    """The key of the register of a variable. The name None stands for the number of the valuation."""
 
     name: str | None
     is_old: bool = False
@@ -63,12 +63,12 @@ class Expressions:
     _recursions: list[tuple[ir.Recursive, Term]] = field(default_factory=list, init=False)
 
     @cached_property
-    def _old(self) -> Expressions:
+    def _old_state_view(self) -> Expressions:
         return self if self.is_old else replace(self, is_old=True)
 
     def term(self, expr: ir.Expr | None) -> Term:
         """The code of an expression. A missing condition is true."""
-        return self.code.constant(True) if expr is None else self.code.cached(self._term(expr))
+        return self.code.constant(True) if expr is None else self.code.cache_if_costly(self._term(expr))
 
     def _term(self, expr: ir.Expr) -> Term:
         go, node, constant, domains = self.term, self.code.node, self.code.constant, self.values.domains
@@ -99,7 +99,7 @@ class Expressions:
             case ir.Unwrap(operand):
                 return node(Op.UNWRAP, go(operand), risk=Risk.UNDEFINED)
             case ir.Old(operand):
-                return self._old.term(operand)
+                return self._old_state_view.term(operand)
             case ir.Not(operand):
                 return node(Op.NOT, go(operand))
             case ir.And(items) | ir.Or(items):
@@ -109,7 +109,7 @@ class Expressions:
             case ir.Construct(items):
                 return self.literal(*map(go, items))
             case ir.SetLiteral(items):
-                return self.literal(*map(go, items), how=Collecting.SET)
+                return self.literal(*map(go, items), how=CollectionKind.SET)
             case ir.SeqLiteral(items):
                 return self._short(self.literal(*map(go, items)), expr.type)
             case ir.Append(operand, item):
@@ -144,7 +144,7 @@ class Expressions:
         needed = [item for item in items if item != self.code.constant(is_conjunction)]
         return needed[0] if len(needed) == 1 else self.code.node(Op.JUNCTION, *needed, a=is_conjunction)
 
-    def literal(self, *items: Term, how: Collecting = Collecting.LIST) -> Term:
+    def literal(self, *items: Term, how: CollectionKind = CollectionKind.LIST) -> Term:
         if not items:
             return self.code.constant(self.values.runtime.list_of(()))
         return self.code.node(Op.LITERAL, *items, a=how)
@@ -173,7 +173,7 @@ class Expressions:
             return node(Op.MEMBER, self.term(left), self._collection(right))
         if expr.operator == "=>":
             return node(Op.IF, self.term(left), self.term(right), self.code.constant(True))
-        raise Unsupported(f"the evaluator does not support `{expr.operator}`")
+        raise UnsupportedError(f"the evaluator does not support `{expr.operator}`")
 
     def _collection(self, expr: ir.Expr) -> Term:
         """The same as `term`, but a quorum becomes the set of its members."""
@@ -188,7 +188,9 @@ class Expressions:
         if isinstance(whole.key, _SCALARS):
             first = self.values.domains.bounds(whole.key)[0] if isinstance(whole.key, ty.Range) else 0
             return self.term(key), integer(first)
-        return self.code.cached(self.code.node(Op.POSITION, self.term(key), a=self.values.domain(whole.key))), 0
+        return self.code.cache_if_costly(
+            self.code.node(Op.POSITION, self.term(key), a=self.values.domain(whole.key))
+        ), 0
 
     def _short(self, sequence: Term, type_: ty.Type) -> Term:
         assert isinstance(type_, ty.Seq)
@@ -207,7 +209,9 @@ class Expressions:
             is_sparse = isinstance(part, ty.Set) and isinstance(part.item, ty.Entry)
             keys = ty.types_in(part.key, spec) if isinstance(part, ty.Map) else ()
             if is_sparse or any(isinstance(each, ty.Set) for each in keys):
-                raise Unsupported("the evaluator does not `choose` among maps that are sparse, or have sets as keys")
+                raise UnsupportedError(
+                    "the evaluator does not `choose` among maps that are sparse, or have sets as keys"
+                )
         described = self.types.of(expr.type)
         return self.code.node(Op.FIRST, self.term(expr.operand), a=described.position, risk=Risk.UNDEFINED)
 
@@ -227,13 +231,15 @@ class Expressions:
                 usual = kind == "forall"
                 inner = go(body) if where is None else node(Op.IF, go(where), go(body), constant(usual))
                 for binder in reversed(bound):
-                    inner = self.code.cached(self._loop(Op.EACH if inner.risk else Op.UNTIL, binder, inner, b=usual))
+                    inner = self.code.cache_if_costly(
+                        self._loop(Op.EACH if inner.risk else Op.UNTIL, binder, inner, b=usual)
+                    )
                 return inner
             case ir.SetOf(bound, where, item):
                 inner = self.junction(True, go(where), node(Op.YIELD, go(item)))
                 for binder in reversed(bound):
                     inner = self._loop(Op.EACH, binder, inner)
-                return node(Op.COLLECT, inner, a=Collecting.SET)
+                return node(Op.COLLECT, inner, a=CollectionKind.SET)
             case ir.MapOf(binder, body):
                 return node(Op.COLLECT, self._loop(Op.EACH, replace(binder, domain=None), node(Op.YIELD, go(body))))
             case ir.Extreme(which, binder, where, key):
@@ -241,9 +247,11 @@ class Expressions:
                 return found._replace(risk=max(found.risk, Risk.UNDEFINED))
             case ir.Fold(_, bound, initial, where, body, chained):
                 element, result = names = self.names(bound)
-                inner = (go(body) if where is None else node(Op.IF, go(where), go(body), result)).given(names)
+                inner = (go(body) if where is None else node(Op.IF, go(where), go(body), result)).with_bound(names)
                 domain = self.domain(bound[0], in_order=True)
-                return node(Op.FOLD, domain, inner, go(initial), result.given(names), a=element.register, b=chained)
+                return node(
+                    Op.FOLD, domain, inner, go(initial), result.with_bound(names), a=element.register, b=chained
+                )
             case ir.Closure(binder, successors):
                 return self._loop(Op.CLOSURE, binder, go(successors))
             case ir.Recursive():
@@ -251,7 +259,7 @@ class Expressions:
             case ir.Recur() if self._recursions:
                 return self._recur(expr)
             case _:
-                return self._of_messages(expr)
+                return self._network_term(expr)
 
     def names(self, bound: Sequence[ir.Binder]) -> list[Term]:
         return [self.code.name(binder.uid) for binder in bound]
@@ -263,25 +271,27 @@ class Expressions:
         items = self._collection(binder.domain)
         if not in_order or isinstance(binder.type, _SCALARS):
             return items
-        return self.code.cached(self.code.node(Op.ORDERED, items, a=self.types.of(binder.type).position))
+        return self.code.cache_if_costly(self.code.node(Op.ORDERED, items, a=self.types.of(binder.type).position))
 
     def _loop(self, op: Op, binder: ir.Binder, *parts: Term, b: int = 0) -> Term:
         """If several bounds cut the parts, the first one counts. Otherwise the order does not matter."""
         name = self.code.name(binder.uid)
         domain = self.domain(binder, in_order=any(part.risk is Risk.CUT for part in parts))
-        return self.code.node(op, domain, *(part.given([name]) for part in parts), a=name.register, b=b)
+        return self.code.node(op, domain, *(part.with_bound([name]) for part in parts), a=name.register, b=b)
 
     def _let(self, names: Sequence[Term], values: Sequence[Term], body: Term) -> Term:
         if not names:
             return body
-        return self.code.node(Op.LET, body.given(names), *values, *(Term(name.operand) for name in names), a=len(names))
+        return self.code.node(
+            Op.LET, body.with_bound(names), *values, *(Term(name.operand) for name in names), a=len(names)
+        )
 
     def _recursive(self, expr: ir.Recursive) -> Term:
         """The calls find the body through a register, because its position is known only afterwards."""
         self._recursions.append((expr, entry := self.code.name(object())))
         body = self.term(expr.body)
         self._recursions.pop()
-        body = self.code.cached(body._replace(reads=body.reads - {ANY_REGISTER}))
+        body = self.code.cache_if_costly(body._replace(reads=body.reads - {ANY_REGISTER}))
         self.code.registers[entry.register] = body.operand
         return self._let(self.names(expr.binders), [*map(self.term, expr.arguments)], body)
 
@@ -295,22 +305,22 @@ class Expressions:
 
     # --- networks -----------------------------------------------------------------------------------
 
-    def _of_messages(self, expr: ir.Expr) -> Term:
+    def _network_term(self, expr: ir.Expr) -> Term:
         go, node, number = self.term, self.code.node, self.values.kinds.index
         match expr:
             case ir.SentMatch(messages, fields):
-                return self._matching(go(messages), fields, any_one=True)
+                return self._match_term(go(messages), fields, any_one=True)
             case ir.InTransit(store, fields):
                 bag = node(Op.QUEUED, go(store), a=number(expr.kind)) if isinstance(store.type, ty.Map) else go(store)
-                return self._matching(self.code.cached(bag), fields, any_one=False)
+                return self._match_term(self.code.cache_if_costly(bag), fields, any_one=False)
             case ir.BagWith(whole, message):
-                return node(Op.JOIN, go(whole), self.literal(go(message)), a=Collecting.BAG)
+                return node(Op.JOIN, go(whole), self.literal(go(message)), a=CollectionKind.BAG)
             case ir.BagWithAll(whole, messages):
-                return node(Op.JOIN, go(whole), go(messages), a=Collecting.BAG)
+                return node(Op.JOIN, go(whole), go(messages), a=CollectionKind.BAG)
             case ir.BagWithout(whole, message):
                 return node(Op.WITHOUT_ONE, go(whole), go(message))
             case ir.BagItems(whole):
-                return node(Op.JOIN, go(whole), self.literal(), a=Collecting.SET)
+                return node(Op.JOIN, go(whole), self.literal(), a=CollectionKind.SET)
             case ir.Ahead(early, late):
                 return node(Op.AHEAD, go(early), go(late), go(early.store), a=number(early.kind), b=number(late.kind))
             case ir.Positions(wanted):
@@ -328,9 +338,9 @@ class Expressions:
             case ir.Empty():
                 return self.literal()
             case _:
-                raise Unsupported(f"the evaluator does not support `{type(expr).__name__}`")
+                raise UnsupportedError(f"the evaluator does not support `{type(expr).__name__}`")
 
-    def _matching(self, messages: Term, fields: Sequence[ir.Expr | None], *, any_one: bool) -> Term:
+    def _match_term(self, messages: Term, fields: Sequence[ir.Expr | None], *, any_one: bool) -> Term:
         given = {i: self.term(each) for i, each in enumerate(fields) if each is not None}
         return self.code.node(Op.MATCHING, *given.values(), messages, a=self.values.runtime.list_of(given), b=any_one)
 

@@ -10,10 +10,10 @@ from ctypes import c_int32, c_uint64, c_void_p
 from enum import IntEnum
 from pathlib import Path
 
-from quorate.native.compiler.interchangeable_sorts import Permuted
+from quorate.native.compiler.interchangeable_sorts import PermutedSort
 from quorate.native.engine import QUICK
 from quorate.native.evaluator.code import Op
-from quorate.native.kernels import including, own_copy
+from quorate.native.kernels import include_line, private_library
 from quorate.native.library import Library, Search
 from quorate.search.engine import Unavailable
 from quorate.support.budget import Budget
@@ -78,9 +78,9 @@ def integers(values: Iterable[int]) -> ctypes.Array[c_int32]:
 
 
 @contextmanager
-def opened(kernel: str, defines: Sequence[str], budget: Budget, *, brief: bool) -> Iterator[Runtime]:
+def open_runtime(kernel: str, defines: Sequence[str], budget: Budget, *, brief: bool) -> Iterator[Runtime]:
     """The evaluator with a kernel, for one problem. Raises BuildError, GaveUp and Stopped."""
-    with own_copy(including(SOURCE), defines, QUICK if brief else LEVEL, kernel, budget) as library:
+    with private_library(include_line(SOURCE), defines, QUICK if brief else LEVEL, kernel, budget) as library:
         try:
             yield Runtime(library, budget.memory_left)
         finally:
@@ -118,7 +118,7 @@ class Runtime:
         self._kept.append(program)
         self._c.evaluator_load(ctypes.byref(program), table, len(table))
 
-    def permute(self, sorts: Iterable[Permuted]) -> None:
+    def permute(self, sorts: Iterable[PermutedSort]) -> None:
         """Use symmetry reduction in all later searches."""
         for sort in sorts:
             self._kept.append(rows := None if sort.rows is None else b"".join(map(bytes, sort.rows)))
@@ -129,12 +129,12 @@ class Runtime:
         return int(self._c.evaluator_work())
 
     @property
-    def unchecked(self) -> int:
+    def unchecked_states(self) -> int:
         """The stored states whose properties were not all evaluated, because the search was stopped."""
         return int(self._c.evaluator_unchecked())
 
     @contextmanager
-    def running(self, search: Search, allowance: Allowance) -> Iterator[None]:
+    def limit_work(self, search: Search, allowance: Allowance) -> Iterator[None]:
         """The block in which a search runs."""
         self._c.evaluator_review(search.handle, c_uint64(allowance.least), c_uint64(allowance.most))
         try:

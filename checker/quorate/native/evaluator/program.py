@@ -13,26 +13,26 @@ from quorate.language import ir
 from quorate.language.analyses.endless import node_orders
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.analyses.liveness import fairness_representatives
-from quorate.native.compiler.interchangeable_sorts import Permuted
-from quorate.native.compiler.shapes import Unsupported
+from quorate.native.compiler.interchangeable_sorts import PermutedSort
+from quorate.native.compiler.shapes import UnsupportedError
 from quorate.native.evaluator.code import Code, Term
 from quorate.native.evaluator.expressions import Expressions, Variable
 from quorate.native.evaluator.library import BUNDLES, CProgram, GaveUp, Runtime, Trouble, integers
 from quorate.native.evaluator.statements import Statements
 from quorate.native.evaluator.types import Types
 from quorate.native.evaluator.values import Values
-from quorate.native.models import CALL
+from quorate.native.models import CALL_WORK
 from quorate.search.problem import Problem
 from quorate.support.budget import Budget
 
-MOST_ACTIONS = 4095  # as in model.h
+MAX_ACTIONS = 4095  # as in model.h
 
 OBSERVED = b"\xff" * 4 * (BUNDLES - 1)
 """The bits of a state whose change counts for fairness."""
 
 
 def _bundles(variables: Sequence[ir.VariableDecl]) -> list[list[int]]:
-    """The positions in a state for each bundle. The last one has all that is not `OBSERVED`, with the world."""
+    """The positions in a state for each bundle. The last one has all that is not `OBSERVED`, with the valuation."""
     hidden = [i for i, variable in enumerate(variables) if variable.kind in ("ghost", "limit")]
     others, parts = [i for i in range(len(variables)) if i not in hidden], BUNDLES - 1
     ends = [len(others) * i // parts for i in range(BUNDLES)]
@@ -46,16 +46,18 @@ class EvaluatedModel:
     """
 
     bounds: tuple[Bound, ...] = ()
-    sorts: tuple[Permuted, ...] = ()
+    sorts: tuple[PermutedSort, ...] = ()
     size = 0
     """The words of code for the actions."""
 
-    def __init__(self, runtime: Runtime, problem: Problem, permutable: tuple[Permuted, ...], most_listed: int) -> None:
+    def __init__(
+        self, runtime: Runtime, problem: Problem, permutable: tuple[PermutedSort, ...], most_listed: int
+    ) -> None:
         instance, spec = problem.interpreter.instance, problem.interpreter.spec
         if len({id(world.domains) for world in instance.valuations}) > 1:
-            raise Unsupported("the ranges of integers depend on a constant that the instance leaves open")
-        if len(spec.actions) > MOST_ACTIONS:
-            raise Unsupported(f"there are more than {MOST_ACTIONS:,} actions")
+            raise UnsupportedError("the ranges of integers depend on a constant that the instance leaves open")
+        if len(spec.actions) > MAX_ACTIONS:
+            raise UnsupportedError(f"there are more than {MAX_ACTIONS:,} actions")
         self.runtime, self.instance = runtime, instance
         self._permutable, self._problem, self._spec = permutable, problem, spec
         self._code, self._values = Code(), Values(runtime, instance.valuations[0].domains, most_listed)
@@ -103,7 +105,7 @@ class EvaluatedModel:
                 raise GaveUp(Trouble.LARGE_VALUE)
             if count % 1024 == 0:
                 budget.check()
-            yield self.runtime.list_of(self._encoded(state))
+            yield self.runtime.list_of(self._encode_bundles(state))
 
     def _actions(self, fairness: bool) -> Iterator[int]:
         """With a view, the order of steps decides which states are kept."""
@@ -117,12 +119,12 @@ class EvaluatedModel:
     def _goals(self) -> Iterator[int]:
         for goal in self._problem.goals:
             is_partial = goal.is_partial(self._expressions.analysis)
-            yield from (self._all(goal.clauses).operand, goal.is_violation, goal.kind == "step", is_partial)
+            yield from (self._conjunction(goal.clauses).operand, goal.is_violation, goal.kind == "step", is_partial)
 
     def _terminal(self) -> Term:
         if not self._problem.deadlock:
             return self._code.constant(True)
-        accepted = (self._all(each.clauses) for each in self._spec.properties if each.kind == "terminal")
+        accepted = (self._conjunction(each.clauses) for each in self._spec.properties if each.kind == "terminal")
         return self._expressions.junction(False, *accepted)
 
     def _view(self) -> Term:
@@ -131,30 +133,30 @@ class EvaluatedModel:
         *visible, world = (self._code.name(Variable(self._names[i])) for i in (*view.visible, -1))
         return self._expressions.literal(*visible, *map(self._expressions.term, view.values), world)
 
-    def _all(self, clauses: Iterable[ir.Expr]) -> Term:
-        return self._code.cached(self._expressions.junction(True, *map(self._expressions.term, clauses)))
+    def _conjunction(self, clauses: Iterable[ir.Expr]) -> Term:
+        return self._code.cache_if_costly(self._expressions.junction(True, *map(self._expressions.term, clauses)))
 
     def _group_types(self, action: int) -> tuple[ir.Type, ...]:
         return tuple(binder.type for binder in self._spec.actions[action].fair_parameters)
 
     # --- states -------------------------------------------------------------------------------------
 
-    def _encoded(self, state: State) -> list[int]:
+    def _encode_bundles(self, state: State) -> list[int]:
         pairs = zip(self._codecs, self._bundles, strict=True)
         return [codec.encode(tuple([state[i] for i in bundle])) for codec, bundle in pairs]
 
-    def state(self, packed: bytes) -> State:
+    def unpack_state(self, packed: bytes) -> State:
         parts = (codec.decode(number) for codec, number in zip(self._codecs, self._form.unpack(packed), strict=True))
         values = dict(zip(chain(*self._bundles), chain(*parts), strict=True))
         return tuple(values[i] for i in range(len(values)))
 
-    def packed(self, state: State, spend: Callable[[int], None]) -> bytes:
-        before, packed = self.runtime.work, self._form.pack(*self._encoded(state))
-        spend(CALL + 2 * len(state) + 2 * (self.runtime.work - before))
+    def pack_state(self, state: State, spend: Callable[[int], None]) -> bytes:
+        before, packed = self.runtime.work, self._form.pack(*self._encode_bundles(state))
+        spend(CALL_WORK + 2 * len(state) + 2 * (self.runtime.work - before))
         return packed
 
-    def packed_view(self, view: Sequence[Value]) -> bytes:
+    def pack_view(self, view: Sequence[Value]) -> bytes:
         return struct.pack(f"{4 * BUNDLES}xi4x", self._values.record(self._view_types).encode(tuple(view)))
 
-    def group(self, action: int, parameters: Sequence[Value]) -> int:
+    def group_number(self, action: int, parameters: Sequence[Value]) -> int:
         return self._values.record(self._group_types(action)).encode(tuple(parameters))

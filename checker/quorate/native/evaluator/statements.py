@@ -14,7 +14,7 @@ from typing import NamedTuple, assert_never
 from quorate.language import ir
 from quorate.language.analyses.expressions import conjuncts
 from quorate.language.passes.constraints import constraint_statements
-from quorate.native.compiler.shapes import Unsupported
+from quorate.native.compiler.shapes import UnsupportedError
 from quorate.native.evaluator.code import UNDEFINED, Op, Risk, Term
 from quorate.native.evaluator.expressions import Expressions, Variable
 
@@ -82,7 +82,7 @@ class Statements:
         if action.fairness is None:
             return self._block(action.body, self._end(action), choices)
         if any(each.value.risk is Risk.CUT for each in choices):
-            raise Unsupported("a bound can cut the choices for a parameter of a fair step")
+            raise UnsupportedError("a bound can cut the choices for a parameter of a fair step")
         group = self.expressions.literal(*self.expressions.names(action.fair_parameters))
         body, is_fair = self._block(action.body, self._end(action)), self._term(action.fairness.where)
         guards = takewhile(lambda each: isinstance(each, ir.Require), action.body)
@@ -121,7 +121,7 @@ class Statements:
                     new = self._code.node(Op.IN_RANGE, new, a=type_.position, risk=Risk.UNDEFINED)
                 yield self._assignment(self._code.name(Variable(variable)), new)
             case _:
-                raise Unsupported(f"the evaluator does not support `{type(statement).__name__}`")
+                raise UnsupportedError(f"the evaluator does not support `{type(statement).__name__}`")
 
     def _control(self, statement: ir.Within | ir.Choice | ir.Invoke, rest: Term) -> Term:
         match statement:

@@ -39,7 +39,7 @@ class Values:
     def record(self, types: tuple[ty.Type, ...]) -> Codec:
         """The codec for tuples of values of these types."""
         parts = [*map(self.codec, types)]
-        return self._listed(
+        return self._list_codec(
             lambda value: [part.encode(each) for part, each in zip(parts, value, strict=True)],
             lambda items: tuple([part.decode(each) for part, each in zip(parts, items, strict=True)]),
         )
@@ -60,19 +60,19 @@ class Values:
             case ty.Set(item):
                 # New items get their numbers in a fixed order, because the numbers decide which run is shown.
                 (encode, decode), key = self.codec(item), self.domains.sort_key(item)
-                return self._listed(
+                return self._list_codec(
                     lambda value: sorted(map(encode, sorted(value, key=key))),
                     lambda items: frozenset(map(decode, items)),
                 )
             case ty.Bag(item):
                 (encode, decode), key = self.codec(item), self.domains.sort_key(item)
-                return self._listed(
+                return self._list_codec(
                     lambda value: sorted(encode(message) for message, copies in value for _ in range(copies)),
                     lambda items: tuple(Counter(sorted(map(decode, items), key=key)).items()),
                 )
             case ty.Queue():
                 kinds, of = self.kinds, {kind: self.codec(ty.Message(kind)) for kind in self.kinds}
-                queued = self._listed(
+                queued = self._list_codec(
                     lambda pair: [kinds.index(pair[0]), of[pair[0]].encode(pair[1])],
                     lambda pair: (kinds[pair[0]], of[kinds[pair[0]]].decode(pair[1])),
                 )
@@ -81,8 +81,8 @@ class Values:
                 assert_never(type_)
 
     def _sequence(self, item: Codec) -> Codec:
-        return self._listed(lambda value: [*map(item.encode, value)], lambda items: tuple(map(item.decode, items)))
+        return self._list_codec(lambda value: [*map(item.encode, value)], lambda items: tuple(map(item.decode, items)))
 
-    def _listed(self, split: Callable[[Any], list[int]], join: Callable[[list[int]], Any]) -> Codec:
+    def _list_codec(self, split: Callable[[Any], list[int]], join: Callable[[list[int]], Any]) -> Codec:
         list_of, items_of = self.runtime.list_of, self.runtime.items_of
         return Codec(cache(lambda value: list_of(split(value))), cache(lambda number: join(items_of(number))))

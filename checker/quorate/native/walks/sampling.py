@@ -6,9 +6,9 @@ import random
 from dataclasses import replace
 
 from quorate.native.build import compiler_notes
-from quorate.native.engine import EVERY
-from quorate.native.library import SearchEnd, in_thread
-from quorate.native.walks.walker import Walker, Walking, WalkResult, WalkTask, first_capacity
+from quorate.native.engine import POLL_SECONDS
+from quorate.native.library import SearchEnd, run_in_thread
+from quorate.native.walks.walker import Walker, WalkResult, WalkSearch, WalkTask, first_capacity
 from quorate.search.answer import Answer, End, Found
 from quorate.search.capabilities import Preserves
 from quorate.search.engine import Unavailable, nothing
@@ -20,41 +20,43 @@ from quorate.support.budget import STOPS, Budget, Stopwatch
 _ENDS = {SearchEnd.STEPS: End.COMPLETE, SearchEnd.FOUND: End.FOUND, SearchEnd.MEMORY: End.MEMORY}
 
 
-def sample(question: Problem, walks: Walks, options: Options, progress: OnProgress) -> WalkSample:
+def sample(problem: Problem, walks: Walks, options: Options, progress: OnProgress) -> WalkSample:
     """Take walks in compiled code, or else with the interpreter, whose walks for the same seed are different ones."""
     clock = Stopwatch()
     try:
-        taken = _compiled(question, walks, options, progress, clock)
+        taken = _sample_compiled(problem, walks, options, progress, clock)
     except Unavailable as reason:
-        taken = interpreted(question, walks, options, progress)
+        taken = interpreted(problem, walks, options, progress)
         notes: tuple[str, ...] = (f"simulated by the interpreter, which is much slower than compiled code: {reason}",)
     except STOPS as stop:
-        taken, notes = WalkSample(replace(nothing(question, End.by(stop)), engine=ENGINE), 0), ()
+        taken, notes = WalkSample(replace(nothing(problem, End.by(stop)), engine=ENGINE), 0), ()
     else:
         notes = compiler_notes()
     return replace(taken, answer=replace(taken.answer, notes=notes, seconds=clock.seconds))
 
 
-def _compiled(question: Problem, walks: Walks, options: Options, progress: OnProgress, clock: Stopwatch) -> WalkSample:
+def _sample_compiled(
+    problem: Problem, walks: Walks, options: Options, progress: OnProgress, clock: Stopwatch
+) -> WalkSample:
     """If a list of the model is too short, all walks are taken again with longer ones."""
-    chance, interpreter = random.Random(walks.seed), question.interpreter
+    chance, interpreter = random.Random(walks.seed), problem.interpreter
     starts = interpreter.initial_if_few(MOST_STARTS) or interpreter.sample_initial(
         min(walks.number, MOST_STARTS), chance
     )
     memory = options.budget.memory_left
     task, capacity = WalkTask(starts, chance.getrandbits(64), walks.length, memory), first_capacity(interpreter.spec)
     while True:
-        walker = Walker.compiled(question, capacity, starts)
-        walking = walker.sample(task, walks.number)
-        result = _watched(walking, progress, clock, options.budget)
+        walker = Walker.compile_problem(problem, capacity, starts)
+        walking = walker.prepare_sample(task, walks.number)
+        result = _run_with_progress(walking, progress, clock, options.budget)
         if walking.stopped or result.ending is not SearchEnd.CAPACITY:
             break
         capacity = 2 * walker.program.capacity
     end = _ENDS.get(result.ending) or End(walking.stopped)
-    return WalkSample(_answer(walker, result, end), result.walks + (end is End.FOUND))
+    return WalkSample(_build_answer(walker, result, end), result.walks + (end is End.FOUND))
 
 
-def _watched(walking: Walking, progress: OnProgress, clock: Stopwatch, budget: Budget) -> WalkResult:
+def _run_with_progress(walking: WalkSearch, progress: OnProgress, clock: Stopwatch, budget: Budget) -> WalkResult:
     def poll() -> None:
         counts = walking.counts
         if budget.is_late:
@@ -62,12 +64,13 @@ def _watched(walking: Walking, progress: OnProgress, clock: Stopwatch, budget: B
         if progress is not None:
             progress(WalkProgress(counts.states, counts.steps, counts.depth, 0, clock.seconds))
 
-    return in_thread(walking.run, poll, EVERY, walking.stop)
+    return run_in_thread(walking.run, poll, POLL_SECONDS, walking.stop)
 
 
-def _answer(walker: Walker, result: WalkResult, end: End) -> Answer:
+def _build_answer(walker: Walker, result: WalkResult, end: End) -> Answer:
     found = [
-        Found(subject, walker.shrinking(subject, labelled, 0).states()) for subject, labelled in result.found.items()
+        Found(subject, walker.prepare_shrink(subject, labelled, 0).run_to_states())
+        for subject, labelled in result.found.items()
     ]
     return Answer(
         end=end,

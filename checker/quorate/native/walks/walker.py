@@ -17,11 +17,17 @@ from quorate.interpret.replay import NotARun
 from quorate.language import ir
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
-from quorate.native.build import SOURCES, WALKER, Work
+from quorate.native.build import SOURCES, WALKER, CompileJob
 from quorate.native.compiler.program import Program, generate
 from quorate.native.compiler.state_packing import TooLong
 from quorate.native.engine import QUICK
-from quorate.native.kernels import TooManyItems, capacities, compiling, runtime, with_runtime
+from quorate.native.kernels import (
+    TooManyItems,
+    build_with_runtime,
+    capacities_to_try,
+    compile_errors_as_unavailable,
+    runtime_job,
+)
 from quorate.native.library import SearchEnd, Stop
 from quorate.native.models import packed_form, state_of
 from quorate.native.walks.structures import LABEL_BYTES, CCounts, CRun, CTask
@@ -68,7 +74,7 @@ class LabelledRun:
     def length(self) -> int:
         return len(self.labels) // LABEL_BYTES
 
-    def for_c(self) -> CRun:
+    def to_c_run(self) -> CRun:
         """A copy of the labels that C can change, as a run from the first start state."""
         return CRun(ctypes.cast(ctypes.create_string_buffer(self.labels), POINTER(c_uint8)), 0, self.length)
 
@@ -102,7 +108,7 @@ def first_capacity(spec: ir.Spec) -> int:
     return _FIRST_QUEUE_CAPACITY if has_queues else _FIRST_LIST_CAPACITY
 
 
-def _packed(program: Program, state: State) -> bytes:
+def _pack_in_words(program: Program, state: State) -> bytes:
     return packed_form(program, state).ljust(8 * program.layout.state_words, b"\0")
 
 
@@ -122,33 +128,33 @@ class Walks(ABC):
     bounds: Sequence[Bound]
 
     @abstractmethod
-    def packed(self, state: State) -> bytes:
+    def pack_state(self, state: State) -> bytes:
         """All words of a state."""
 
     @abstractmethod
-    def unpacked_run(self, subject: int, packed: Iterable[bytes]) -> tuple[State, ...]:
+    def unpack_run(self, subject: int, packed: Iterable[bytes]) -> tuple[State, ...]:
         """The states of a walk, and then the step that a constraint cuts, if only that one shows the subject."""
 
     @abstractmethod
     def stop_on(self, subject: int) -> Stop:
         """Whether finding a subject ends a search."""
 
-    def sweep(self, task: WalkTask) -> Walking:
+    def prepare_sweep(self, task: WalkTask) -> WalkSearch:
         """A breadth-first search."""
-        return Walking(self, task, self.searches.sweep)
+        return WalkSearch(self, task, self.searches.sweep)
 
-    def sample(self, task: WalkTask, walks: int) -> Walking:
+    def prepare_sample(self, task: WalkTask, walks: int) -> WalkSearch:
         """Walks without memory. The limit on steps is that of each walk."""
-        return Walking(self, task, self.searches.sample, c_uint64(min(walks, _UNLIMITED)))
+        return WalkSearch(self, task, self.searches.sample, c_uint64(min(walks, _UNLIMITED)))
 
-    def shrinking(
+    def prepare_shrink(
         self, subject: int, labelled: LabelledRun, effort: int, seed: int = 0, offers: int = _UNLIMITED
-    ) -> Shrinking:
+    ) -> ShrinkSearch:
         """The search for a shorter run to a subject. It ends after `effort` steps without success; 0 keeps the run.
 
         It also ends when the model has made so many `offers` of steps.
         """
-        return Shrinking(self, subject, labelled, effort, seed, offers)
+        return ShrinkSearch(self, subject, labelled, effort, seed, offers)
 
 
 class Walker(Walks):
@@ -160,18 +166,20 @@ class Walker(Walks):
     """Whether the model gives the fairness group of each step."""
 
     @classmethod
-    def compiled(cls, problem: Problem, capacity: int, starts: Sequence[State]) -> Self:
+    def compile_problem(cls, problem: Problem, capacity: int, starts: Sequence[State]) -> Self:
         """The walker for a problem. The `capacity` of its lists is doubled until the start states fit.
 
         Raises Unavailable and SpecError.
         """
         require(cls.ALLOWED, problem)
-        for each in capacities(capacity):
-            with compiling(), suppress(TooLong):
+        for each in capacities_to_try(capacity):
+            with compile_errors_as_unavailable(), suppress(TooLong):
                 program = generate(problem, each, symmetric=False, fairness=cls.FAIRNESS, walks=True)
                 for state in starts:
-                    _packed(program, state)
-                searches, model = with_runtime(runtime(cls.RUNTIME), Work(program.text, (), QUICK, WALKER))
+                    _pack_in_words(program, state)
+                searches, model = build_with_runtime(
+                    runtime_job(cls.RUNTIME), CompileJob(program.text, (), QUICK, WALKER)
+                )
                 return cls(problem, program, model, searches)
         raise TooManyItems
 
@@ -187,14 +195,14 @@ class Walker(Walks):
         self.roles = [len(numbers) for numbers in self.nodes.of.values()]
 
     @property
-    def optimised(self) -> Work:
+    def optimised_job(self) -> CompileJob:
         """The work for a `model` that takes longer to compile, and takes the same steps in less time."""
-        return Work(self.program.text, (), "-O2", WALKER)
+        return CompileJob(self.program.text, (), "-O2", WALKER)
 
-    def packed(self, state: State) -> bytes:
-        return _packed(self.program, state)
+    def pack_state(self, state: State) -> bytes:
+        return _pack_in_words(self.program, state)
 
-    def unpacked_run(self, subject: int, packed: Iterable[bytes]) -> tuple[State, ...]:
+    def unpack_run(self, subject: int, packed: Iterable[bytes]) -> tuple[State, ...]:
         problem, run = self.problem, tuple(state_of(self.program, each) for each in packed)
         if problem.interpreter.cut_interpreter is None or problem.shows(subject, run):
             return run
@@ -210,7 +218,7 @@ class Walker(Walks):
         return Stop.TOGETHER if together else Stop.NEVER
 
 
-class Walking:
+class WalkSearch:
     """One search. Other threads can `stop` it and read its `counts` while it runs."""
 
     def __init__(self, walker: Walks, task: WalkTask, function: Callable[..., int], *arguments: object) -> None:
@@ -221,7 +229,7 @@ class Walking:
         stops = (walker.stop_on(x) if task.only is None else alone.get(x, Stop.IGNORED) for x in walker.subjects)
         self._c_task = CTask(
             model=ctypes.addressof(c_uint32.in_dll(walker.model, walker.DESCRIPTOR)),
-            starts=b"".join(map(walker.packed, task.starts)),
+            starts=b"".join(map(walker.pack_state, task.starts)),
             roles=(c_uint32 * len(roles))(*roles),
             stop_on=bytes(stops),
             stop=ctypes.pointer(self._stop),
@@ -264,12 +272,12 @@ class Walking:
         )
 
 
-class Shrinking(Walking):
+class ShrinkSearch(WalkSearch):
     """The search for a shorter run. If it is stopped, the result is the shortest one so far."""
 
     def __init__(self, walker: Walks, subject: int, labelled: LabelledRun, effort: int, seed: int, offers: int) -> None:
-        start = walker.packed(labelled.start)
-        self._start, self._size, self._run = labelled.start, len(start), labelled.for_c()
+        start = walker.pack_state(labelled.start)
+        self._start, self._size, self._run = labelled.start, len(start), labelled.to_c_run()
         self._subject = subject
         self._states = ctypes.create_string_buffer(start, self._size * (self._run.length + 1))
         arguments = walker.subjects.index(subject), c_uint64(offers), byref(self._run), self._states
@@ -278,11 +286,11 @@ class Shrinking(Walking):
         )
 
     @property
-    def labelled(self) -> LabelledRun:
+    def shortest_run(self) -> LabelledRun:
         """The shortest run so far."""
         return LabelledRun(self._start, ctypes.string_at(self._run.labels, self._run.length * LABEL_BYTES))
 
-    def states(self) -> tuple[State, ...]:
+    def run_to_states(self) -> tuple[State, ...]:
         """Run the search, and return the states of the run. Raises NotARun if its steps do not show the subject."""
         ending = self.run().ending
         if ending is SearchEnd.MEMORY:
@@ -291,4 +299,4 @@ class Shrinking(Walking):
             raise NotARun("the steps of a walk cannot be repeated")
         packed, size = self._states.raw, self._size
         run = (packed[i * size : (i + 1) * size] for i in range(self._run.length + 1))
-        return self.walker.unpacked_run(self._subject, run)
+        return self.walker.unpack_run(self._subject, run)

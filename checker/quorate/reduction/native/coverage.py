@@ -6,7 +6,7 @@ from collections.abc import Collection, Iterator, Sequence
 
 from quorate.interpret.domains import Value
 from quorate.interpret.interpreter import State
-from quorate.native.compiler.lower.encoding import WORLD
+from quorate.native.compiler.lower.encoding import VALUATION_FIELD
 from quorate.native.compiler.state_packing import TooLong, encode
 from quorate.native.library import SearchEnd
 from quorate.reduction.native.description import Description
@@ -37,7 +37,9 @@ def compare(description: Description, running: ReducedSearch, found: Collection[
 def _packed(description: Description, places: Sequence[tuple[Sequence[State], int]]) -> Iterator[bytes]:
     """The states at these places of runs, each with only the messages that are new in it."""
     regions, variables = description.program.regions, description.spec.variables
-    fields = [regions.state.by_name.get(name) for name in (*(variable.name for variable in variables), WORLD)]
+    fields = [
+        regions.state.field_by_name.get(name) for name in (*(variable.name for variable in variables), VALUATION_FIELD)
+    ]
     sets = {i for i, variable in enumerate(variables) if variable.kind == "sent"}
     codes: dict[tuple[int, Value], int] = {}
     for run, steps in places:

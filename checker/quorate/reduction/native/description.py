@@ -11,7 +11,7 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis
 from quorate.native.compiler import shapes as sh
-from quorate.native.compiler.lower.encoding import WORLD
+from quorate.native.compiler.lower.encoding import VALUATION_FIELD
 from quorate.native.compiler.state_packing import Field
 from quorate.native.library import Stop
 from quorate.reduction.native import library, renamings
@@ -52,7 +52,7 @@ class Description:
     def task(self, *, careful: bool) -> Task:
         """The task, without the model and the options of the search. Raises Unsupported."""
         if len(self.nodes) > MOST_NODES:
-            raise sh.Unsupported(f"there are more than {MOST_NODES} nodes")
+            raise sh.UnsupportedError(f"there are more than {MOST_NODES} nodes")
         regions, group = self.program.regions, renamings.group(self.program.sorts)
         parts = [*map(self._part, range(len(self.program.parts)))]
         return Task(
@@ -76,7 +76,7 @@ class Description:
             parts=_array(library.PartRow, parts),
             renamings=b"".join(map(renamings.packed, group)),
             sources=b"".join(map(self._sources, group)),
-            stop_on=bytes(Stop.of(self.problem, subject) for subject in self.problem.subjects),
+            stop_on=bytes(Stop.for_subject(self.problem, subject) for subject in self.problem.subjects),
             findings=bytes(map(self.finding, self.problem.subjects)),
             careful=careful,
             small_product=SMALL_PRODUCT,
@@ -94,7 +94,7 @@ class Description:
     def _masks(self) -> Iterator[int]:
         """The bits of each node and of the centre. All have the world, on which the constants depend."""
         fields = self.program.regions.variables.fields
-        world = sum(field.mask for field in fields if field.name == WORLD)
+        world = sum(field.mask for field in fields if field.name == VALUATION_FIELD)
         local = [(self._key(field.name), field) for field in fields if field.name in self.split.local]
         for type_, element in self.nodes:
             yield world + sum(_entry(field, element).mask for key, field in local if key == type_)
@@ -120,7 +120,7 @@ class Description:
     def _part(self, number: int) -> library.PartRow:
         regions, part = self.program.regions, self.program.parts[number]
         nodes = self._nodes_of(map(self._key, part.reads & self.split.local))
-        mask = sum(field.mask for field in regions.state.fields if field.name in {*part.reads, WORLD})
+        mask = sum(field.mask for field in regions.state.fields if field.name in {*part.reads, VALUATION_FIELD})
         summary = self.program.summaries.get(number, CompiledSummary(NO_SUMMARY, ()))
         choosable = self._nodes_of(summary.chosen)
         return library.PartRow(

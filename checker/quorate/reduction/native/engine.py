@@ -10,8 +10,8 @@ from quorate.interpret.interpreter import State
 from quorate.interpret.replay import NotARun
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
-from quorate.native.compiler.lower.encoding import WORLD
-from quorate.native.kernels import FIRST_CAPACITY, MOST_CAPACITY, TooManyItems, compiling
+from quorate.native.compiler.lower.encoding import VALUATION_FIELD
+from quorate.native.kernels import FIRST_CAPACITY, MAX_CAPACITY, TooManyItems, compile_errors_as_unavailable
 from quorate.native.library import SearchEnd
 from quorate.native.runtimes import TieredRuntime
 from quorate.reduction.native import coverage, parts
@@ -50,9 +50,9 @@ def search(
     require(parts.ALLOWED, problem)
     clock, capacity, careful = clock or Stopwatch(), FIRST_CAPACITY, False
     symmetric = Reductions.SYMMETRY in reductions
-    while capacity <= MOST_CAPACITY:
+    while capacity <= MAX_CAPACITY:
         try:
-            with compiling():
+            with compile_errors_as_unavailable():
                 program = generate(problem, split, capacity, symmetric=symmetric, careful=careful)
                 description = Description(problem, split, program)
                 task = description.task(careful=careful)
@@ -138,5 +138,5 @@ def _with_all_messages(description: Description, run: Sequence[bytes]) -> Iterat
 def _state(description: Description, packed: bytes) -> State:
     """A packed state in the form of the interpreter. If it ends after the variables, no message has been sent."""
     layout = description.program.regions.state
-    values = dict(zip(layout.by_name, layout.decode(packed), strict=True))
-    return (*(values[variable.name] for variable in description.spec.variables), values.get(WORLD, 0))
+    values = dict(zip(layout.field_by_name, layout.decode(packed), strict=True))
+    return (*(values[variable.name] for variable in description.spec.variables), values.get(VALUATION_FIELD, 0))

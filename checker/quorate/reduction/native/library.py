@@ -9,10 +9,10 @@ from enum import IntFlag
 from functools import partial
 from pathlib import Path
 
-from quorate.native.build import Work
-from quorate.native.engine import EVERY, QUICK
-from quorate.native.kernels import including, with_runtime
-from quorate.native.library import OutOfMemory, SearchEnd, in_thread
+from quorate.native.build import CompileJob
+from quorate.native.engine import POLL_SECONDS, QUICK
+from quorate.native.kernels import build_with_runtime, include_line
+from quorate.native.library import OutOfMemory, SearchEnd, run_in_thread
 from quorate.native.runtimes import TieredRuntime
 from quorate.support.budget import Cause
 
@@ -72,8 +72,8 @@ class ReducedCounts(ctypes.Structure):
 
 def compiled(runtime: TieredRuntime, text: str) -> tuple[ctypes.CDLL, ctypes.CDLL]:
     """The search, and a model that is compiled quickly, as nearly all of its results are cached. Raises BuildError."""
-    model = including(SOURCES / "note.h") + text + including(SOURCES / "adaptor.c")
-    return with_runtime(runtime.work, Work(model, (), QUICK, kernel=None))
+    model = include_line(SOURCES / "note.h") + text + include_line(SOURCES / "adaptor.c")
+    return build_with_runtime(runtime.work, CompileJob(model, (), QUICK, kernel=None))
 
 
 class ReducedSearch:
@@ -90,7 +90,7 @@ class ReducedSearch:
 
     def run(self, watch: Callable[[], None]) -> SearchEnd:
         """Run the search until it ends, and call `watch` from time to time. Each of `STOPS` stops the search."""
-        return SearchEnd(in_thread(lambda: self._c.reduced_run(self._search), watch, EVERY, self.stop))
+        return SearchEnd(run_in_thread(lambda: self._c.reduced_run(self._search), watch, POLL_SECONDS, self.stop))
 
     def adopt(self, optimised: ctypes.CDLL) -> None:
         """Continue with the same search from a library that was compiled with more optimisation."""
@@ -131,7 +131,7 @@ class ReducedSearch:
         cover = partial(
             self._c.reduced_cover, self._search, words, bytes(begins), c_uint64(len(states)), ctypes.byref(missed)
         )
-        ending = SearchEnd(in_thread(cover, lambda: None, EVERY, self.stop))
+        ending = SearchEnd(run_in_thread(cover, lambda: None, POLL_SECONDS, self.stop))
         return ending, missed.value if ending is SearchEnd.COMPLETE and missed.value < len(states) else None
 
     def close(self) -> None:

@@ -13,8 +13,8 @@ from quorate.language.analyses.expressions import Analysis
 from quorate.language.ir import build
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler import shapes as sh
-from quorate.native.compiler.affected_properties import Touch
-from quorate.native.compiler.interchangeable_sorts import Permuted, permuted_sorts
+from quorate.native.compiler.affected_properties import AffectedGoals
+from quorate.native.compiler.interchangeable_sorts import PermutedSort, permuted_sorts
 from quorate.native.compiler.lower.encoding import Encoding, encoding_of
 from quorate.native.compiler.lower.functions.actions import action_function
 from quorate.native.compiler.lower.functions.initial_states import initial_function
@@ -22,7 +22,7 @@ from quorate.native.compiler.lower.functions.properties import goal_function
 from quorate.native.compiler.lower.functions.symmetry import permute_function
 from quorate.native.compiler.lower.values import ACTION, STATE_AFTER, STATE_BEFORE, THE_WORKER
 from quorate.native.compiler.print_c import program_text
-from quorate.native.compiler.program import MOST_BOUNDS, optimised
+from quorate.native.compiler.program import MAX_BOUNDS, optimise_function
 from quorate.native.compiler.state_packing import Field, Layout, lay_out
 from quorate.reduction.native.actions import Alone, acting, equalities, for_inputs, handled
 from quorate.reduction.native.parts import GoalPart, parts_of
@@ -78,7 +78,7 @@ class ReducedProgram:
     regions: Regions
     shapes: sh.Shapes
     bounds: tuple[Bound, ...]
-    sorts: tuple[Permuted, ...]
+    sorts: tuple[PermutedSort, ...]
     shared: tuple[bool, ...]
     parts: tuple[GoalPart, ...]
     summaries: Mapping[int, CompiledSummary]
@@ -115,7 +115,7 @@ def generate(
     first = {i: alone.action(action) for i, action in enumerate(whole) if split.owners[i] is not None}
     shared = tuple(first.get(i) != action for i, action in enumerate(whole))
     numbered = first | {len(whole) + i: action for i, action in enumerate(whole) if shared[i]}
-    touch = Touch(encoding.analysis, ())
+    touch = AffectedGoals(encoding.analysis, ())
     steps = {number: action_function(encoding, number, action, touch) for number, action in numbered.items()}
     tests = (test for variable in sent_variables(spec) for test in _tests(spec, variable, split))
     goals = {number: goal_function(encoding, number, goal) for number, goal in enumerate((*problem.goals, *tests))}
@@ -124,7 +124,7 @@ def generate(
         if part.arity is None and part.reads & split.local:
             goal, number = problem.goals[part.goal], len(goals)
             summary = summary_of(plain.analysis, split.local, part.clause, hit_if=not goal.is_violation, whole=careful)
-            with suppress(sh.Unsupported):  # it may build a value that the goal does not
+            with suppress(sh.UnsupportedError):  # it may build a value that the goal does not
                 goals |= summary_functions(encoding, number, goal, summary)
                 summaries[i] = CompiledSummary(number, tuple(name.type for name in summary.chosen))
     sorts = permuted_sorts(plain, problem.goals) if symmetric else ()
@@ -137,9 +137,11 @@ def generate(
         permute_function(replace(encoding, layout=regions.state), sorts),
     ]
     macros = {"STATE_BYTES": 8 * regions.words, "ACTIONS": 1}
-    text, bounds = program_text([f"{spec.name}: generated, do not edit."], macros, [*map(optimised, functions)], ())
-    if len(bounds) > MOST_BOUNDS:
-        raise sh.Unsupported(f"there are more than {MOST_BOUNDS} bounds")
+    text, bounds = program_text(
+        [f"{spec.name}: generated, do not edit."], macros, [*map(optimise_function, functions)], ()
+    )
+    if len(bounds) > MAX_BOUNDS:
+        raise sh.UnsupportedError(f"there are more than {MAX_BOUNDS} bounds")
     return ReducedProgram(text, regions, plain.shapes, bounds, sorts, shared, parts, summaries)
 
 
@@ -151,14 +153,14 @@ def _regions(plain: Encoding, split: Split) -> Regions:
     sent, word = [], variables.state_words
     for name, message in sets.items():
         capacity = shapes.capacity * (OBSERVED_CAPACITY if message in observed else 1)
-        sent.append(Field(name, shapes.set_of(shapes.of(ty.Message(message)), capacity), 64 * word))
+        sent.append(Field(name, shapes.set_of(shapes.shape_of(ty.Message(message)), capacity), 64 * word))
         word += sh.words(sent[-1].shape)
     inputs = [(acting(nodes, spec.span), word) for nodes in node_types(spec, split)]
     inputs += [(handled(message, spec.span), word + 1) for message in sets.values()]
-    fields = tuple(Field(read.name, shapes.of(read.type), 64 * at) for read, at in inputs)
+    fields = tuple(Field(read.name, shapes.shape_of(read.type), 64 * at) for read, at in inputs)
     at = 64 * word
     for nodes in node_types(spec, split):
-        bits = sh.Collection(shapes.of(nodes), None)
+        bits = sh.Collection(shapes.shape_of(nodes), None)
         fields += (Field(open_nodes(nodes, spec.span).name, bits, at),)
         fields += (Field(chosen_nodes(nodes, spec.span).name, bits, at + 64),)
         at += shapes.domains.size(nodes)
@@ -188,7 +190,9 @@ def _tests(spec: ir.Spec, variable: ir.VariableDecl, split: Split) -> Iterator[G
 def _dispatch(name: str, states: tuple[c.Name, ...], functions: dict[int, c.Function]) -> c.Function:
     """A function that calls one of these, by its number."""
     calls = (
-        c.When(c.operation("==", ACTION, number), (c.Do(c.operation(function.name, *function.parameters)),))
+        c.IfStatement(
+            c.operation("==", ACTION, number), (c.CallStatement(c.operation(function.name, *function.parameters)),)
+        )
         for number, function in functions.items()
     )
     return c.Function(name, "void", (THE_WORKER, ACTION, *states), tuple(calls))

@@ -7,7 +7,7 @@ from collections.abc import Mapping, Sequence
 from math import factorial, prod
 from typing import TypeAlias
 
-from quorate.native.compiler.interchangeable_sorts import MOST_ELEMENTS, MOST_SORTS, Permuted
+from quorate.native.compiler.interchangeable_sorts import MAX_ELEMENTS, MAX_SORTS, PermutedSort
 
 MOST_RENAMINGS = 5040
 """All renamings of seven nodes. More merge more states, but each local state and message has an image for each."""
@@ -17,11 +17,11 @@ Renaming: TypeAlias = Mapping[str, Row]
 """For each permuted sort, the new name of each element."""
 
 
-def group(sorts: Sequence[Permuted]) -> list[Renaming]:
+def group(sorts: Sequence[PermutedSort]) -> list[Renaming]:
     """A group of allowed renamings, the identity first. The last elements of large sorts keep their names."""
     moving = {sort: sort.size for sort in sorts}
 
-    def count(sort: Permuted) -> int:
+    def count(sort: PermutedSort) -> int:
         return factorial(moving[sort]) if sort.rows is None else len(_rows(sort, moving[sort]))
 
     while prod(map(count, sorts)) > MOST_RENAMINGS:
@@ -30,7 +30,7 @@ def group(sorts: Sequence[Permuted]) -> list[Renaming]:
     return [dict(zip(names, rows, strict=True)) for rows in itertools.product(*map(_rows, sorts, moving.values()))]
 
 
-def _rows(sort: Permuted, moving: int) -> list[Row]:
+def _rows(sort: PermutedSort, moving: int) -> list[Row]:
     """The allowed permutations that move only the first elements, in order."""
     rest = tuple(range(moving, sort.size))
     if sort.rows is None:
@@ -40,7 +40,7 @@ def _rows(sort: Permuted, moving: int) -> list[Row]:
 
 def packed(renaming: Renaming) -> bytes:
     """A `Renaming` of model.h."""
-    return b"".join(bytes(row).ljust(MOST_ELEMENTS, b"\0") for row in renaming.values()).ljust(RENAMING_BYTES, b"\0")
+    return b"".join(bytes(row).ljust(MAX_ELEMENTS, b"\0") for row in renaming.values()).ljust(RENAMING_BYTES, b"\0")
 
 
-RENAMING_BYTES = MOST_SORTS * MOST_ELEMENTS
+RENAMING_BYTES = MAX_SORTS * MAX_ELEMENTS

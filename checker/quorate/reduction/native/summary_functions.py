@@ -6,13 +6,13 @@ from quorate.language import ir
 from quorate.language.ir import build
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler import shapes as sh
-from quorate.native.compiler.lower.choices import choices, nested
-from quorate.native.compiler.lower.context import Lowering
+from quorate.native.compiler.lower.choices import choice_loops, nest_body
+from quorate.native.compiler.lower.context import LoweringContext
 from quorate.native.compiler.lower.encoding import Encoding
 from quorate.native.compiler.lower.escape import Escape
 from quorate.native.compiler.lower.expressions import ExpressionLowering
 from quorate.native.compiler.lower.functions.properties import goal_function
-from quorate.native.compiler.lower.values import STATE_AFTER, STATE_BEFORE, THE_WORKER, named
+from quorate.native.compiler.lower.values import STATE_AFTER, STATE_BEFORE, THE_WORKER, bind_name
 from quorate.reduction.native.summaries import Summary
 from quorate.search.problem import Goal
 
@@ -34,17 +34,17 @@ def summary_functions(encoding: Encoding, number: int, goal: Goal, summary: Summ
     return {number: goal_function(encoding, number, settled), number + 1: terms}
 
 
-def _notes(lower: Lowering, names: tuple[ir.Binder, ...], expr: ir.Expr) -> c.Body:
+def _notes(lower: LoweringContext, names: tuple[ir.Binder, ...], expr: ir.Expr) -> c.Body:
     """Note the words of each value. One that may be undefined is between a 1 and a 0, or else is only this 0."""
     if names:
-        openings = choices(lower, names[0])
-        return (c.Attempt(nested(openings, _notes(lower, names[1:], expr))),)
-    let, value = named(lower.value(expr), "term")
+        openings = choice_loops(lower, names[0])
+        return (c.Attempt(nest_body(openings, _notes(lower, names[1:], expr))),)
+    let, value = bind_name(lower.value(expr), "term")
     bits = sh.bits(value.shape)
     parts = (c.Bits(value.term, c.Constant(at), min(64, bits - at)) for at in range(0, bits, 64))
     notes = tuple(map(_note, parts if value.is_wide else (value.code,)))
-    return (*let, *notes) if lower.total(expr) else (c.Attempt((*let, _note(c.TRUE), *notes)), _note(c.FALSE))
+    return (*let, *notes) if lower.is_total(expr) else (c.Attempt((*let, _note(c.TRUE), *notes)), _note(c.FALSE))
 
 
-def _note(word: c.Term) -> c.Do:
-    return c.Do(c.operation("note", THE_WORKER, word))
+def _note(word: c.Term) -> c.CallStatement:
+    return c.CallStatement(c.operation("note", THE_WORKER, word))

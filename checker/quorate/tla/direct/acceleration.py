@@ -13,9 +13,9 @@ from enum import Enum, auto
 from functools import partial
 from pathlib import Path
 
-from quorate.native.build import BuildError, Compilation, Work, build, cache_store, kept
+from quorate.native.build import BuildError, Compilation, CompileJob, build, cache_store, load_cached
 from quorate.native.engine import QUICK
-from quorate.native.kernels import including
+from quorate.native.kernels import include_line
 from quorate.support.budget import Stopwatch
 from quorate.support.digests import digest, source_digest
 from quorate.tla.direct.image import SOURCE, Atoms, Evaluator, Image
@@ -163,9 +163,9 @@ def _key_of(image: Image, atoms: Atoms) -> str:
 def _cached(key: str) -> ctypes.CDLL | None:
     """Return the library of an earlier command. Its source is cached too, since writing it takes time."""
     source = cache_store().get(f"{key}.c")
-    return None if source is None else kept(_work_for(source.decode()))
+    return None if source is None else load_cached(_work_for(source.decode()))
 
 
-def _work_for(source: str) -> Work:
+def _work_for(source: str) -> CompileJob:
     """More optimisation takes up to three times as long, and gains nothing."""
-    return Work(including(HEADER) + source, (), QUICK, kernel=None)
+    return CompileJob(include_line(HEADER) + source, (), QUICK, kernel=None)

@@ -14,10 +14,10 @@ from functools import partial
 from random import Random
 from typing import NamedTuple
 
-from quorate.native.disk.checkpoint import Manifest, OpenLevel, Sighting, StateFile, StepTotals
-from quorate.native.disk.errors import ListsTooShort, Suspended
-from quorate.native.disk.merging import fewer_runs, fewer_spills, merged
-from quorate.native.disk.shards import Member, Shards
+from quorate.native.disk.checkpoint import FindingRecord, Manifest, OpenLevel, StateFile, StepTotals
+from quorate.native.disk.errors import ListsTooShort, SearchSuspended
+from quorate.native.disk.merging import compact_runs, compact_spills, merge_files
+from quorate.native.disk.shards import OpenShard, Shards
 from quorate.native.library import OutOfMemory, Search, Settings, Stop
 from quorate.search.answer import End
 from quorate.support.budget import Stopped, Stopwatch
@@ -106,8 +106,8 @@ class Checkpoints:
         if levels_left >= 0:
             self._starts.append(counts.states)
         if levels_left == 0 or (levels_left > 0 and (is_due or now - self._noted >= _SHORT_LEVELS)):
-            taken, discovered, bounds = map(tuple, self._search.by_action())
-            found = tuple(each for each in self._search.found() if self._stops[each] is not Stop.IGNORED)
+            taken, discovered, bounds = map(tuple, self._search.action_counts())
+            found = tuple(each for each in self._search.found_numbers() if self._stops[each] is not Stop.IGNORED)
             self._levels = _Levels(counts.depth, StepTotals(counts.expanded, taken, bounds), discovered, found)
             self._noted = now
         if is_due:
@@ -116,7 +116,7 @@ class Checkpoints:
             except Exception as error:  # C has called this function
                 self._failure = error
             if self._failure is None and levels_left < 0:
-                self._failure = Suspended(End.MEMORY)
+                self._failure = SearchSuspended(End.MEMORY)
             if self._failure is not None:
                 self._search.stop()
 
@@ -125,8 +125,8 @@ class Checkpoints:
     def _extended(self, state: Manifest, levels: _Levels) -> Manifest:
         shards, files = self._files.shards, state.files
         for depth in range(state.depth + 1, levels.depth + 1):
-            files = fewer_runs(shards, files + self._copied(depth, state.room))
-            shards.tidy(files)
+            files = compact_runs(shards, files + self._copied(depth, state.room))
+            shards.delete_unneeded(files)
         sightings = tuple(self._sighting(each, state.room) for each in levels.found)
         totals = replace(levels.totals, sightings=sightings, remarks=self._files.remarks())
         return replace(state, depth=levels.depth, files=files, discovered=levels.discovered, totals=totals)
@@ -137,15 +137,15 @@ class Checkpoints:
         batches = enumerate(numbers[first : first + size] for first in range(0, len(numbers), size))
         tasks = ((shards.members[i % len(shards.members)], partial(self._copy, x, depth, room)) for i, x in batches)
         spills = sum(shards.run(tasks), OpenLevel()).spills
-        while (fewer := fewer_spills(shards, spills)) is not None:
+        while (fewer := compact_spills(shards, spills)) is not None:
             spills = fewer
-        return spills if len(numbers) <= size else merged(shards, spills)[0]
+        return spills if len(numbers) <= size else merge_files(shards, spills)[0]
 
-    def _copy(self, numbers: range, depth: int, room: int, member: Member) -> OpenLevel:
+    def _copy(self, numbers: range, depth: int, room: int, member: OpenShard) -> OpenLevel:
         flat = self._flattened(self._search.states(numbers), len(numbers), room, with_views=True)
-        return self._files.shards.delivered(member, member.shard.adopt(flat, depth))
+        return self._files.shards.deliver_spills(member, member.shard.adopt(flat, depth))
 
-    def _sighting(self, finding: int, room: int) -> Sighting:
+    def _sighting(self, finding: int, room: int) -> FindingRecord:
         """A state that a constraint cuts has no view. That can be an initial one, or the one after a step."""
 
         def words(packed: bytes, *, with_views: bool) -> tuple[int, ...]:
@@ -155,14 +155,14 @@ class Checkpoints:
         assert found is not None
         depth, is_step = found
         last = words(after, with_views=False) if is_step else ()
-        return Sighting(finding, depth, is_step, words(state, with_views=depth > 0), action, last)
+        return FindingRecord(finding, depth, is_step, words(state, with_views=depth > 0), action, last)
 
     def _flattened(self, states: bytes, count: int, room: int, *, with_views: bool) -> bytes:
         flat = ctypes.create_string_buffer(count * room * (1 + self._runtime.has_view))
         if failure := self._runtime.functions.module_flatten_states(
             states, count, flat, room, ctypes.c_bool(with_views)
         ):
-            raise ListsTooShort if failure == _NO_ROOM else Suspended(End.MEMORY)
+            raise ListsTooShort if failure == _NO_ROOM else SearchSuspended(End.MEMORY)
         return flat.raw
 
     # --- room ---------------------------------------------------------------------------------------

@@ -13,17 +13,17 @@ from dataclasses import replace
 from functools import partial
 from typing import TypeVar
 
-from quorate.native.disk.checkpoint import NOT_BEGUN, Manifest, SearchIdentity, digest, engine_digest, rows_of
-from quorate.native.disk.engine import disk_errors, on_shards
-from quorate.native.disk.errors import DiskError, ListsTooShort, Suspended, not_resumable
+from quorate.native.disk.checkpoint import NOT_BEGUN, Manifest, SearchIdentity, digest, engine_digest, total_rows
+from quorate.native.disk.engine import disk_errors, run_on_shards
+from quorate.native.disk.errors import DiskError, ListsTooShort, SearchSuspended, resume_error
 from quorate.native.disk.levels import LevelSearch
 from quorate.native.disk.results import DiskResults
 from quorate.native.disk.shards import Shards
 from quorate.native.disk.storage import Storage
-from quorate.native.disk.watching import DiskWatch
-from quorate.native.engine import limits_of
-from quorate.native.kernels import including
-from quorate.native.library import Stop, in_thread
+from quorate.native.disk.watching import DiskMonitor
+from quorate.native.engine import settings_from_options
+from quorate.native.kernels import include_line
+from quorate.native.library import Stop, run_in_thread
 from quorate.search.answer import End
 from quorate.search.problem import Options
 from quorate.search.progress import OnProgress
@@ -77,14 +77,14 @@ class DiskSearch:
         def attempt(shards: Shards, resumed: Manifest | None) -> tuple[_T, Sequence[str]]:
             if resumed is None:
                 return self._in_memory(shards, options, progress, conclude)
-            notes = [f"resumed from a checkpoint with {rows_of(resumed.files):,} states"]
+            notes = [f"resumed from a checkpoint with {total_rows(resumed.files):,} states"]
             found, own = self._on_disk(
                 shards, self._resumed(shards, resumed, options.depth), options, progress, conclude
             )
             return found, (*notes, *own)
 
         with disk_errors():
-            (found, own), notes = on_shards(self._storage, options, attempt)
+            (found, own), notes = run_on_shards(self._storage, options, attempt)
         return found, (*notes, *own)
 
     def _in_memory(
@@ -114,10 +114,10 @@ class DiskSearch:
             is_cut = end in (End.MEMORY, End.TIME, End.INTERRUPTED)
             may_go_on = end is End.DEPTH or (end is End.COMPLETE and self._system.liveness)
             if is_cut or (may_go_on and self._clock.seconds >= SECONDS_WORTH_SAVING):
-                in_thread(checkpoints.save, partial(wait, "writing a checkpoint"), EVERY, stops.append)
+                run_in_thread(checkpoints.save, partial(wait, "writing a checkpoint"), EVERY, stops.append)
             if not is_cut:
                 checkpoints.finish()
-        except Suspended as reason:
+        except SearchSuspended as reason:
             if end not in (End.COMPLETE, End.FOUND, End.DEPTH):
                 return reason.end
         return next((End(each) for each in stops if each != "memory"), end)
@@ -132,14 +132,14 @@ class DiskSearch:
     ) -> tuple[_T, Sequence[str]]:
         order = "the search keeps the order of values that it began with, which can differ from TLC's"
         while True:
-            search = LevelSearch(shards, state, limits_of(options, self._stops), self._storage.interval)
-            watch = DiskWatch(search, options.budget, progress, self._clock, is_resumed=bool(state.files))
+            search = LevelSearch(shards, state, settings_from_options(options, self._stops), self._storage.interval)
+            watch = DiskMonitor(search, options.budget, progress, self._clock, is_resumed=bool(state.files))
             try:
-                end = watch.result_of(search.run)
+                end = watch.run_monitored(search.run)
             except ListsTooShort:
                 state = self._begun(shards, 2 * state.room)
             else:
-                notes = [*[order] * self._has_text_order, watch.note(self._storage)]
+                notes = [*[order] * self._has_text_order, watch.location_note(self._storage)]
                 return conclude(self._searched(shards, search.state, end)), notes
 
     # --- checkpoints --------------------------------------------------------------------------------
@@ -155,17 +155,17 @@ class DiskSearch:
     def _resumed(self, shards: Shards, stored: Manifest, depth: int | None) -> Manifest:
         was, now, directory = stored.identity, self._identity(), self._storage.directory
         if (was.program, was.instance) != (now.program, now.instance):
-            raise not_resumable(directory, _CHANGED)
+            raise resume_error(directory, _CHANGED)
         if _TLC_ORDER in now.options and _TLC_ORDER not in was.options:
             raise BegunWithTextOrder
         remarks = (stored.totals + stored.level.totals).remarks
         if was.layout != now.layout or {each >> _REMARK_BITS << _REMARK_BITS for each in remarks} - {*self._node_keys}:
             if (was.engine, was.version) == (now.engine, now.version):
-                raise not_resumable(directory, _CHANGED)
+                raise resume_error(directory, _CHANGED)
             reason = f"Quorate {was.version} packed its states in another way"
-            raise not_resumable(directory, reason, "use the Quorate that started it")
+            raise resume_error(directory, reason, "use the Quorate that started it")
         if depth is not None and depth < stored.depth:
-            raise not_resumable(directory, f"it is already deeper than `--depth {depth}`")
+            raise resume_error(directory, f"it is already deeper than `--depth {depth}`")
         shards.load(self._model(stored.room), stored.parts)
         state = shards.restore(stored)
         state = replace(state, level=NOT_BEGUN if state.depth == depth else state.level, finished=False)
@@ -195,7 +195,7 @@ class DiskSearch:
         runtime, findings = self._runtime, len(self._stops)
         atoms, known_order = runtime.evaluator.atoms, runtime.evaluator.known_order
         parts = atoms, known_order, runtime.image(), findings, runtime.permutations, self._node_keys
-        return FlatModel(including(SOURCE), *parts, runtime.has_view, room)
+        return FlatModel(include_line(SOURCE), *parts, runtime.has_view, room)
 
     def _remarks(self) -> tuple[int, ...]:
         return tuple(sorted({self._node_keys[number] + found for number, found in self._runtime.evaluator.remarks()}))

@@ -13,8 +13,8 @@ from contextlib import contextmanager
 from typing import TypeVar
 
 from quorate.native.build import BREADTH_FIRST
-from quorate.native.disk.errors import Suspended, no_cluster
-from quorate.native.kernels import including, own_copy
+from quorate.native.disk.errors import SearchSuspended, cluster_error
+from quorate.native.kernels import include_line, private_library
 from quorate.native.library import Library
 from quorate.search.answer import End
 from quorate.support.budget import UNLIMITED, Stopped
@@ -44,10 +44,10 @@ class FlatModel:
 
     @contextmanager
     def opened(self, memory: int) -> Iterator[FlatEvaluator]:
-        if including(SOURCE) != self.source:
-            raise no_cluster("a machine has another version of Quorate", "install the same version on all machines")
+        if include_line(SOURCE) != self.source:
+            raise cluster_error("a machine has another version of Quorate", "install the same version on all machines")
         defines = f"FLAT={self.room}", *[f"VIEW_AT={self.room // 8}"] * self.has_view
-        with own_copy(self.source, defines, "-O2", BREADTH_FIRST, UNLIMITED) as library:
+        with private_library(self.source, defines, "-O2", BREADTH_FIRST, UNLIMITED) as library:
             try:
                 evaluator = Evaluator(library, self.atoms, self.known_order)
                 loaded = FlatEvaluator(self, evaluator, memory)
@@ -105,6 +105,6 @@ class FlatEvaluator:
             if model.permutations:
                 evaluator.permute(model.permutations)
         except Stopped:
-            raise Suspended(End.MEMORY) from None
+            raise SearchSuspended(End.MEMORY) from None
         evaluator.set_stopped(self._is_stopped)
         self._is_loaded = True

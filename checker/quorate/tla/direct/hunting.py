@@ -18,7 +18,7 @@ from quorate.hunt.rounds import MAX_STARTS, SAMPLED_STARTS, Hunt, Hunter
 from quorate.hunt.strategies import ModelFacts
 from quorate.native import kernels
 from quorate.native.build import build
-from quorate.native.kernels import compiling
+from quorate.native.kernels import compile_errors_as_unavailable
 from quorate.native.library import Search, Stop
 from quorate.native.walks.walker import WalkResult
 from quorate.search.answer import DEADLOCK, ERROR, Answer, End
@@ -46,8 +46,8 @@ def sampled_states(runtime: Runtime, search: Search, seed: int) -> list[Row]:
 
 def compiled_searches(budget: Budget) -> ctypes.CDLL:
     """Raises Unavailable and Stopped."""
-    with compiling():
-        return build(kernels.runtime(SOURCE), budget)
+    with compile_errors_as_unavailable():
+        return build(kernels.runtime_job(SOURCE), budget)
 
 
 class ModuleWalks(NoveltyWalks):
@@ -86,12 +86,12 @@ class ModuleWalks(NoveltyWalks):
         self._packed: dict[int, bytes] = {}
         self.bytes_at_first = self.runtime.bytes_used
 
-    def packed(self, state: Row) -> bytes:
+    def pack_state(self, state: Row) -> bytes:
         if id(state) not in self._packed:  # it is one of the starts
             self._packed[id(state)] = self.runtime.packed(state)
         return self._packed[id(state)]
 
-    def unpacked_run(self, subject: int, packed: Iterable[bytes]) -> tuple[Row, ...]:
+    def unpack_run(self, subject: int, packed: Iterable[bytes]) -> tuple[Row, ...]:
         run = (*map(self.runtime.variables, packed),)
         if subject == DEADLOCK or self._shows(subject, run):
             return run

@@ -12,9 +12,9 @@ from contextlib import AbstractContextManager, ExitStack, closing, contextmanage
 from dataclasses import dataclass, field, replace
 from typing import NamedTuple
 
-from quorate.native.fair_goals import MOST_GOALS
+from quorate.native.fair_goals import MAX_GOALS
 from quorate.native.fair_runs import check_graph
-from quorate.native.library import FairStatus, NativeFairGraph, NativeQuestion, Search, Stop
+from quorate.native.library import FairStatus, NativeFairGraph, NativeQuery, Search, Stop
 from quorate.search.answer import End
 from quorate.search.problem import Options
 from quorate.search.progress import OnProgress, Progress
@@ -75,7 +75,7 @@ class _Batch:
 
     def admits(self, case: _Case) -> bool:
         has_room = (
-            len({*self.goals, *case.goals}) <= MOST_GOALS and len({*self.allowed, *case.allowed}) <= _MOST_STEP_TESTS
+            len({*self.goals, *case.goals}) <= MAX_GOALS and len({*self.allowed, *case.allowed}) <= _MOST_STEP_TESTS
         )
         return has_room and (self.fairness, self.others) == (case.fairness, case.others)
 
@@ -87,11 +87,11 @@ class _Batch:
     def bits(self, *goals: Node | None) -> int:
         return sum(1 << number for number, each in enumerate(self.goals, FIRST_GOAL) if each in goals)
 
-    def question(self, case: _Case) -> NativeQuestion:
+    def question(self, case: _Case) -> NativeQuery:
         failed = sum(1 << number for number, each in enumerate(self.allowed) if each in case.allowed)
         excluded = [bool(step_class & failed) for step_class in range(_ACTIONS)]
         begin, lasting = self.bits(*case.begin), self.bits(*case.lasting)
-        return NativeQuestion(
+        return NativeQuery(
             begin, self.bits(case.avoid), lasting, case.is_initial, False, excluded, self.bits(case.missed)
         )
 
@@ -168,10 +168,10 @@ class FairRuns:
             for claim, case in batch.cases:
                 self._answer(claim, batch.question(case), search, graph)
 
-    def _answer(self, claim: Claim | None, question: NativeQuestion, search: Search, graph: NativeFairGraph) -> None:
-        if claim and graph.occurs(question.begin):
+    def _answer(self, claim: Claim | None, question: NativeQuery, search: Search, graph: NativeFairGraph) -> None:
+        if claim and graph.goals_occur(question.begin):
             self.unbegun.discard(claim)
-        found = None if self.is_decided(claim) else graph.find(question)
+        found = None if self.is_decided(claim) else graph.find_run(question)
         check_graph(search, graph)
         if found is not None:
             states = [self._runtime.variables(each)[: len(self._system.variables)] for each in found[0]]

@@ -59,7 +59,7 @@ class Sampler:
     def _check_arrival(self, runtime: Runtime, search: Searched, claims: Sequence[Claim], run: Sequence[Row]) -> None:
         """With a view or with symmetry, the search has evaluated the invariants in another state than the last one."""
         before, claimed = run[0] if len(run) > 1 else None, Counter(each.origin for each in claims)
-        if self._replay.is_within_constraints(run[-1], before) and not search.results.has(search.pack(run[-1])):
+        if self._replay.is_within_constraints(run[-1], before) and not search.results.has_state(search.pack(run[-1])):
             raise Difference("the search has missed a state of the module")
         for claim in claims:
             if claim.occasion is Occasion.INITIALLY:

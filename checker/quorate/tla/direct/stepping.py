@@ -93,7 +93,7 @@ class Stepper:
                 counts, found = search.counts(), Searched.in_memory(runtime, search, end)
                 run = found.run_to(FIRST_GOAL) or []
                 subjects = {0: run, ERROR_SUBJECT: search.finding(ERROR)}
-                cuts = zip(system.constraints, search.by_action()[2], strict=False)
+                cuts = zip(system.constraints, search.action_counts()[2], strict=False)
                 bounds: dict[Bound, int] = {Constraint(each.name): count for each, count in cuts if count}
                 sizes = counts.states, counts.transitions, counts.depth, 0
                 return Answer(end, *sizes, (), (), bounds, tuple(Found(n, ()) for n in subjects if subjects[n])), run

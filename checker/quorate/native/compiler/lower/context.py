@@ -13,11 +13,19 @@ from quorate.language import types as ty
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler.lower.encoding import Encoding
 from quorate.native.compiler.lower.escape import Escape
-from quorate.native.compiler.lower.values import Lowered, after, convert, fits, named, of_code, zero
-from quorate.native.compiler.shapes import Finite, Shape, is_wide
+from quorate.native.compiler.lower.values import (
+    LoweredValue,
+    bind_name,
+    convert,
+    fits,
+    value_of_code,
+    with_statements,
+    zero,
+)
+from quorate.native.compiler.shapes import FiniteShape, Shape, is_wide
 from quorate.support.frozen import frozen
 
-MOST_INLINED = 300
+MAX_INLINED = 300
 """Operations of an expanded call. A larger one stays a call."""
 
 
@@ -32,7 +40,7 @@ class RecursionLevel:
 
 
 @frozen
-class Lowering(ABC):
+class LoweringContext(ABC):
     """Translates the expressions of one function to terms. They read `state` and, in `old(…)`, the state `old`.
 
     The only implementation is `expressions.Expressions`. Modules for single kinds of expressions import only this
@@ -43,15 +51,15 @@ class Lowering(ABC):
     escape: Escape
     state: c.Name
     old: c.Name | None = None
-    names: dict[int, Lowered] = field(default_factory=dict)
-    kept: dict[object, Lowered] = field(default_factory=dict)
+    names: dict[int, LoweredValue] = field(default_factory=dict)
+    cache: dict[object, LoweredValue] = field(default_factory=dict)
     unrolling: RecursionLevel | None = None
 
     @abstractmethod
-    def value(self, expr: ir.Expr) -> Lowered:
+    def value(self, expr: ir.Expr) -> LoweredValue:
         """The value of an expression."""
 
-    def uncut(self) -> Self:
+    def without_cuts(self) -> Self:
         """The context for ghost updates and bounds, in which passing the end of an order is undefined."""
         undefined = self.escape.undefined
         return replace(self, escape=Escape(undefined, lambda bound: undefined))
@@ -60,42 +68,42 @@ class Lowering(ABC):
         """The term of a boolean expression."""
         return self.value(expr).term
 
-    def set_value(self, expr: ir.Expr) -> Lowered:
+    def set_value(self, expr: ir.Expr) -> LoweredValue:
         """The value of a set, or the set of members of a quorum."""
         value = self.value(expr)
-        is_quorum = isinstance(value.shape, Finite) and isinstance(value.shape.type, ty.Quorum)
+        is_quorum = isinstance(value.shape, FiniteShape) and isinstance(value.shape.type, ty.Quorum)
         return self.encoding.members(value) if is_quorum else value
 
-    def total(self, *exprs: ir.Expr | None) -> bool:
+    def is_total(self, *exprs: ir.Expr | None) -> bool:
         """Whether the expressions are defined in all states."""
         return self.encoding.analysis.is_total(*exprs)
 
     def is_inlined(self, call: ir.Call) -> bool:
         """Whether the body of the definition takes the place of a call."""
-        return self.encoding.subroutines is None or self.encoding.sizes.size(call) <= MOST_INLINED
+        return self.encoding.subroutines is None or self.encoding.sizes.size(call) <= MAX_INLINED
 
     def may_fail(self, expr: ir.Expr) -> bool:
         """Whether the expression has a partial operation that no test in it protects."""
         return not self.encoding.protection.is_defined(expr)
 
-    def fail_unless(self, condition: c.Term) -> c.When:
+    def fail_unless(self, condition: c.Term) -> c.IfStatement:
         """Treat the operation as undefined unless the condition holds."""
-        return c.When(c.negated(condition), self.escape.undefined)
+        return c.IfStatement(c.negation(condition), self.escape.undefined)
 
-    def cut_unless(self, condition: c.Term, bound: Bound) -> c.When:
+    def cut_unless(self, condition: c.Term, bound: Bound) -> c.IfStatement:
         """Treat the bound as reached unless the condition holds."""
-        return c.When(c.negated(condition), self.escape.cut(bound))
+        return c.IfStatement(c.negation(condition), self.escape.cut(bound))
 
-    def checked(self, condition: c.Term, value: Lowered) -> Lowered:
+    def defined_if(self, condition: c.Term, value: LoweredValue) -> LoweredValue:
         """A value that is defined only where the condition holds."""
-        return value if condition is c.TRUE else after([self.fail_unless(condition)], value)
+        return value if condition is c.TRUE else with_statements([self.fail_unless(condition)], value)
 
-    def unreachable(self, type_: ty.Type) -> Lowered:
+    def dummy_value(self, type_: ty.Type) -> LoweredValue:
         """A value for code that never runs."""
         shape = self.encoding.least_shape(type_)
-        return zero(shape) if is_wide(shape) else of_code(shape, c.ZERO)
+        return zero(shape) if is_wide(shape) else value_of_code(shape, c.ZERO)
 
-    def fitted(self, value: Lowered, place: Shape) -> Lowered:
+    def fit_to_shape(self, value: LoweredValue, place: Shape) -> LoweredValue:
         """The value, converted to the shape of its place. It is undefined if an integer is out of range."""
-        let, value = named(value, "new")
-        return after(let, self.checked(fits(value, place), convert(value, place)))
+        let, value = bind_name(value, "new")
+        return with_statements(let, self.defined_if(fits(value, place), convert(value, place)))

@@ -16,15 +16,15 @@ from quorate.language.traverse import walk_parts
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler import shapes as sh
 from quorate.native.compiler.lower.subroutines import Subroutines
-from quorate.native.compiler.lower.values import Lowered, lookup
+from quorate.native.compiler.lower.values import LoweredValue, constant_lookup
 from quorate.native.compiler.shapes import Sequence as SequenceShape
 from quorate.native.compiler.state_packing import Layout, encode, lay_out
 from quorate.support.frozen import frozen
 
-WORLD = "the world"
-"""The field for the index of the world, which is an interpretation of the constants. No variable has this name."""
+VALUATION_FIELD = "the world"
+"""The field for the index of the valuation of the constants. No variable has this name."""
 
-MOST_STATE_BYTES = 512 << 10
+MAX_STATE_BYTES = 512 << 10
 """Compiled code has several states on the stack of a thread, which usually has 8 MiB."""
 
 
@@ -62,8 +62,8 @@ class Encoding:
     def shape_of(self, type_: ty.Type) -> sh.Shape | None:
         """The shape of a type, or None if it contains integers without bounds."""
         try:
-            return self.shapes.of(type_)
-        except sh.Unsupported:
+            return self.shapes.shape_of(type_)
+        except sh.UnsupportedError:
             return None
 
     def least_shape(self, type_: ty.Type) -> sh.Shape:
@@ -74,71 +74,77 @@ class Encoding:
             case ty.Option(item):
                 return sh.Optional(self.least_shape(item))
             case ty.Map(key, value):
-                return sh.Mapping(self.shapes.of(key), self.least_shape(value))
+                return sh.Mapping(self.shapes.shape_of(key), self.least_shape(value))
             case ty.Entry(name):
                 return sh.Tuple(ty.Record(name), tuple((part, self.least_shape(of)) for part, of in type_.fields))
             case ty.Set(item):
                 return self.shapes.set_of(self.least_shape(item))
             case ty.Seq(index, item):
-                return SequenceShape(self.shapes.of(index), self.least_shape(item), self.domains.max_length(type_))
+                return SequenceShape(
+                    self.shapes.shape_of(index), self.least_shape(item), self.domains.max_length(type_)
+                )
             case _:
-                return self.shapes.of(type_)
+                return self.shapes.shape_of(type_)
 
     # --- quorums
 
-    def element_shape(self, quorum: str) -> sh.Finite:
+    def element_shape(self, quorum: str) -> sh.FiniteShape:
         """The shape of the elements of quorums."""
         of = next(q.of for q in self.instance.spec.quorums if q.name == quorum)
-        shape = self.shapes.of(of)
-        assert isinstance(shape, sh.Finite)
+        shape = self.shapes.shape_of(of)
+        assert isinstance(shape, sh.FiniteShape)
         return shape
 
-    def members(self, quorum: Lowered) -> Lowered:
+    def members(self, quorum: LoweredValue) -> LoweredValue:
         """The members of a quorum as a set."""
-        assert isinstance(quorum.shape, sh.Finite) and isinstance(quorum.shape.type, ty.Quorum)
+        assert isinstance(quorum.shape, sh.FiniteShape) and isinstance(quorum.shape.type, ty.Quorum)
         name = quorum.shape.type.name
         shape = sh.Collection(self.element_shape(name), None)
-        return lookup(name, shape, [encode(shape, member) for member in self.domains.families[name]], quorum.term)
+        return constant_lookup(
+            name, shape, [encode(shape, member) for member in self.domains.families[name]], quorum.term
+        )
 
     def quorum_of(self, quorum: str, members: c.Term) -> c.Term:
         """The quorum with these members, which are given as a bit mask."""
         family = {sum(1 << e for e in member): i for i, member in enumerate(self.domains.families[quorum])}
         masks = 1 << self.element_shape(quorum).size
-        return c.entry(quorum, [family.get(mask, 0) for mask in range(masks)], members, len(family).bit_length())
+        return c.table_entry(quorum, [family.get(mask, 0) for mask in range(masks)], members, len(family).bit_length())
 
     # --- variables and constants
 
-    def read(self, name: str, state: c.Name) -> Lowered:
+    def read(self, name: str, state: c.Name) -> LoweredValue:
         """The value of a variable or constant in a state."""
-        if (found := self.layout.by_name.get(name)) is not None:
-            return Lowered(found.shape, state).part(found.at, found.shape)
-        world = self.read(WORLD, state).code if WORLD in self.layout.by_name else c.ZERO
-        return lookup(name, *self.constant(name), world)
+        if (found := self.layout.field_by_name.get(name)) is not None:
+            return LoweredValue(found.shape, state).part(found.at, found.shape)
+        world = self.read(VALUATION_FIELD, state).code if VALUATION_FIELD in self.layout.field_by_name else c.ZERO
+        return constant_lookup(name, *self.constant(name), world)
 
     def constant(self, name: str) -> tuple[sh.Shape, list[int]]:
-        """The shape of a constant, and its value in each world as a number."""
+        """The shape of a constant, and its value in each valuation as a number."""
         type_ = next(constant.type for constant in self.instance.spec.constants if constant.name == name)
         values = [world.constants[name] for world in self.instance.valuations]
-        shape = self.fitting(type_, values)
+        shape = self.shape_for_values(type_, values)
         return shape, [encode(shape, value) for value in values]
 
-    def fitting(self, type_: ty.Type, values: Sequence[Value]) -> sh.Shape:
+    def shape_for_values(self, type_: ty.Type, values: Sequence[Value]) -> sh.Shape:
         """The shape of a type. Integers without bounds get the range of the given values."""
         match type_:
             case ty.Int():
-                return sh.Integer(min(values), max(values)) if values else sh.Nothing()
+                return sh.Integer(min(values), max(values)) if values else sh.EmptyShape()
             case ty.Option(item):
-                return sh.Optional(self.fitting(item, [v for v in values if v is not None]))
+                return sh.Optional(self.shape_for_values(item, [v for v in values if v is not None]))
             case ty.Map(key, value):
-                return sh.Mapping(self.shapes.of(key), self.fitting(value, [x for v in values for x in v]))
+                return sh.Mapping(
+                    self.shapes.shape_of(key), self.shape_for_values(value, [x for v in values for x in v])
+                )
             case ty.Set(item):
-                inside = self.fitting(item, [x for v in values for x in v])
+                inside = self.shape_for_values(item, [x for v in values for x in v])
                 return self.shapes.set_of(inside, max([1, *map(len, values)]))
             case ty.Seq(index, item):
-                inside = self.fitting(item, [x for v in values for x in v])
-                return SequenceShape(self.shapes.of(index), inside, self.domains.max_length(type_))
+                inside = self.shape_for_values(item, [x for v in values for x in v])
+                return SequenceShape(self.shapes.shape_of(index), inside, self.domains.max_length(type_))
             case _:
-                return self.shapes.of(type_)
+                return self.shapes.shape_of(type_)
 
 
 def encoding_of(instance: Instance, capacity: int, shorter: Sequence[tuple[str, int]] = ()) -> Encoding:
@@ -149,18 +155,20 @@ def encoding_of(instance: Instance, capacity: int, shorter: Sequence[tuple[str, 
     """
     domains = instance.valuations[0].domains
     if any(world.domains is not domains for world in instance.valuations):
-        raise sh.Unsupported("the ranges of integers depend on a constant that the instance leaves open")
+        raise sh.UnsupportedError("the ranges of integers depend on a constant that the instance leaves open")
     for part in walk_parts(instance.spec):
         if type(part) is ty.Map and not ty.is_flat(part.key, instance.spec):  # not every code is a key
             why = why_not_sparse(instance.spec, part.key)
             cause = f"{why[0]} ({why[1].source.name}:{why[1].line})" if why else f"`{ty.show(part)}` is not sparse"
-            raise sh.Unsupported(f"{cause}, and only the interpreter stores such a map")
+            raise sh.UnsupportedError(f"{cause}, and only the interpreter stores such a map")
         if type(part) is ty.Set and (empty := domains.range_without_default(part)):
-            raise sh.Unsupported(f"the values of a sparse map have the empty range `{ty.show(empty)}`")
+            raise sh.UnsupportedError(f"the values of a sparse map have the empty range `{ty.show(empty)}`")
     shapes, own = sh.Shapes(domains, capacity), dict(shorter)
-    placed = [(v.name, sh.shortened(shapes.of(v.type), own.get(v.name, capacity))) for v in instance.spec.variables]
+    placed = [
+        (v.name, sh.with_capacity(shapes.shape_of(v.type), own.get(v.name, capacity))) for v in instance.spec.variables
+    ]
     if len(instance.valuations) > 1:
-        placed.append((WORLD, sh.Integer(0, len(instance.valuations) - 1)))
-    if sum(sh.bits(shape) for _, shape in placed) > 8 * MOST_STATE_BYTES:
-        raise sh.Unsupported(f"a state needs more than {MOST_STATE_BYTES >> 10} KiB")
+        placed.append((VALUATION_FIELD, sh.Integer(0, len(instance.valuations) - 1)))
+    if sum(sh.bits(shape) for _, shape in placed) > 8 * MAX_STATE_BYTES:
+        raise sh.UnsupportedError(f"a state needs more than {MAX_STATE_BYTES >> 10} KiB")
     return Encoding(instance, domains, shapes, lay_out(placed), Analysis(instance.spec))

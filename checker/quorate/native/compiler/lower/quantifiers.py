@@ -16,25 +16,41 @@ from quorate.language.analyses.expressions import has_range
 from quorate.language.traverse import free_uids, subterms
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler import shapes as sh
-from quorate.native.compiler.lower.choices import Opening, all_choices, choices, exists, items, nested
-from quorate.native.compiler.lower.context import Lowering
-from quorate.native.compiler.lower.values import Lowered, after, assigned, equal, named, ordered
+from quorate.native.compiler.lower.choices import (
+    Opening,
+    all_choice_loops,
+    choice_loops,
+    exists,
+    loop_over_items,
+    nest_body,
+)
+from quorate.native.compiler.lower.context import LoweringContext
+from quorate.native.compiler.lower.values import (
+    LoweredValue,
+    assignment,
+    bind_name,
+    compare_values,
+    equal,
+    with_statements,
+)
 
-WORTHWHILE = 6
+MIN_SAVED_VALUES = 6
 """If the elements of a set determine names with at least this many possible values, the loop goes over the set."""
 
 
-def quantified(lower: Lowering, expr: ir.Quantified) -> c.Term:
+def lower_quantifier(lower: LoweringContext, expr: ir.Quantified) -> c.Term:
     """The truth value of a quantifier. If its body can be undefined, the body is evaluated for all choices."""
-    binders, guards, rest = _taken_apart(lower, expr)
-    plan = _Plan(lower, binders, guards)
-    plan.open()
-    sign = c.negated if expr.kind == "forall" else lambda term: term
+    binders, guards, rest = _split_quantifier(lower, expr)
+    plan = _LoopPlan(lower, binders, guards)
+    plan.create_loops()
+    sign = c.negation if expr.kind == "forall" else lambda term: term
     sought = c.TRUE if rest is None else sign(lower.condition(rest))
-    return sign(exists(plan.openings, sought, partial=not lower.total(expr), every=lower.may_fail(expr)))
+    return sign(exists(plan.openings, sought, partial=not lower.is_total(expr), every=lower.may_fail(expr)))
 
 
-def _taken_apart(lower: Lowering, expr: ir.Quantified) -> tuple[list[ir.Binder], list[ir.Expr], ir.Expr | None]:
+def _split_quantifier(
+    lower: LoweringContext, expr: ir.Quantified
+) -> tuple[list[ir.Binder], list[ir.Expr], ir.Expr | None]:
     """The binders, guards and remaining body of a quantifier. The guards are defined in all states.
 
     `forall` means that the guards imply the body, and `exists` that guards and body hold. Without a body, the guards
@@ -42,22 +58,22 @@ def _taken_apart(lower: Lowering, expr: ir.Quantified) -> tuple[list[ir.Binder],
     merged.
     """
     binders, guards = list(expr.binders), list[ir.Expr]()
-    rest: ir.Expr | None = _restricted(expr)
+    rest: ir.Expr | None = _body_with_where(expr)
     while rest is not None:
         match rest:
-            case ir.Binary(operator="=>", left=left, right=right) if expr.kind == "forall" and lower.total(left):
+            case ir.Binary(operator="=>", left=left, right=right) if expr.kind == "forall" and lower.is_total(left):
                 guards += left.items if isinstance(left, ir.And) else (left,)
                 rest = right
-            case ir.And(items=items) if expr.kind == "exists" and lower.total(items[0]):
+            case ir.And(items=items) if expr.kind == "exists" and lower.is_total(items[0]):
                 guards.append(items[0])
                 rest = items[1] if len(items) == 2 else replace(rest, items=items[1:])
-            case ir.Quantified() if rest.kind == expr.kind and lower.total(*(b.domain for b in rest.binders)):
+            case ir.Quantified() if rest.kind == expr.kind and lower.is_total(*(b.domain for b in rest.binders)):
                 binders += rest.binders
-                rest = _restricted(rest)
-            case _ if expr.kind == "exists" and lower.total(rest):
+                rest = _body_with_where(rest)
+            case _ if expr.kind == "exists" and lower.is_total(rest):
                 guards.append(rest)
                 rest = None
-            case _ if any(is_easier(lower, rest, guard) for guard in guards):
+            case _ if any(conclusion_goes_first(lower, rest, guard) for guard in guards):
                 guards.append(ir.Not(rest, type=ty.Bool(), span=rest.span))
                 rest = None
             case _:
@@ -65,7 +81,7 @@ def _taken_apart(lower: Lowering, expr: ir.Quantified) -> tuple[list[ir.Binder],
     return binders, guards, rest
 
 
-def _restricted(expr: ir.Quantified) -> ir.Expr:
+def _body_with_where(expr: ir.Quantified) -> ir.Expr:
     """The body, combined with the `where` condition."""
     if expr.where is None:
         return expr.body
@@ -78,23 +94,23 @@ _Pattern: TypeAlias = "ir.Expr | tuple[ir.Expr | None, ...]"
 
 
 @dataclass
-class _Plan:
+class _LoopPlan:
     """Creates loops for the remaining binders, and tests each pending guard as soon as possible."""
 
-    lower: Lowering
+    lower: LoweringContext
     left: list[ir.Binder]
     pending: list[ir.Expr]
     openings: list[Opening] = field(default_factory=list)
 
-    def open(self) -> None:
+    def create_loops(self) -> None:
         """Create all loops."""
-        self.test()
+        self.test_ready_guards()
         while self.left:
-            if not self.take_messages():
+            if not self.try_loop_over_set():
                 unbound = self.unbound
                 at = next(i for i, b in enumerate(self.left) if b.domain is None or not free_uids(b.domain) & unbound)
-                self.openings += choices(self.lower, self.left.pop(at))
-            self.test()
+                self.openings += choice_loops(self.lower, self.left.pop(at))
+            self.test_ready_guards()
 
     @property
     def unbound(self) -> frozenset[int]:
@@ -103,20 +119,20 @@ class _Plan:
     @property
     def may_fail(self) -> bool:
         """Whether a remaining domain can be undefined. Then no guard can be tested before it."""
-        return not self.lower.total(*(binder.domain for binder in self.left))
+        return not self.lower.is_total(*(binder.domain for binder in self.left))
 
-    def test(self) -> None:
+    def test_ready_guards(self) -> None:
         """Test the guards whose names are bound, cheap ones first."""
         if self.may_fail:
             return
         unbound = self.unbound
         ready = [guard for guard in self.pending if not free_uids(guard) & unbound]
         self.pending = [guard for guard in self.pending if guard not in ready]
-        self.openings += [c.When(self.lower.condition(guard), ()) for guard in sorted(ready, key=_cost)]
+        self.openings += [c.IfStatement(self.lower.condition(guard), ()) for guard in sorted(ready, key=_cost)]
 
     # --- choices taken from sets
 
-    def take_messages(self) -> bool:
+    def try_loop_over_set(self) -> bool:
         """If a guard tests membership in a set, loop over the set and take the values of names from its elements.
 
         Returns False, and does nothing, if this would not save enough iterations.
@@ -124,11 +140,11 @@ class _Plan:
         if self.may_fail or (len(self.left) == 1 and self.has_mask(self.left[0])):
             return False
         for guard in self.pending:
-            found = self.source(guard)
+            found = self.set_and_pattern(guard)
             if found is not None:
                 whole, pattern = found
                 self.pending.remove(guard)
-                openings, item = items(self.lower.set_value(whole), "item")
+                openings, item = loop_over_items(self.lower.set_value(whole), "item")
                 self.openings += openings
                 self.match(pattern, item)
                 return True
@@ -137,11 +153,11 @@ class _Plan:
     def has_mask(self, binder: ir.Binder) -> bool:
         """Whether a word has one bit for each choice, so that conditions can become bit masks."""
         shape = self.lower.encoding.shape_of(binder.type)
-        return isinstance(shape, sh.Finite) and shape.size <= 62
+        return isinstance(shape, sh.FiniteShape) and shape.size <= 62
 
-    def source(self, guard: ir.Expr) -> tuple[ir.Expr, _Pattern] | None:
+    def set_and_pattern(self, guard: ir.Expr) -> tuple[ir.Expr, _Pattern] | None:
         """The set in which a guard requires an element, and the pattern that the element must match."""
-        match _opened(self.lower, guard):
+        match _inline_guard(self.lower, guard):
             case ir.SentMatch(messages=ir.Read() as whole, fields=fields):
                 pattern: _Pattern = fields
             case ir.Binary(operator="in", left=left, right=ir.Read() | ir.At() | ir.Local() as whole):
@@ -157,7 +173,7 @@ class _Plan:
             part = self.lower.encoding.shape_of(binder.type)
             if names is not None and binder.uid in names and part is not None:
                 spared *= sh.size(part)
-        return (whole, pattern) if spared >= WORTHWHILE else None
+        return (whole, pattern) if spared >= MIN_SAVED_VALUES else None
 
     def names_in(self, pattern: _Pattern, shape: sh.Shape) -> frozenset[int] | None:
         """The unbound names that matching the pattern binds; None if it cannot be matched."""
@@ -182,7 +198,7 @@ class _Plan:
             case _:
                 return None if free_uids(pattern) & self.unbound else frozenset()
 
-    def match(self, pattern: _Pattern, value: Lowered) -> None:
+    def match(self, pattern: _Pattern, value: LoweredValue) -> None:
         """Test that the value matches the pattern, and bind the unbound names in the pattern."""
         if isinstance(pattern, tuple):
             assert isinstance(value.shape, sh.Tuple)
@@ -194,23 +210,23 @@ class _Plan:
         match pattern:
             case ir.Local(uid=uid, name=name) if uid in self.unbound:
                 self.left = [binder for binder in self.left if binder.uid != uid]
-                self.lower.names[uid] = self.named(value, name)
+                self.lower.names[uid] = self.bind_name(value, name)
             case ir.Lift(operand=operand) if free_uids(operand) & self.unbound:
-                value = self.named(value, "option")
-                self.openings.append(c.When(value.is_some, ()))
+                value = self.bind_name(value, "option")
+                self.openings.append(c.IfStatement(value.is_some, ()))
                 self.match(operand, value.content)
             case ir.Construct(fields=fields) if free_uids(pattern) & self.unbound:
-                self.match(fields, self.named(value, "record"))
+                self.match(fields, self.bind_name(value, "record"))
             case _:
-                self.openings.append(c.When(equal(value, self.lower.value(pattern)), ()))
+                self.openings.append(c.IfStatement(equal(value, self.lower.value(pattern)), ()))
 
-    def named(self, value: Lowered, name_hint: str) -> Lowered:
-        let, value = named(value, name_hint)
+    def bind_name(self, value: LoweredValue, name_hint: str) -> LoweredValue:
+        let, value = bind_name(value, name_hint)
         self.openings += let
         return value
 
 
-def _opened(lower: Lowering, guard: ir.Expr) -> ir.Expr:
+def _inline_guard(lower: LoweringContext, guard: ir.Expr) -> ir.Expr:
     """The guard, with the body of the definition if it is a call with simple arguments."""
     while isinstance(guard, ir.Call) and all(isinstance(a, ir.Local | ir.Const) for a in guard.arguments):
         if not lower.is_inlined(guard):
@@ -219,9 +235,9 @@ def _opened(lower: Lowering, guard: ir.Expr) -> ir.Expr:
     return guard
 
 
-def is_easier(lower: Lowering, conclusion: ir.Expr, premise: ir.Expr) -> bool:
+def conclusion_goes_first(lower: LoweringContext, conclusion: ir.Expr, premise: ir.Expr) -> bool:
     """Whether to test the conclusion of an implication first: only the premise needs a loop, and both are defined."""
-    return _cost(conclusion) < _cost(premise) == 2 and lower.total(conclusion, premise)
+    return _cost(conclusion) < _cost(premise) == 2 and lower.is_total(conclusion, premise)
 
 
 def _cost(guard: ir.Expr) -> int:
@@ -236,23 +252,23 @@ def _cost(guard: ir.Expr) -> int:
 # --- extremes --------------------------------------------------------------------------------------
 
 
-def extreme(lower: Lowering, expr: ir.Extreme) -> Lowered:
+def lower_extreme(lower: LoweringContext, expr: ir.Extreme) -> LoweredValue:
     """The element with the greatest or least key. It is undefined unless there is exactly one."""
-    openings = all_choices(lower, [expr.binder], expr.where)
+    openings = all_choice_loops(lower, [expr.binder], expr.where)
     value = lower.names[expr.binder.uid]
-    let, key = named(lower.value(expr.key), "key")
+    let, key = bind_name(lower.value(expr.key), "key")
     found, tied, best_key = c.Name("found", c.BOOL), c.Name("tied", c.BOOL), c.Name("best", c.type_of(key.term))
     best = c.Name(expr.kind, c.ROW if value.is_wide else c.type_of(value.term))
-    better = ordered(key, ">" if expr.kind == "max" else "<", Lowered(key.shape, best_key))
+    better = compare_values(key, ">" if expr.kind == "max" else "<", LoweredValue(key.shape, best_key))
     body: c.Body = (
         *let,
-        c.When(
-            c.either(c.negated(found), better),
-            (c.Assign(found, c.TRUE), c.Assign(tied, c.FALSE), c.Assign(best_key, key.term), assigned(best, value)),
-            (c.When(c.operation("==", key.term, best_key), (c.Assign(tied, c.TRUE),)),),
+        c.IfStatement(
+            c.disjunction(c.negation(found), better),
+            (c.Assign(found, c.TRUE), c.Assign(tied, c.FALSE), c.Assign(best_key, key.term), assignment(best, value)),
+            (c.IfStatement(c.operation("==", key.term, best_key), (c.Assign(tied, c.TRUE),)),),
         ),
     )
     variables = [c.Declare(name, c.ZERO) for name in (found, tied, best_key)]
     variables.append(c.Declare(best, c.ZERO, sh.bits(value.shape) if value.is_wide else 0))
-    result = lower.checked(c.both(found, c.negated(tied)), Lowered(value.shape, best))
-    return after([*variables, *nested(openings, body)], result)
+    result = lower.defined_if(c.conjunction(found, c.negation(tied)), LoweredValue(value.shape, best))
+    return with_statements([*variables, *nest_body(openings, body)], result)

@@ -21,12 +21,12 @@ THE_WORKER = c.Name("w", c.WORKER)
 STATE_BEFORE, ACTION, STATE_AFTER = c.Name("s", c.STATE), c.Name("action", "uint32_t"), c.Name("n", c.STATE)
 """Parameters of the functions that check steps. Those that take steps or check states have only the first one."""
 
-OVERFLOW: c.Body = (c.Do(c.operation("overflow", THE_WORKER)),)
+OVERFLOW: c.Body = (c.CallStatement(c.operation("overflow", THE_WORKER)),)
 """The statements for a list that is full: the search ends, and starts again with longer lists."""
 
 
 @frozen
-class Lowered:
+class LoweredValue:
     """A term and the shape of its value. The term is a row if the shape is wide, an integer, or else a code."""
 
     shape: sh.Shape
@@ -48,15 +48,15 @@ class Lowered:
         """The value as an argument of a function on rows."""
         return self.term if self.is_wide else c.operation("row", self.code)
 
-    def part(self, at: c.Term | int, shape: sh.Shape) -> Lowered:
+    def part(self, at: c.Term | int, shape: sh.Shape) -> LoweredValue:
         """The part that begins at bit `at`."""
         if sh.is_wide(shape):
-            return Lowered(shape, c.Part(self.term, c.term(at)))
+            return LoweredValue(shape, c.Part(self.term, c.term(at)))
         if sh.bits(shape) == 0:
-            return after(evaluated(self.term, c.term(at)), of_code(shape, c.ZERO))
-        return of_code(shape, c.Bits(self.term, c.term(at), sh.bits(shape)))
+            return with_statements(evaluate_for_errors(self.term, c.term(at)), value_of_code(shape, c.ZERO))
+        return value_of_code(shape, c.Bits(self.term, c.term(at), sh.bits(shape)))
 
-    def field(self, name: str) -> Lowered:
+    def field(self, name: str) -> LoweredValue:
         """A field of a record or message."""
         shape = self.shape
         assert isinstance(shape, sh.Tuple)
@@ -65,7 +65,7 @@ class Lowered:
         if self.is_wide or sh.bits(part) == 0:
             return self.part(sum(sh.bits(s) for _, s in shape.fields[:index]), part)
         above = self.term // stride(shape, index)
-        return of_code(part, above if index == 0 else above % sh.size(part))
+        return value_of_code(part, above if index == 0 else above % sh.size(part))
 
     @property
     def is_some(self) -> c.Term:
@@ -73,13 +73,13 @@ class Lowered:
         return c.Bits(self.term, c.ZERO, 1) if self.is_wide else c.operation("!=", self.term, 0)
 
     @property
-    def content(self) -> Lowered:
+    def content(self) -> LoweredValue:
         """The value in an option that contains one."""
         assert isinstance(self.shape, sh.Optional)
-        return self.part(1, self.shape.item) if self.is_wide else of_code(self.shape.item, self.term - 1)
+        return self.part(1, self.shape.item) if self.is_wide else value_of_code(self.shape.item, self.term - 1)
 
     @property
-    def length(self) -> Lowered:
+    def length(self) -> LoweredValue:
         """The length of a sequence, or the number of items in a list, as an integer."""
         shape = self.shape
         if isinstance(shape, sh.Sequence):
@@ -87,29 +87,29 @@ class Lowered:
         assert isinstance(shape, sh.List) and shape.capacity is not None
         return self.part(0, sh.Integer(0, shape.capacity))
 
-    def item(self, index: c.Term, item: sh.Shape) -> Lowered:
+    def item(self, index: c.Term, item: sh.Shape) -> LoweredValue:
         """The item of a list at an index from 0."""
         assert isinstance(self.shape, sh.List)
         return self.part(index * sh.bits(item) + sh.length_bits(self.shape), item)
 
 
-def truth(condition: c.Term) -> Lowered:
+def truth(condition: c.Term) -> LoweredValue:
     """A condition as a value."""
-    return Lowered(sh.BOOL, condition)
+    return LoweredValue(sh.BOOL, condition)
 
 
-def number(value: int) -> Lowered:
+def number(value: int) -> LoweredValue:
     """An integer constant."""
-    return Lowered(sh.Integer(value, value), c.Constant(value, c.SIGNED))
+    return LoweredValue(sh.Integer(value, value), c.Constant(value, c.SIGNED))
 
 
-def of_code(shape: sh.Shape, code: c.Term) -> Lowered:
+def value_of_code(shape: sh.Shape, code: c.Term) -> LoweredValue:
     """The value that has a code."""
     if not isinstance(shape, sh.Integer):
-        return Lowered(shape, code)
+        return LoweredValue(shape, code)
     if shape.low == shape.high:
-        return after(evaluated(code), number(shape.low))
-    return Lowered(shape, c.operation(c.SIGNED, code) + shape.low)
+        return with_statements(evaluate_for_errors(code), number(shape.low))
+    return LoweredValue(shape, c.operation(c.SIGNED, code) + shape.low)
 
 
 def stride(shape: sh.Tuple, index: int) -> int:
@@ -124,38 +124,38 @@ def item_at(shape: sh.Mapping | sh.Sequence, key: c.Term) -> c.Term:
     return (c.Constant(shape.longest) - key) * sh.bits(shape.item)
 
 
-def on_list(function: str, row: c.Term, shape: sh.List, *arguments: c.Term | int) -> c.Operation:
+def list_call(function: str, row: c.Term, shape: sh.List, *arguments: c.Term | int) -> c.Operation:
     """A call of one of the functions on lists in values.h."""
     return c.operation(function, row, sh.length_bits(shape), sh.bits(shape.item), *arguments)
 
 
-def named(value: Lowered, name_hint: str) -> tuple[tuple[c.Let, ...], Lowered]:
+def bind_name(value: LoweredValue, name_hint: str) -> tuple[tuple[c.Let, ...], LoweredValue]:
     """The declaration of a name for the value, if it needs one, and the value under this name."""
     if c.is_short(value.term):
         return (), value
     name = c.Name(name_hint, name_type(value.term))
-    return (c.Let(name, value.term),), Lowered(value.shape, name)
+    return (c.Let(name, value.term),), LoweredValue(value.shape, name)
 
 
-def all_named(values: Several[Lowered], name_hint: str) -> tuple[c.Body, list[Lowered]]:
+def bind_names(values: Several[LoweredValue], name_hint: str) -> tuple[c.Body, list[LoweredValue]]:
     """The declarations of names for several values, and the values under these names."""
-    pairs = [named(value, name_hint) for value in values]
+    pairs = [bind_name(value, name_hint) for value in values]
     return tuple(let for lets, _ in pairs for let in lets), [value for _, value in pairs]
 
 
-def evaluated(*terms: c.Term) -> tuple[c.Let, ...]:
+def evaluate_for_errors(*terms: c.Term) -> tuple[c.Let, ...]:
     """Statements for terms whose values are not needed: they may still be undefined."""
     return tuple(c.Let(c.Name("unused", name_type(term)), term) for term in terms if c.may_leave(term))
 
 
-def detached(value: Lowered) -> tuple[c.Body, Lowered]:
+def split_off_failures(value: LoweredValue) -> tuple[c.Body, LoweredValue]:
     """Statements with all of a value that may leave, and the value after them."""
     body: c.Body = ()
     term = value.term
     while isinstance(term, c.Block):
         body, term = (*body, *term.body), term.value
-    rest = Lowered(value.shape, term)
-    let, rest = named(rest, "operand") if c.may_leave(term) else ((), rest)
+    rest = LoweredValue(value.shape, term)
+    let, rest = bind_name(rest, "operand") if c.may_leave(term) else ((), rest)
     return (*body, *let), rest
 
 
@@ -169,23 +169,25 @@ def variable(name_hint: str, shape: sh.Shape) -> c.Name:
     return c.Name(name_hint, c.ROW if sh.is_wide(shape) else c.SIGNED if isinstance(shape, sh.Integer) else c.WORD)
 
 
-def after(body: Several[c.Statement], value: Lowered) -> Lowered:
+def with_statements(body: Several[c.Statement], value: LoweredValue) -> LoweredValue:
     """A value that is computed after some statements."""
-    return Lowered(value.shape, c.Block(tuple(body), value.term)) if body else value
+    return LoweredValue(value.shape, c.Block(tuple(body), value.term)) if body else value
 
 
-def lookup(name_hint: str, shape: sh.Shape, values: Several[int], index: c.Term) -> Lowered:
+def constant_lookup(name_hint: str, shape: sh.Shape, values: Several[int], index: c.Term) -> LoweredValue:
     """One of several constant values, which are given as numbers."""
     if len(set(values)) == 1 and index is not c.ZERO:
-        return after(evaluated(index), lookup(name_hint, shape, values[:1], c.ZERO))
+        return with_statements(evaluate_for_errors(index), constant_lookup(name_hint, shape, values[:1], c.ZERO))
     if not sh.is_wide(shape):
-        return of_code(shape, c.entry(name_hint, values, index, sh.bits(shape)) if sh.bits(shape) else c.ZERO)
+        return value_of_code(
+            shape, c.table_entry(name_hint, values, index, sh.bits(shape)) if sh.bits(shape) else c.ZERO
+        )
     step = 64 * sh.words(shape)
     table = sum(number << step * i for i, number in enumerate(values))
-    return Lowered(shape, c.Part(c.Table(name_hint, table, step * len(values)), index * step))
+    return LoweredValue(shape, c.Part(c.Table(name_hint, table, step * len(values)), index * step))
 
 
-def count_of(whole: Lowered) -> Lowered:
+def count_of(whole: LoweredValue) -> LoweredValue:
     """The number of items of a set."""
     shape = whole.shape
     assert isinstance(shape, sh.Collection)
@@ -193,15 +195,15 @@ def count_of(whole: Lowered) -> Lowered:
         return whole.length
     function = "count_bits" if sh.is_wide(shape) else "__builtin_popcountll"
     width = (sh.bits(shape),) if sh.is_wide(shape) else ()
-    return Lowered(sh.Integer(0, sh.bits(shape)), c.operation(c.SIGNED, c.operation(function, whole.term, *width)))
+    return LoweredValue(sh.Integer(0, sh.bits(shape)), c.operation(c.SIGNED, c.operation(function, whole.term, *width)))
 
 
 # --- values under construction ----------------------------------------------------------------------
 
 
-def built(
-    shape: sh.Shape, name_hint: str, fill: Callable[[c.Name], Several[c.Statement]], start: Lowered | None = None
-) -> Lowered:
+def build_value(
+    shape: sh.Shape, name_hint: str, fill: Callable[[c.Name], Several[c.Statement]], start: LoweredValue | None = None
+) -> LoweredValue:
     """A variable of this shape, after the statements that `fill` returns.
 
     Its initial value is `start`, or zero in all bits.
@@ -209,95 +211,95 @@ def built(
     name = c.Name(name_hint, c.ROW if sh.is_wide(shape) else c.WORD)
     begin = c.ZERO if start is None else start.term if sh.is_wide(shape) else start.code
     declaration = c.Declare(name, begin, max(1, sh.bits(shape)) if sh.is_wide(shape) else 0)
-    return Lowered(shape, c.Block((declaration, *fill(name)), name))
+    return LoweredValue(shape, c.Block((declaration, *fill(name)), name))
 
 
-def put(to: c.Term, at: c.Term | int, value: Lowered, blank: bool = True) -> c.Put:
+def put(to: c.Term, at: c.Term | int, value: LoweredValue, blank: bool = True) -> c.Put:
     """Assign a value to a part of a row."""
     term = value.term if value.is_wide else value.code
     return c.Put(to, c.term(at), sh.bits(value.shape), term, blank)
 
 
-def assigned(name: c.Name, value: Lowered) -> c.Statement:
+def assignment(name: c.Name, value: LoweredValue) -> c.Statement:
     """The statement that gives a variable this value."""
     return put(name, 0, value, blank=False) if value.is_wide else c.Assign(name, value.term)
 
 
-def zero(shape: sh.Shape) -> Lowered:
+def zero(shape: sh.Shape) -> LoweredValue:
     """The value whose bits are all zero: none, or an empty collection."""
-    return Lowered(shape, c.Table("empty", 0, sh.bits(shape)) if sh.is_wide(shape) else c.ZERO)
+    return LoweredValue(shape, c.Table("empty", 0, sh.bits(shape)) if sh.is_wide(shape) else c.ZERO)
 
 
-def construct(shape: sh.Tuple, fields: Several[Lowered]) -> Lowered:
+def construct(shape: sh.Tuple, fields: Several[LoweredValue]) -> LoweredValue:
     """A record with these fields, which must have the shapes that it declares."""
     if not sh.is_wide(shape):
         code: c.Term = c.ZERO
         for i, field in enumerate(fields):
             code = code + field.code * stride(shape, i)
-        return Lowered(shape, code)
+        return LoweredValue(shape, code)
 
     def fill(row: c.Name) -> c.Body:
         starts = accumulate((sh.bits(field.shape) for field in fields), initial=0)
         return tuple(put(row, at, field) for at, field in zip(starts, fields, strict=False) if not _is_none(field))
 
-    return built(shape, shape.type.name, fill)
+    return build_value(shape, shape.type.name, fill)
 
 
-def _is_none(value: Lowered) -> bool:
+def _is_none(value: LoweredValue) -> bool:
     """Whether the value is the constant `none`, as are most fields of an enum with many cases."""
     return isinstance(value.shape, sh.Optional) and value == zero(value.shape)
 
 
-def some(value: Lowered, shape: sh.Optional) -> Lowered:
+def some_value(value: LoweredValue, shape: sh.Optional) -> LoweredValue:
     """An option that contains the value, which has the shape of its item."""
     if not sh.is_wide(shape):
-        return Lowered(shape, value.code + 1)
-    return built(shape, "some", lambda row: (put(row, 0, truth(c.TRUE)), put(row, 1, value)))
+        return LoweredValue(shape, value.code + 1)
+    return build_value(shape, "some", lambda row: (put(row, 0, truth(c.TRUE)), put(row, 1, value)))
 
 
-def add_item(to: c.Term, at: c.Term | int, shape: sh.List, item: Lowered, full: c.Body = OVERFLOW) -> c.Statement:
+def add_item(to: c.Term, at: c.Term | int, shape: sh.List, item: LoweredValue, full: c.Body = OVERFLOW) -> c.Statement:
     """Add an item of the right shape to a set, bag or queue that starts at bit `at`."""
     if isinstance(shape, sh.Collection) and shape.capacity is None:
         return c.Put(to, item.code + at, 1, c.TRUE, blank=True)
-    function = {sh.Collection: "set_put", sh.Multiset: "bag_put", sh.Line: "queue_put"}[type(shape)]
+    function = {sh.Collection: "set_put", sh.Multiset: "bag_put", sh.Queue: "queue_put"}[type(shape)]
     assert shape.capacity is not None
     row = to if at == 0 else c.Part(to, c.term(at))
-    return c.When(c.negated(on_list(function, row, shape, shape.capacity, item.row)), full)
+    return c.IfStatement(c.negation(list_call(function, row, shape, shape.capacity, item.row)), full)
 
 
 # --- loops ------------------------------------------------------------------------------------------
 
 
-def each_item(whole: Lowered, body: Callable[[Lowered], Several[c.Statement]]) -> c.Body:
+def for_each_item(whole: LoweredValue, body: Callable[[LoweredValue], Several[c.Statement]]) -> c.Body:
     """A loop over the items of a collection, map or sequence, one after the other."""
-    let, whole = named(whole, "items")
-    source, name, item = items_of(whole, "item")
+    let, whole = bind_name(whole, "items")
+    source, name, item = item_loop_parts(whole, "item")
     return (*let, c.Loop(name, source, tuple(body(item))))
 
 
-def some_item(whole: Lowered, test: Callable[[Lowered], c.Term]) -> c.Term:
+def some_item(whole: LoweredValue, test: Callable[[LoweredValue], c.Term]) -> c.Term:
     """Whether a condition holds for an item of a collection, map or sequence."""
-    let, whole = named(whole, "items")
-    source, name, item = items_of(whole, "item")
+    let, whole = bind_name(whole, "items")
+    source, name, item = item_loop_parts(whole, "item")
     return c.Block(let, c.Exists(name, source, test(item)))
 
 
-def every_item(whole: Lowered, test: Callable[[Lowered], c.Term]) -> c.Term:
+def every_item(whole: LoweredValue, test: Callable[[LoweredValue], c.Term]) -> c.Term:
     """Whether a condition holds for all items of a collection, map or sequence."""
-    return c.negated(some_item(whole, lambda item: c.negated(test(item))))
+    return c.negation(some_item(whole, lambda item: c.negation(test(item))))
 
 
-def items_of(whole: Lowered, name_hint: str) -> tuple[c.Range | c.Members, c.Name, Lowered]:
+def item_loop_parts(whole: LoweredValue, name_hint: str) -> tuple[c.Range | c.Members, c.Name, LoweredValue]:
     """The parts of a loop over a collection, map or sequence: the numbers to loop over, the variable, and the item."""
     shape = whole.shape
     index = c.Name("i", c.WORD)
     match shape:
-        case sh.Collection(sh.Nothing()):
-            return c.Range(c.ZERO, c.ZERO), index, Lowered(sh.Nothing(), c.ZERO)
+        case sh.Collection(sh.EmptyShape()):
+            return c.Range(c.ZERO, c.ZERO), index, LoweredValue(sh.EmptyShape(), c.ZERO)
         case sh.Collection(item, None):
             name = c.Name(name_hint, c.WORD)
-            return c.Members(whole.term, sh.bits(shape)), name, of_code(item, name)
-        case sh.Collection() | sh.Multiset() | sh.Line():
+            return c.Members(whole.term, sh.bits(shape)), name, value_of_code(item, name)
+        case sh.Collection() | sh.Multiset() | sh.Queue():
             return c.Range(c.ZERO, whole.length.code), index, whole.item(index, shape.item)
         case sh.Mapping(key, value):
             return c.Range(c.ZERO, c.Constant(sh.size(key))), index, whole.part(item_at(shape, index), value)
@@ -318,7 +320,7 @@ def always_fits(value: sh.Shape, place: sh.Shape) -> bool:
     return sh.join(value, place) == place
 
 
-def fits(value: Lowered, place: sh.Shape) -> c.Term:
+def fits(value: LoweredValue, place: sh.Shape) -> c.Term:
     """The condition that all integers and lengths of a value are in the ranges of a shape."""
     shape = value.shape
     if always_fits(shape, place):
@@ -327,37 +329,39 @@ def fits(value: Lowered, place: sh.Shape) -> c.Term:
         case sh.Integer(low, high), sh.Integer(least, greatest):
             above = () if least <= low else (c.operation(">=", value.term, c.Constant(least, c.SIGNED)),)
             below = () if high <= greatest else (c.operation("<=", value.term, c.Constant(greatest, c.SIGNED)),)
-            return c.both(*above, *below)
+            return c.conjunction(*above, *below)
         case sh.Optional(), sh.Optional(item):
-            return c.either(c.negated(value.is_some), fits(value.content, item))
+            return c.disjunction(c.negation(value.is_some), fits(value.content, item))
         case sh.Tuple(), sh.Tuple(_, fields):
-            return c.both(*(fits(value.field(name), part) for name, part in fields))
+            return c.conjunction(*(fits(value.field(name), part) for name, part in fields))
         case sh.Sequence(), sh.Sequence(_, item, longest):
             items = c.TRUE if always_fits(shape.item, item) else every_item(value, lambda each: fits(each, item))
-            return c.both(fits(value.length, sh.Integer(0, longest)), items)
+            return c.conjunction(fits(value.length, sh.Integer(0, longest)), items)
         case (sh.Mapping(), sh.Mapping(_, item)) | (sh.Collection(), sh.Collection(item)):
             return every_item(value, lambda each: fits(each, item))
         case _:
             return c.TRUE  # messages in transit were checked when they were sent
 
 
-def convert(value: Lowered, place: sh.Shape) -> Lowered:
+def convert(value: LoweredValue, place: sh.Shape) -> LoweredValue:
     """The value, converted to a shape that it fits."""
     match value.shape, place:
         case shape, _ if shape == place:
             return value
-        case (sh.Nothing(), _) | (sh.Optional(sh.Nothing()), sh.Optional()):
-            return after(evaluated(value.term), zero(place))
+        case (sh.EmptyShape(), _) | (sh.Optional(sh.EmptyShape()), sh.Optional()):
+            return with_statements(evaluate_for_errors(value.term), zero(place))
         case sh.Integer(), sh.Integer():
-            return Lowered(place, value.term)
+            return LoweredValue(place, value.term)
         case sh.Tuple(), sh.Tuple() if value.is_wide and sh.is_wide(place):
-            let, value = named(value, "whole")
-            return after(let, built(place, place.type.name, lambda row: [*_converted_fields(row, value, place)]))
+            let, value = bind_name(value, "whole")
+            return with_statements(
+                let, build_value(place, place.type.name, lambda row: [*_converted_fields(row, value, place)])
+            )
         case _:
-            return mapped(value, place, convert)
+            return map_parts(value, place, convert)
 
 
-def _converted_fields(row: c.Name, value: Lowered, place: sh.Tuple) -> Iterator[c.Put]:
+def _converted_fields(row: c.Name, value: LoweredValue, place: sh.Tuple) -> Iterator[c.Put]:
     """Assign the fields of a wide record. Adjacent fields that keep their shape are copied at once."""
     assert isinstance(value.shape, sh.Tuple)
     before, start, at = dict(value.shape.fields), 0, 0
@@ -372,12 +376,15 @@ def _converted_fields(row: c.Name, value: Lowered, place: sh.Tuple) -> Iterator[
             start, at = start + sh.bits(before[name]), at + sh.bits(part)
 
 
-def mapped(
-    value: Lowered, place: sh.Shape, change: Callable[[Lowered, sh.Shape], Lowered], full: c.Body = OVERFLOW
-) -> Lowered:
+def map_parts(
+    value: LoweredValue,
+    place: sh.Shape,
+    change: Callable[[LoweredValue, sh.Shape], LoweredValue],
+    full: c.Body = OVERFLOW,
+) -> LoweredValue:
     """The value in another shape, after applying `change` to its immediate parts. `full`: statements for a full
     list."""
-    let, value = named(value, "whole")
+    let, value = bind_name(value, "whole")
     match place:
         case sh.Optional():
             result = _mapped_option(value, place, change)
@@ -385,47 +392,51 @@ def mapped(
             result = construct(place, [change(value.field(name), part) for name, part in fields])
         case sh.Mapping() | sh.Sequence():
             result = _mapped_row(value, place, change)
-        case sh.Collection() | sh.Multiset() | sh.Line():
+        case sh.Collection() | sh.Multiset() | sh.Queue():
             inner = place.item
 
             def add(row: c.Name) -> c.Body:
-                return each_item(value, lambda item: [add_item(row, 0, place, change(item, inner), full)])
+                return for_each_item(value, lambda item: [add_item(row, 0, place, change(item, inner), full)])
 
-            result = built(place, "items", add)
+            result = build_value(place, "items", add)
         case _:
             raise AssertionError(f"{value.shape} cannot be converted to {place}")
-    return after(let, result)
+    return with_statements(let, result)
 
 
-def _mapped_option(value: Lowered, place: sh.Optional, change: Callable[[Lowered, sh.Shape], Lowered]) -> Lowered:
-    found = some(change(value.content, place.item), place)
+def _mapped_option(
+    value: LoweredValue, place: sh.Optional, change: Callable[[LoweredValue, sh.Shape], LoweredValue]
+) -> LoweredValue:
+    found = some_value(change(value.content, place.item), place)
     if sh.is_wide(place):
-        return built(place, "option", lambda row: [c.When(value.is_some, (put(row, 0, found),))])
-    return Lowered(place, c.Select(value.is_some, found.term, c.ZERO))
+        return build_value(place, "option", lambda row: [c.IfStatement(value.is_some, (put(row, 0, found),))])
+    return LoweredValue(place, c.Select(value.is_some, found.term, c.ZERO))
 
 
 def _mapped_row(
-    value: Lowered, place: sh.Mapping | sh.Sequence, change: Callable[[Lowered, sh.Shape], Lowered]
-) -> Lowered:
-    source, index, item = items_of(value, "item")
+    value: LoweredValue, place: sh.Mapping | sh.Sequence, change: Callable[[LoweredValue, sh.Shape], LoweredValue]
+) -> LoweredValue:
+    source, index, item = item_loop_parts(value, "item")
     part = place.value if isinstance(place, sh.Mapping) else place.item
 
     def fill(row: c.Name) -> c.Body:
         copied = c.Loop(index, source, (put(row, item_at(place, index), change(item, part)),))
         return (copied,) if isinstance(place, sh.Mapping) else (copied, put_length(row, place, value.length.term))
 
-    return built(place, "row", fill)
+    return build_value(place, "row", fill)
 
 
 def put_length(row: c.Name, shape: sh.Sequence, length: c.Term) -> c.Put:
     """Assign the length of a sequence."""
-    return put(row, shape.longest * sh.bits(shape.item), Lowered(sh.Integer(0, shape.longest), length), blank=False)
+    return put(
+        row, shape.longest * sh.bits(shape.item), LoweredValue(sh.Integer(0, shape.longest), length), blank=False
+    )
 
 
 # --- comparisons ------------------------------------------------------------------------------------
 
 
-def equal(left: Lowered, right: Lowered) -> c.Term:
+def equal(left: LoweredValue, right: LoweredValue) -> c.Term:
     """Whether two values are equal."""
     if isinstance(left.shape, sh.Integer) and isinstance(right.shape, sh.Integer):
         return c.operation("==", left.term, right.term)
@@ -436,7 +447,7 @@ def equal(left: Lowered, right: Lowered) -> c.Term:
     return c.operation("==", left.term, right.term)
 
 
-def ordered(left: Lowered, operator: str, right: Lowered) -> c.Term:
+def compare_values(left: LoweredValue, operator: str, right: LoweredValue) -> c.Term:
     """A comparison of integers, elements of an order, or options of these."""
     if not isinstance(left.shape, sh.Integer):
         both_ = sh.join(left.shape, right.shape)
@@ -447,16 +458,16 @@ def ordered(left: Lowered, operator: str, right: Lowered) -> c.Term:
 # --- validity ---------------------------------------------------------------------------------------
 
 
-def is_valid(value: Lowered) -> c.Term:
+def is_valid(value: LoweredValue) -> c.Term:
     """Whether a code below `codes` represents a value."""
     shape = value.shape
     if sh.is_dense(shape):
         return c.TRUE
     match shape:
         case sh.Optional():
-            return c.either(c.negated(value.is_some), is_valid(value.content))
+            return c.disjunction(c.negation(value.is_some), is_valid(value.content))
         case sh.Tuple(_, fields):
-            return c.both(_has_its_fields(value, shape), *(is_valid(value.field(name)) for name, _ in fields))
+            return c.conjunction(_has_its_fields(value, shape), *(is_valid(value.field(name)) for name, _ in fields))
         case sh.Mapping() | sh.Collection():
             return every_item(value, _valid_part)
         case sh.Sequence(_, item, longest):
@@ -466,12 +477,12 @@ def is_valid(value: Lowered) -> c.Term:
                 c.Select(c.operation(">=", length, i), _valid_part(each), c.operation("==", each.code, 0))
                 for i, each in places
             )
-            return c.both(c.operation("<=", length, longest), *filled)
+            return c.conjunction(c.operation("<=", length, longest), *filled)
         case _:
             raise AssertionError(f"there are no loops over {shape}")
 
 
-def _has_its_fields(value: Lowered, shape: sh.Tuple) -> c.Term:
+def _has_its_fields(value: LoweredValue, shape: sh.Tuple) -> c.Term:
     """Whether a value of an enum with fields has those of its case, and no others. True for other records."""
     if not shape.cases:
         return c.TRUE
@@ -481,13 +492,15 @@ def _has_its_fields(value: Lowered, shape: sh.Tuple) -> c.Term:
         fixed = (
             (field, type_) for field, type_ in zip(fields, layout, strict=True) if not isinstance(type_, ty.Option)
         )
-        return c.both(*(c.negated(field.is_some) if type_ is None else field.is_some for field, type_ in fixed))
+        return c.conjunction(*(c.negation(field.is_some) if type_ is None else field.is_some for field, type_ in fixed))
 
-    return c.either(*(c.both(c.operation("==", case.term, i), agrees(each)) for i, each in enumerate(shape.cases)))
+    return c.disjunction(
+        *(c.conjunction(c.operation("==", case.term, i), agrees(each)) for i, each in enumerate(shape.cases))
+    )
 
 
-def _valid_part(part: Lowered) -> c.Term:
+def _valid_part(part: LoweredValue) -> c.Term:
     count = sh.codes(part.shape)
     assert count is not None
     small = () if count == 1 << sh.bits(part.shape) else (c.operation("<", part.code, count),)
-    return c.both(*small, is_valid(part))
+    return c.conjunction(*small, is_valid(part))

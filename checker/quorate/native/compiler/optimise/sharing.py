@@ -1,4 +1,4 @@
-"""Common subexpression elimination for kept values."""
+"""Common subexpression elimination for cached values."""
 
 from __future__ import annotations
 
@@ -7,58 +7,66 @@ from dataclasses import replace
 from typing import Any
 
 from quorate.native.compiler import code_tree as c
-from quorate.native.compiler.optimise.folding import simplified
+from quorate.native.compiler.optimise.folding import simplify
 from quorate.support.frozen import frozen
 
 
-def share(body: c.Body) -> c.Body:
+def share_cached_values(body: c.Body) -> c.Body:
     """The statements without `Kept`. Values that occur once are inlined, others are declared before their first use."""
     whole = c.Block(body, c.FALSE)
-    return _Sharing(Counter(node.name for node in c.inside(whole) if isinstance(node, c.Kept)), set()).body(body)
+    return _SharingScope(
+        Counter(node.name for node in c.all_nodes(whole) if isinstance(node, c.CachedValue)), set()
+    ).rewrite_body(body)
 
 
 @frozen
-class _Sharing:
+class _SharingScope:
     """A scope of the C program. `known`: the names that are declared so far in this scope or around it."""
 
     uses: Counter[c.Name]
     known: set[c.Name]
 
-    def inner(self) -> _Sharing:
-        return _Sharing(self.uses, {*self.known})
+    def inner_scope(self) -> _SharingScope:
+        return _SharingScope(self.uses, {*self.known})
 
-    def body(self, body: c.Body) -> c.Body:
-        whole: c.Block = c.rebuilt(c.Block(body, c.FALSE), self.change)
+    def rewrite_body(self, body: c.Body) -> c.Body:
+        whole: c.Block = c.map_children(c.Block(body, c.FALSE), self.rewrite)
         return whole.body
 
-    def change(self, node: Any) -> Any:
+    def rewrite(self, node: Any) -> Any:
         match node:
             case c.Name():
                 return node
             case c.Operation() | c.Bits():
-                return simplified(c.rebuilt(node, self.change))
-            case c.Let(name, c.Kept()) if name in self.known:
+                return simplify(c.map_children(node, self.rewrite))
+            case c.Let(name, c.CachedValue()) if name in self.known:
                 return ()
-            case c.Let(name, c.Kept(kept, value)) if name is kept:
-                value = self.change(value)
+            case c.Let(name, c.CachedValue(kept, value)) if name is kept:
+                value = self.rewrite(value)
                 self.known.add(name)
                 return c.Let(name, value)
-            case c.Kept(name) if name in self.known:
+            case c.CachedValue(name) if name in self.known:
                 return name
-            case c.Kept(name, value) if self.uses[name] == 1:
-                return self.change(value)
-            case c.Kept(name):
-                return c.Block((self.change(c.Let(name, node)),), name)
+            case c.CachedValue(name, value) if self.uses[name] == 1:
+                return self.rewrite(value)
+            case c.CachedValue(name):
+                return c.Block((self.rewrite(c.Let(name, node)),), name)
             case c.Select(condition, then, otherwise):
-                return c.Select(self.change(condition), self.inner().change(then), self.inner().change(otherwise))
-            case c.When(condition, then, otherwise):
-                return c.When(self.change(condition), self.inner().body(then), self.inner().body(otherwise))
+                return c.Select(
+                    self.rewrite(condition), self.inner_scope().rewrite(then), self.inner_scope().rewrite(otherwise)
+                )
+            case c.IfStatement(condition, then, otherwise):
+                return c.IfStatement(
+                    self.rewrite(condition),
+                    self.inner_scope().rewrite_body(then),
+                    self.inner_scope().rewrite_body(otherwise),
+                )
             case c.Exists() | c.Filter():
-                source = self.change(node.source)
-                return replace(node, source=source, condition=self.inner().change(node.condition))
+                source = self.rewrite(node.source)
+                return replace(node, source=source, condition=self.inner_scope().rewrite(node.condition))
             case c.Loop(name, source, body):
-                return c.Loop(name, self.change(source), self.inner().body(body))
+                return c.Loop(name, self.rewrite(source), self.inner_scope().rewrite_body(body))
             case c.Attempt(body):
-                return c.Attempt(self.inner().body(body))
+                return c.Attempt(self.inner_scope().rewrite_body(body))
             case _:
-                return simplified(c.rebuilt(node, self.change))
+                return simplify(c.map_children(node, self.rewrite))

@@ -17,7 +17,7 @@ from pathlib import Path
 from typing import IO
 
 from quorate.native.disk.checkpoint import Manifest, OtherFormat, decode, encode
-from quorate.native.disk.errors import Suspended, damaged, not_resumable, unusable
+from quorate.native.disk.errors import SearchSuspended, damage_error, resume_error, unusable_error
 from quorate.search.answer import End
 from quorate.support.budget import Budget
 
@@ -49,23 +49,23 @@ class SearchDirectory:
     def __init__(self, path: Path, patience: float = 0.0) -> None:
         self.path = path
         self._durable: set[int] = set()
-        with self._errors(), ExitStack() as stack:
+        with self._translate_os_errors(), ExitStack() as stack:
             if not path.exists():
                 path.mkdir(parents=True, exist_ok=True)
             self.descriptor = os.open(path, os.O_RDONLY | os.O_DIRECTORY)
             stack.callback(os.close, self.descriptor)
             names = sorted(name for name in os.listdir(self.descriptor) if not _TOLERATED.fullmatch(name))
             if names and LOCK not in names and CHECKPOINT not in names:
-                raise unusable(path, f"has other files than those of a search, such as `{names[0]}`")
+                raise unusable_error(path, f"has other files than those of a search, such as `{names[0]}`")
             self._lock(stack.enter_context(self._open(LOCK, "ab")), Budget(patience))
             self._held = stack.pop_all()
 
     def close(self) -> None:
         self._held.close()
 
-    def stored(self) -> Manifest | None:
+    def read_checkpoint(self) -> Manifest | None:
         """The last checkpoint, or None if no search has begun here."""
-        with self._errors():
+        with self._translate_os_errors():
             if CHECKPOINT in os.listdir(self.descriptor):
                 with self._open(CHECKPOINT, "rb") as file:
                     content = file.read(min(os.fstat(file.fileno()).st_size, _LARGEST_CHECKPOINT))
@@ -73,25 +73,25 @@ class SearchDirectory:
                     manifest = decode(content)
                 except OtherFormat as version:
                     reason = f"Quorate {version} wrote it in another format"
-                    raise not_resumable(self.path, reason, "use that version") from None
+                    raise resume_error(self.path, reason, "use that version") from None
                 if manifest is not None:
                     return manifest
             elif not self._state_files():
                 return None
-        raise damaged(self.path / CHECKPOINT)
+        raise damage_error(self.path / CHECKPOINT)
 
     def sync(self, names: Collection[int]) -> None:
         """Make files survive a loss of power."""
-        with self._errors():
+        with self._translate_os_errors():
             for each in (each for name in names if name not in self._durable for each in file_names(name)):
                 with self._open(each, "rb") as file:
                     os.fsync(file.fileno())
             _make_durable(self.descriptor)  # the drive then writes the files too
         self._durable = set(names)
 
-    def store(self, manifest: Manifest) -> None:
+    def write_checkpoint(self, manifest: Manifest) -> None:
         """Replace the checkpoint atomically."""
-        with self._errors():
+        with self._translate_os_errors():
             self._delete({DRAFT}.intersection(os.listdir(self.descriptor)))
             with self._open(DRAFT, "xb") as file:
                 file.write(encode(manifest))
@@ -102,38 +102,38 @@ class SearchDirectory:
 
     def keep_only(self, names: Collection[int]) -> int:
         """Delete all other files of states. Returns the bytes of those that remain."""
-        with self._errors():
+        with self._translate_os_errors():
             self._delete(each for each, name in self._state_files().items() if name not in names)
             return sum(os.lstat(each, dir_fd=self.descriptor).st_size for each in self._state_files())
 
     def size(self, name: str) -> int:
-        with self._errors(), self._open(name, "rb") as file:
+        with self._translate_os_errors(), self._open(name, "rb") as file:
             return os.fstat(file.fileno()).st_size
 
     def read(self, name: str, offset: int, size: int) -> bytes:
-        with self._errors(), self._open(name, "rb") as file:
+        with self._translate_os_errors(), self._open(name, "rb") as file:
             file.seek(offset)
             return file.read(size)
 
     def write(self, name: str, offset: int, content: bytes) -> None:
-        with self._errors(), self._open(name, "r+b" if offset else "xb") as file:
+        with self._translate_os_errors(), self._open(name, "r+b" if offset else "xb") as file:
             file.seek(offset)
             file.write(content)
 
-    def failure(self, number: int) -> Exception:
+    def exception_for(self, number: int) -> Exception:
         """The exception for an error number of the system."""
         if number in (errno.ENOSPC, errno.EDQUOT, errno.EFBIG):
-            return Suspended(End.DISK)
+            return SearchSuspended(End.DISK)
         if number == errno.ENOMEM:
-            return Suspended(End.MEMORY)
-        return unusable(self.path, f"cannot be used: {os.strerror(number).lower()}")
+            return SearchSuspended(End.MEMORY)
+        return unusable_error(self.path, f"cannot be used: {os.strerror(number).lower()}")
 
     @contextmanager
-    def _errors(self) -> Iterator[None]:
+    def _translate_os_errors(self) -> Iterator[None]:
         try:
             yield
         except OSError as error:
-            raise self.failure(error.errno or errno.EIO) from None
+            raise self.exception_for(error.errno or errno.EIO) from None
 
     def _open(self, name: str, mode: str) -> IO[bytes]:
         def opener(_: str, flags: int) -> int:
@@ -141,7 +141,7 @@ class SearchDirectory:
             if stat.S_ISREG(os.fstat(descriptor).st_mode):
                 return descriptor
             os.close(descriptor)
-            raise damaged(self.path / name)
+            raise damage_error(self.path / name)
 
         return open(name, mode, opener=opener)
 
@@ -152,7 +152,7 @@ class SearchDirectory:
             except BlockingIOError:
                 if patience.is_late:
                     hint = "wait until it ends, or choose another directory"
-                    raise unusable(self.path, "is in use by another search", hint) from None
+                    raise unusable_error(self.path, "is in use by another search", hint) from None
                 time.sleep(0.05)
 
     def _state_files(self) -> dict[str, int]:

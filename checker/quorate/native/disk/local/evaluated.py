@@ -29,5 +29,5 @@ class OpenEvaluator(Protocol):
 class EvaluatedModel(Protocol):
     """It can be pickled."""
 
-    def opened(self, memory: int) -> AbstractContextManager[OpenEvaluator]:
+    def open_evaluator(self, memory: int) -> AbstractContextManager[OpenEvaluator]:
         """Raises BuildError, DiskError and Suspended."""

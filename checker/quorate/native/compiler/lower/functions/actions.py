@@ -14,19 +14,19 @@ from quorate.language.ir import build
 from quorate.language.passes.constraints import constraint_statements
 from quorate.language.traverse import walk_with_callees
 from quorate.native.compiler import code_tree as c
-from quorate.native.compiler.affected_properties import MOST_NODES, NODE_AT, Touch
-from quorate.native.compiler.lower.choices import all_choices, choices, nested
+from quorate.native.compiler.affected_properties import MAX_NODES, NODE_AT, AffectedGoals
+from quorate.native.compiler.lower.choices import all_choice_loops, choice_loops, nest_body
 from quorate.native.compiler.lower.encoding import Encoding
 from quorate.native.compiler.lower.escape import Escape
 from quorate.native.compiler.lower.expressions import ExpressionLowering
 from quorate.native.compiler.lower.functions.gates import Gates
-from quorate.native.compiler.lower.functions.guards import Fork, fork, schedule, without_defined
+from quorate.native.compiler.lower.functions.guards import Fork, eliminate_parameters, fork_tree, schedule_items
 from quorate.native.compiler.lower.functions.reports import BEYOND, Reports
 from quorate.native.compiler.lower.functions.statements import Execution
 from quorate.native.compiler.lower.functions.updates import assign
-from quorate.native.compiler.lower.values import STATE_BEFORE, THE_WORKER, Lowered, fits, named
+from quorate.native.compiler.lower.values import STATE_BEFORE, THE_WORKER, LoweredValue, bind_name, fits
 from quorate.native.compiler.nodes import Nodes
-from quorate.native.compiler.shapes import Shape, Unsupported, codes, size
+from quorate.native.compiler.shapes import Shape, UnsupportedError, codes, size
 from quorate.support.frozen import frozen
 
 FEW_WORDS = 8
@@ -43,7 +43,7 @@ def action_function(
     encoding: Encoding,
     number: int,
     action: ir.ActionDecl,
-    touch: Touch,
+    touch: AffectedGoals,
     *,
     fairness: bool = False,
     nodes: Nodes | None = None,
@@ -56,53 +56,53 @@ def action_function(
     reports = Reports(frozenset(test.bound for test in constraint_statements(action) if checks_cuts))
     if reports.constraints and nodes is not None:
         parameters.append(BEYOND)
-        reports = replace(reports, takes=c.negated(BEYOND), checks=BEYOND)
-    escape = Escape((c.Do(c.operation("undefined", THE_WORKER, ERROR, number)), c.Leave()), reports.cut)
+        reports = replace(reports, takes=c.negation(BEYOND), checks=BEYOND)
+    escape = Escape((c.CallStatement(c.operation("undefined", THE_WORKER, ERROR, number)), c.Leave()), reports.cut_step)
     spec = encoding.analysis.spec
     counters = frozenset(v.name for v in spec.variables if v.kind == "limit")
     gates = None if nodes is None else Gates(nodes, action, counters, reports.takes)
     steps = ActionSteps(ExpressionLowering(encoding, escape, STATE_BEFORE), number, touch, reports, gates)
-    steps, found = steps.divided(action)
+    steps, found = steps.split_into_paths(action)
     if fairness and action.fairness is not None and found:
         leader = fairness_representatives(spec)[number]
         if leader != number and parameter_shapes(encoding, action) != parameter_shapes(encoding, spec.actions[leader]):
-            raise Unsupported("the steps of a fair choice have parameters with different ranges")
-        body = steps.in_groups(action.parameters, action, leader, fork(found))
-    elif (body := steps.of(action, found)) and fairness:
-        body = (_group(number, 0), *body)
+            raise UnsupportedError("the steps of a fair choice have parameters with different ranges")
+        body = steps.code_with_fairness(action.parameters, action, leader, fork_tree(found))
+    elif (body := steps.code_for_paths(action, found)) and fairness:
+        body = (_set_fairness_group(number, 0), *body)
     names = ", ".join(binder.name for binder in action.parameters)
     comment = f"{action.kind} {action.qualified}({names})"
     return c.Function(c.identifier("step", number, action.qualified), "void", (*parameters,), body, comment)
 
 
-def _group(action: int, group: c.Term | int) -> c.Do:
+def _set_fairness_group(action: int, group: c.Term | int) -> c.CallStatement:
     """Gives the runtime the fairness group of the next steps."""
-    return c.Do(c.operation("fair", THE_WORKER, action, group))
+    return c.CallStatement(c.operation("fair", THE_WORKER, action, group))
 
 
 UNDEFINED_GROUP = 1 << 63
 """This bit marks a group if it is undefined whether the step is fair."""
 
-MOST_GROUPS = 1 << 48
+MAX_GROUPS = 1 << 48
 """The number of choices of its parameters that an action with fairness may have."""
 
 
-def group_of(parameters: Iterable[Lowered]) -> c.Term:
+def fairness_group_number(parameters: Iterable[LoweredValue]) -> c.Term:
     """The number of a fairness group, from 1. Its digits are the codes of the parameters, the lowest one first."""
     group: c.Term = c.Constant(1)
     weight = 1
     for value in parameters:
         count = codes(value.shape)
-        if count is None or weight * count > MOST_GROUPS:
-            raise Unsupported(f"a fair step has more than {MOST_GROUPS:,} choices of its parameters")
+        if count is None or weight * count > MAX_GROUPS:
+            raise UnsupportedError(f"a fair step has more than {MAX_GROUPS:,} choices of its parameters")
         group, weight = group + value.code * weight, weight * count
     return group
 
 
 def parameter_shapes(encoding: Encoding, action: ir.ActionDecl) -> list[Shape]:
-    """The shapes that the parameters of a fair action have in `group_of`."""
+    """The shapes that the parameters of a fair action have in `fairness_group_number`."""
     lower = ExpressionLowering(encoding, Escape((), lambda bound: ()), STATE_BEFORE)
-    all_choices(lower, action.parameters, None)
+    all_choice_loops(lower, action.parameters, None)
     return [lower.names[binder.uid].shape for binder in action.fair_parameters]
 
 
@@ -112,151 +112,168 @@ class ActionSteps:
 
     lower: ExpressionLowering
     number: int
-    touch: Touch
+    touch: AffectedGoals
     reports: Reports
     gates: Gates | None = None
     tail: ir.ActionDecl | None = None
     flags: tuple[str, ...] = ()
     postponed: cp.Guard | None = None
 
-    def divided(self, action: ir.ActionDecl) -> tuple[ActionSteps, tuple[cp.Path, ...]]:
+    def split_into_paths(self, action: ir.ActionDecl) -> tuple[ActionSteps, tuple[cp.Path, ...]]:
         """The paths of an action, and the steps that end them. A large action has one path, with its first guards."""
         encoding = self.lower.encoding
         if encoding.subroutines is None or encoding.analysis.expansion.fits(action, FEW_OPERATIONS, FEW_PATHS):
             return self, cp.control_paths_of(encoding.analysis.spec, action)
         first = takewhile(lambda each: isinstance(each, ir.Require), action.body)
         guards = [cp.Guard(each.condition, each.span) for each in first if isinstance(each, ir.Require)]
-        names = (cp.Define(each, build.use(each), each.span) for each in action.parameters)  # for `without_defined`
+        names = (
+            cp.Define(each, build.use(each), each.span) for each in action.parameters
+        )  # for `eliminate_parameters`
         path = cp.Path(action.qualified, action.parameters, (*guards, *names), (), "", action.span)
         return replace(self, tail=replace(action, body=action.body[len(guards) :])), (path,)
 
-    def of(self, action: ir.ActionDecl, found: tuple[cp.Path, ...]) -> c.Body:
+    def code_for_paths(self, action: ir.ActionDecl, found: tuple[cp.Path, ...]) -> c.Body:
         """The statements that take all steps of an action with these paths."""
         if not found:
             return ()
-        parameters, found = without_defined(action.parameters, found, self.lower.encoding.analysis)
-        empty = [b.domain is not None or codes(self.lower.encoding.shapes.of(b.type)) == 0 for b in parameters]
-        return self.function_body(parameters, empty, fork(found))
+        parameters, found = eliminate_parameters(action.parameters, found, self.lower.encoding.analysis)
+        empty = [b.domain is not None or codes(self.lower.encoding.shapes.shape_of(b.type)) == 0 for b in parameters]
+        return self.function_body(parameters, empty, fork_tree(found))
 
     def function_body(self, parameters: Sequence[ir.Binder], empty: Sequence[bool], tree: Fork) -> c.Body:
         analysis, last = self.lower.encoding.analysis, None
         if self.gates is not None and self.tail is None and isinstance(tree.end, cp.Path):
-            last = self.gates.postponed(tree.items, analysis)
-        slots = schedule(parameters, tree.items if last is None else tree.items[:-1], analysis, empty)
-        return replace(self, postponed=last).choose(list(parameters), slots, tree)
+            last = self.gates.postponable_guard(tree.items, analysis)
+        slots = schedule_items(parameters, tree.items if last is None else tree.items[:-1], analysis, empty)
+        return replace(self, postponed=last).lower_choices(list(parameters), slots, tree)
 
-    def in_groups(self, left: Sequence[ir.Binder], action: ir.ActionDecl, leader: int, tree: Fork) -> c.Body:
+    def code_with_fairness(self, left: Sequence[ir.Binder], action: ir.ActionDecl, leader: int, tree: Fork) -> c.Body:
         """The steps inside loops for all parameters. No guard comes before the group, which depends on them all: a
         bound that disables the step must know the group. The action `leader` stands for this one in it."""
         if left:
             domain = left[0].domain
-            if not self.lower.total(domain.operand if isinstance(domain, ir.Subsets) else domain):
-                raise Unsupported("the choices for a parameter of a fair step can be undefined")
-            openings = choices(self.lower, left[0])
-            gates = None if self.gates is None else self.gates.after(self.lower.names[left[0].uid])
-            admission = () if gates is None else gates.admission()
-            rest = replace(self, gates=gates).in_groups(left[1:], action, leader, tree)
-            return nested(openings, (c.Attempt((*admission, *rest)),))
-        group = group_of(self.lower.names[binder.uid] for binder in action.fair_parameters)
+            if not self.lower.is_total(domain.operand if isinstance(domain, ir.Subsets) else domain):
+                raise UnsupportedError("the choices for a parameter of a fair step can be undefined")
+            openings = choice_loops(self.lower, left[0])
+            gates = None if self.gates is None else self.gates.with_choice(self.lower.names[left[0].uid])
+            admission = () if gates is None else gates.admission_tests()
+            rest = replace(self, gates=gates).code_with_fairness(left[1:], action, leader, tree)
+            return nest_body(openings, (c.Attempt((*admission, *rest)),))
+        group = fairness_group_number(self.lower.names[binder.uid] for binder in action.fair_parameters)
         steps, fairness = self.function_body((), (), tree), action.fairness
         if fairness is None or fairness.where is None:
-            return (_group(leader, group), *steps)
+            return (_set_fairness_group(leader, group), *steps)
         # The condition may be undefined if the guards are false. Then the runtime must not see a step of the group.
         undefined: c.Body = (c.Leave(),)
         condition = replace(self.lower, escape=Escape(undefined, lambda bound: undefined)).condition(fairness.where)
-        known = c.When(condition, (_group(leader, group),), (_group(leader, 0),))
-        return (_group(leader, group | UNDEFINED_GROUP), c.Attempt((known,)), *steps)
+        known = c.IfStatement(condition, (_set_fairness_group(leader, group),), (_set_fairness_group(leader, 0),))
+        return (_set_fairness_group(leader, group | UNDEFINED_GROUP), c.Attempt((known,)), *steps)
 
-    def choose(self, parameters: Sequence[ir.Binder], slots: Sequence[Sequence[cp.Item]], tree: Fork) -> c.Body:
+    def lower_choices(self, parameters: Sequence[ir.Binder], slots: Sequence[Sequence[cp.Item]], tree: Fork) -> c.Body:
         """Statements for the items of the first slot, then a loop for the next choice with the other slots."""
-        first, steps = self.items(slots[0])
+        first, steps = self.lower_items(slots[0])
         if len(slots) == 1:
-            return (*first, *steps.rest(tree))
+            return (*first, *steps.code_after_prefix(tree))
         match slots[1]:
             case [cp.Choose(binder, where), *items]:
                 left, inner = [], [items, *slots[2:]]
             case _:
                 (binder, *left), where, inner = parameters, None, [*slots[1:]]
-        openings = choices(self.lower, binder)
+        openings = choice_loops(self.lower, binder)
         test = () if where is None else (c.leave_unless(self.lower.condition(where)),)
-        gates = None if self.gates is None else self.gates.after(self.lower.names[binder.uid])
-        admission = () if gates is None else gates.admission()
-        rest = replace(steps, gates=gates).choose(left, inner, tree)
-        return (*first, *nested(openings, (c.Attempt((*admission, *test, *rest)),)))
+        gates = None if self.gates is None else self.gates.with_choice(self.lower.names[binder.uid])
+        admission = () if gates is None else gates.admission_tests()
+        rest = replace(steps, gates=gates).lower_choices(left, inner, tree)
+        return (*first, *nest_body(openings, (c.Attempt((*admission, *test, *rest)),)))
 
-    def under(self, is_ghost: bool) -> ExpressionLowering:
+    def lowering_for(self, is_ghost: bool) -> ExpressionLowering:
         """The lowering for an item. In ghost updates and bounds, the end of an order is an error."""
-        return self.lower.uncut() if is_ghost else self.lower
+        return self.lower.without_cuts() if is_ghost else self.lower
 
-    def items(self, items: Iterable[cp.Item]) -> tuple[c.Body, ActionSteps]:
+    def lower_items(self, items: Iterable[cp.Item]) -> tuple[c.Body, ActionSteps]:
         """The statements for items of a path that are not choices, and the steps after them."""
         body, reports = list[c.Statement](), self.reports
         for item in items:
             if isinstance(item, cp.Bound):
-                test, reports = reports.within(self.lower, item.condition, item.bound)
+                test, reports = reports.check_bound(self.lower, item.condition, item.bound)
                 body += test
             else:
                 assert not isinstance(item, cp.Choose)
-                body += self.item(item)
+                body += self.lower_item(item)
         return tuple(body), replace(self, reports=reports)
 
-    def item(self, item: cp.Guard | cp.Define | cp.Check) -> Sequence[c.Statement]:
+    def lower_item(self, item: cp.Guard | cp.Define | cp.Check) -> Sequence[c.Statement]:
         match item:
             case cp.Guard(condition, is_ghost=is_ghost):
-                return (c.leave_unless(self.under(is_ghost).condition(condition)),)
+                return (c.leave_unless(self.lowering_for(is_ghost).condition(condition)),)
             case cp.Define(binder, value, is_ghost=is_ghost):
-                return self.under(is_ghost).define(binder.uid, value, binder.name)
+                return self.lowering_for(is_ghost).define(binder.uid, value, binder.name)
             case cp.Check(variable, value, is_ghost=is_ghost):
-                lower = self.under(is_ghost)
-                let, new = named(lower.value(value), variable)
-                return (*let, lower.fail_unless(fits(new, lower.encoding.layout.by_name[variable].shape)))
+                lower = self.lowering_for(is_ghost)
+                let, new = bind_name(lower.value(value), variable)
+                return (*let, lower.fail_unless(fits(new, lower.encoding.layout.field_by_name[variable].shape)))
             case _:
                 assert_never(item)
 
-    def rest(self, tree: Fork) -> c.Body:
+    def code_after_prefix(self, tree: Fork) -> c.Body:
         """The code that follows the common prefix of the paths: their branches, or the step of the only path."""
         if isinstance(tree.end, cp.Path):
-            return self.step(tree.end) if self.tail is None else self.executed(self.tail)
+            return self.lower_step(tree.end) if self.tail is None else self.execute_tail(self.tail)
         match [way.items[:1] for way in tree.end]:
             case [(cp.Guard(condition, is_ghost=is_ghost),), (cp.Guard(ir.Not(opposite)),)] if condition == opposite:
-                yes, no = (self.way(Fork(way.items[1:], way.end)) for way in tree.end)
-                return (c.When(self.under(is_ghost).condition(condition), yes, no),)
+                yes, no = (self.branch_code(Fork(way.items[1:], way.end)) for way in tree.end)
+                return (c.IfStatement(self.lowering_for(is_ghost).condition(condition), yes, no),)
             case _:
-                return tuple(statement for way in tree.end for statement in self.way(way))
+                return tuple(statement for way in tree.end for statement in self.branch_code(way))
 
-    def way(self, tree: Fork) -> c.Body:
+    def branch_code(self, tree: Fork) -> c.Body:
         """One of several branches. Leaving it does not skip the others."""
         return (c.Attempt(self.function_body((), (), tree)),)
 
-    def executed(self, tail: ir.ActionDecl) -> c.Body:
+    def execute_tail(self, tail: ir.ActionDecl) -> c.Body:
         """Statements that execute the rest of an action from top to bottom, and report its steps."""
         encoding = self.lower.encoding
         assert encoding.subroutines is not None
         start = Execution(self.lower, encoding.subroutines, self.reports, self.gates, self.flags)
-        return start.action(tail, lambda end: self.ended(_all_effects(encoding.analysis.spec, tail), end))
+        return start.action(
+            tail, lambda end: self.report_executed_step(_all_effects(encoding.analysis.spec, tail), end)
+        )
 
-    def ended(self, effects: cp.Path, end: Execution) -> c.Body:
+    def report_executed_step(self, effects: cp.Path, end: Execution) -> c.Body:
         """Statements that report a step that was executed."""
-        offer = () if end.gates is None else end.gates.offer(effects, ())
-        return (*offer, end.reports.step(self.number, self.touch.by(effects), end.next, self.emit(effects, end.next)))
+        offer = () if end.gates is None else end.gates.offer_statements(effects, ())
+        return (
+            *offer,
+            end.reports.report_step(
+                self.number, self.touch.goal_bits_of(effects), end.next, self.emit_statement(effects, end.next)
+            ),
+        )
 
-    def step(self, path: cp.Path) -> c.Body:
+    def lower_step(self, path: cp.Path) -> c.Body:
         """Statements that compute the state after the step and report it."""
-        tests = () if self.postponed is None else self.item(self.postponed)
-        offer = () if self.gates is None else self.gates.offer(path, tests)
+        tests = () if self.postponed is None else self.lower_item(self.postponed)
+        offer = () if self.gates is None else self.gates.offer_statements(path, tests)
         if not path.updates and not path.limits:
             return (
                 *offer,
-                self.reports.step(self.number, self.touch.by(path), STATE_BEFORE, self.emit(path, STATE_BEFORE)),
+                self.reports.report_step(
+                    self.number, self.touch.goal_bits_of(path), STATE_BEFORE, self.emit_statement(path, STATE_BEFORE)
+                ),
             )
         computed, steps = self.next_state(path, after := c.Name("n", c.STATE))
-        return (*offer, *computed, steps.reports.step(self.number, self.touch.by(path), after, self.emit(path, after)))
+        return (
+            *offer,
+            *computed,
+            steps.reports.report_step(
+                self.number, self.touch.goal_bits_of(path), after, self.emit_statement(path, after)
+            ),
+        )
 
-    def emit(self, path: cp.Path, after: c.Name) -> c.When:
-        still = c.Do(c.operation("emit_still", THE_WORKER, self.number))
-        emit = c.Do(c.operation("emit", THE_WORKER, self.number, self.touched(path), after))
-        changed = _differ(STATE_BEFORE, after, self.lower.encoding.layout.words_of(path.writes))
-        return c.When(changed, (emit,), (still,))
+    def emit_statement(self, path: cp.Path, after: c.Name) -> c.IfStatement:
+        still = c.CallStatement(c.operation("emit_still", THE_WORKER, self.number))
+        emit = c.CallStatement(c.operation("emit", THE_WORKER, self.number, self.affected_goals_term(path), after))
+        changed = _states_differ(STATE_BEFORE, after, self.lower.encoding.layout.words_of(path.writes))
+        return c.IfStatement(changed, (emit,), (still,))
 
     def next_state(self, path: cp.Path, after: c.Name) -> tuple[c.Body, ActionSteps]:
         """Statements that compute the state after the step and test its bounds, and the steps after them."""
@@ -264,16 +281,18 @@ class ActionSteps:
         updates = [
             statement
             for update in path.updates
-            for statement in assign(self.under(update.is_ghost), after, layout.by_name[update.variable], update.value)
+            for statement in assign(
+                self.lowering_for(update.is_ghost), after, layout.field_by_name[update.variable], update.value
+            )
         ]
-        limits, steps = replace(self, lower=replace(self.lower, state=after)).items(path.limits)
-        return (c.Next(after, self.lower.state), *updates, *limits), steps
+        limits, steps = replace(self, lower=replace(self.lower, state=after)).lower_items(path.limits)
+        return (c.StateCopy(after, self.lower.state), *updates, *limits), steps
 
-    def touched(self, path: cp.Path) -> c.Term:
+    def affected_goals_term(self, path: cp.Path) -> c.Term:
         """The properties that the step can affect, with the node that takes it (see `affected_properties`)."""
-        touched, node = c.Constant(self.touch.by(path)), self.touch.node(path)
+        touched, node = c.Constant(self.touch.goal_bits_of(path)), self.touch.affected_node(path)
         value = None if node is None else self.lower.names.get(node.uid)
-        if value is None or size(value.shape) > MOST_NODES:
+        if value is None or size(value.shape) > MAX_NODES:
             return touched
         return touched | (value.code + 1 << NODE_AT)
 
@@ -286,7 +305,7 @@ def _all_effects(spec: ir.Spec, action: ir.ActionDecl) -> cp.Path:
     return cp.Path(action.qualified, action.parameters, values, updates, "", action.span)
 
 
-def _differ(state: c.Name, after: c.Name, words: Sequence[int]) -> c.Term:
+def _states_differ(state: c.Name, after: c.Name, words: Sequence[int]) -> c.Term:
     """Whether two states differ in one of these words."""
     if len(words) > FEW_WORDS:
         return c.operation("!=", c.operation("compare_states", state, after), 0)

@@ -9,7 +9,7 @@ from quorate.language import control_paths as cp
 from quorate.language import ir
 from quorate.language.analyses.expressions import Analysis
 from quorate.native.compiler import code_tree as c
-from quorate.native.compiler.affected_properties import Touch
+from quorate.native.compiler.affected_properties import AffectedGoals
 from quorate.native.compiler.lower.encoding import Encoding
 from quorate.native.compiler.lower.escape import Escape
 from quorate.native.compiler.lower.expressions import ExpressionLowering
@@ -27,24 +27,26 @@ def branch_findings(problem: Problem) -> range:
     return range(first, first + (len(problem.marked.branches) if problem.marked else 0))
 
 
-def branch_functions(encoding: Encoding, problem: Problem, touch: Touch) -> Iterator[c.Function]:
+def branch_functions(encoding: Encoding, problem: Problem, touch: AffectedGoals) -> Iterator[c.Function]:
     """A function for each action with branches. It does nothing when all of them are found."""
     if (marked := problem.marked) is None:
         return
     silent = Escape((c.Leave(),), lambda bound: (c.Leave(),))
     encoding = replace(encoding, analysis=Analysis(marked.spec))
-    flags = tuple(each.name for each in marked.spec.variables if each.name not in encoding.layout.by_name)
+    flags = tuple(each.name for each in marked.spec.variables if each.name not in encoding.layout.field_by_name)
     for number, action in enumerate(marked.spec.actions):
         findings = tuple((flag, branch_findings(problem)[i]) for flag, i in marked.flags_of_action(action).items())
         if findings:
             lower = ExpressionLowering(encoding, silent, STATE_BEFORE)
-            steps, paths = _MarkedSteps(lower, number, touch, Reports(), flags=flags, findings=findings).divided(action)
-            body = (_if_wanted(finding for _, finding in findings), *steps.of(action, paths))
+            steps, paths = _MarkedSteps(
+                lower, number, touch, Reports(), flags=flags, findings=findings
+            ).split_into_paths(action)
+            body = (_leave_unless_wanted(finding for _, finding in findings), *steps.code_for_paths(action, paths))
             yield c.Function(c.identifier("cover", number, action.qualified), "void", (THE_WORKER, STATE_BEFORE), body)
 
 
-def _if_wanted(findings: Iterable[int]) -> c.When:
-    return c.leave_unless(c.either(*(c.operation("wanted", THE_WORKER, finding) for finding in findings)))
+def _leave_unless_wanted(findings: Iterable[int]) -> c.IfStatement:
+    return c.leave_unless(c.disjunction(*(c.operation("wanted", THE_WORKER, finding) for finding in findings)))
 
 
 @frozen
@@ -53,11 +55,11 @@ class _MarkedSteps(ActionSteps):
 
     findings: tuple[tuple[str, int], ...] = ()
 
-    def ended(self, effects: cp.Path, end: Execution) -> c.Body:
+    def report_executed_step(self, effects: cp.Path, end: Execution) -> c.Body:
         marks = ((c.Bits(end.marks, c.Constant(self.flags.index(flag)), 1), i) for flag, i in self.findings)
-        return tuple(_report(is_taken, finding, end.next) for is_taken, finding in marks)
+        return tuple(_report_branch(is_taken, finding, end.next) for is_taken, finding in marks)
 
-    def step(self, path: cp.Path) -> c.Body:
+    def lower_step(self, path: cp.Path) -> c.Body:
         findings, after = dict(self.findings), c.Name("n", c.STATE)
         flags = {
             findings[each.variable]: each.value
@@ -67,9 +69,11 @@ class _MarkedSteps(ActionSteps):
         if not flags:
             return ()
         real = replace(path, updates=tuple(each for each in path.updates if each.variable not in findings))
-        reports = (_report(self.lower.condition(value), finding, after) for finding, value in flags.items())
-        return (_if_wanted(flags), *self.next_state(real, after)[0], *reports)
+        reports = (_report_branch(self.lower.condition(value), finding, after) for finding, value in flags.items())
+        return (_leave_unless_wanted(flags), *self.next_state(real, after)[0], *reports)
 
 
-def _report(is_taken: c.Term, finding: int, after: c.Name) -> c.When:
-    return c.When(is_taken, (c.Do(c.operation("found_step", THE_WORKER, finding, STATE_BEFORE, 0, after)),))
+def _report_branch(is_taken: c.Term, finding: int, after: c.Name) -> c.IfStatement:
+    return c.IfStatement(
+        is_taken, (c.CallStatement(c.operation("found_step", THE_WORKER, finding, STATE_BEFORE, 0, after)),)
+    )

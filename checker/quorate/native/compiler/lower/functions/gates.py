@@ -13,7 +13,7 @@ from quorate.language.passes.limits import ACTION_KINDS_BY_LIMIT
 from quorate.language.traverse import subterms
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler import shapes as sh
-from quorate.native.compiler.lower.values import THE_WORKER, Lowered
+from quorate.native.compiler.lower.values import THE_WORKER, LoweredValue
 from quorate.native.compiler.nodes import Nodes
 from quorate.support.frozen import frozen
 
@@ -39,20 +39,20 @@ class Gates:
     party: c.Term = c.ZERO
     last: tuple[c.Term, ...] = ()
 
-    def after(self, choice: Lowered) -> Gates:
+    def with_choice(self, choice: LoweredValue) -> Gates:
         """The gates within the loop of another choice."""
         code = c.operation("hash_row", choice.term, sh.bits(choice.shape)) if choice.is_wide else choice.code
-        party, nodes = self.party, tuple(self._involved(choice))
+        party, nodes = self.party, tuple(self._involved_nodes(choice))
         for node in nodes:
             party = party * (self.nodes.count + 1) + node + 1
         return replace(self, key=c.operation("mix", self.key, code), party=party, last=nodes)
 
-    def admission(self) -> c.Body:
+    def admission_tests(self) -> c.Body:
         """Statements that skip the last choice if it involves a node that does not take part."""
         tests = tuple(c.leave_unless(c.operation("admits", THE_WORKER, node)) for node in self.last)
-        return (c.When(self.active, tests),)
+        return (c.IfStatement(self.active, tests),)
 
-    def postponed(self, items: Sequence[cp.Item], analysis: Analysis) -> cp.Guard | None:
+    def postponable_guard(self, items: Sequence[cp.Item], analysis: Analysis) -> cp.Guard | None:
         """The last item of a path, if it can wait for the offer. Lies are many, and few of them were sent before."""
         match self.action.kind, items:
             case "lie", [*_, cp.Guard(condition) as last] if analysis.is_total(condition):
@@ -60,13 +60,13 @@ class Gates:
             case _:
                 return None
 
-    def offer(self, path: cp.Path, tests: Sequence[c.Statement]) -> c.Body:
+    def offer_statements(self, path: cp.Path, tests: Sequence[c.Statement]) -> c.Body:
         """Statements that name the step along a path, and skip it unless the kernel wants it and the tests pass."""
-        offered = c.Do(c.operation("offer", THE_WORKER, self.key, self.party, int(self._is_costly(path))))
+        offered = c.CallStatement(c.operation("offer", THE_WORKER, self.key, self.party, int(self._is_costly(path))))
         return (
-            c.When(self.active, (offered, c.leave_unless(c.operation("accepts", THE_WORKER)))),
+            c.IfStatement(self.active, (offered, c.leave_unless(c.operation("accepts", THE_WORKER)))),
             *tests,
-            c.When(self.active, (c.Do(c.operation("begin_step", THE_WORKER)),)),
+            c.IfStatement(self.active, (c.CallStatement(c.operation("begin_step", THE_WORKER)),)),
         )
 
     def _is_costly(self, path: cp.Path) -> bool:
@@ -77,13 +77,13 @@ class Gates:
         terms = (term for value in values for term in subterms(value))
         return self.action.kind != "on" and any(isinstance(term, ir.Next | ir.Append) for term in terms)
 
-    def _involved(self, value: Lowered) -> Iterator[c.Term]:
+    def _involved_nodes(self, value: LoweredValue) -> Iterator[c.Term]:
         """The number of a node, or those of the sender and the receiver of a message."""
         match value.shape:
-            case sh.Finite(type_) if type_ in self.nodes.of:
+            case sh.FiniteShape(type_) if type_ in self.nodes.of:
                 yield value.code + self.nodes.of[type_].start
             case sh.Tuple(ty.Message(), fields):
                 for name in (name for name, _ in fields if name in ("from", "to")):
-                    yield from self._involved(value.field(name))
+                    yield from self._involved_nodes(value.field(name))
             case _:
                 pass

@@ -25,7 +25,7 @@ class Fork:
     end: Path | tuple[Fork, ...]
 
 
-def fork(all_paths: Sequence[Path], start: int = 0) -> Fork:
+def fork_tree(all_paths: Sequence[Path], start: int = 0) -> Fork:
     """The paths as a tree that branches where they first differ."""
     first = all_paths[0]
     end = start
@@ -37,13 +37,13 @@ def fork(all_paths: Sequence[Path], start: int = 0) -> Fork:
     groups: dict[Item | None, list[Path]] = {}
     for path in all_paths:
         groups.setdefault(path.items[end] if end < len(path.items) else None, []).append(path)
-    return Fork(common, tuple(fork(group, end) for group in groups.values()))
+    return Fork(common, tuple(fork_tree(group, end) for group in groups.values()))
 
 
 # --- unnecessary choices ----------------------------------------------------------------------------
 
 
-def without_defined(
+def eliminate_parameters(
     parameters: tuple[ir.Binder, ...], all_paths: tuple[Path, ...], analysis: Analysis
 ) -> tuple[tuple[ir.Binder, ...], tuple[Path, ...]]:
     """Eliminate each parameter that must equal a field of another parameter.
@@ -51,8 +51,8 @@ def without_defined(
     For example, if an action begins with the guard `m.to == self`, then `m.to` replaces `self`. One loop over the
     messages is then enough, instead of one for each possible receiver.
     """
-    for item in fork(all_paths).items:
-        if not _harmless(item, analysis):
+    for item in fork_tree(all_paths).items:
+        if not _cannot_fail(item, analysis):
             break
         match item:
             case Guard(ir.Binary("==", ir.FieldOf(operand=ir.Local(uid=whole)) as field, ir.Local(uid=uid))):
@@ -67,21 +67,23 @@ def without_defined(
             continue  # the field of a computed value can be out of range, and then equals no value of the parameter
         if not any(b.domain is not None and uid in free_uids(b.domain) for b in parameters):
             rest = tuple(b for b in parameters if b is not binder)
-            return without_defined(rest, tuple(_with_value(path, item, uid, field) for path in all_paths), analysis)
+            return eliminate_parameters(
+                rest, tuple(_substitute_parameter(path, item, uid, field) for path in all_paths), analysis
+            )
     return parameters, all_paths
 
 
-def _with_value(path: Path, guard: Item, uid: int, value: ir.Expr) -> Path:
+def _substitute_parameter(path: Path, guard: Item, uid: int, value: ir.Expr) -> Path:
     """The path with a value in place of a parameter, and without the guard that defines it."""
 
     def put(expr: ir.Expr) -> ir.Expr:
         return substitute(expr, {uid: value})
 
-    items = tuple(_with(put, item) for item in path.items if item != guard)
+    items = tuple(_map_expressions(put, item) for item in path.items if item != guard)
     return replace(path, items=items, updates=tuple(replace(u, value=put(u.value)) for u in path.updates))
 
 
-def _with(put: Callable[[ir.Expr], ir.Expr], item: Item) -> Item:
+def _map_expressions(put: Callable[[ir.Expr], ir.Expr], item: Item) -> Item:
     """The item after applying `put` to its expressions."""
     match item:
         case Guard(condition) | Bound(condition):
@@ -98,7 +100,7 @@ def _with(put: Callable[[ir.Expr], ir.Expr], item: Item) -> Item:
 # --- order of evaluation ----------------------------------------------------------------------------
 
 
-def schedule(
+def schedule_items(
     parameters: Sequence[ir.Binder], items: Sequence[Item], analysis: Analysis, empty: Sequence[bool]
 ) -> list[list[Item]]:
     """The items to evaluate after 0, 1, 2, … choices, in one slot each. A `Choose` is the first item of its slot.
@@ -117,22 +119,22 @@ def schedule(
             slot = len(slots) - 1
             slot_of[item.binder.uid] = slot
             latest = certain = slot
-            floor = slot if not _harmless(item, analysis) else floor
+            floor = slot if not _cannot_fail(item, analysis) else floor
             continue
         used = free_uids(item.condition if isinstance(item, Guard | Bound) else item.value)
         needs = max((slot_of.get(uid, 0) for uid in used), default=0)
-        if _harmless(item, analysis):
+        if _cannot_fail(item, analysis):
             slot = max(needs, floor)
         else:
             slot = floor = max(needs, floor, latest, certain)
         latest = max(latest, slot)
         slots[slot].append(item)
         if isinstance(item, Define):
-            slot_of[item.binder.uid] = slot if not _harmless(item, analysis) else needs
+            slot_of[item.binder.uid] = slot if not _cannot_fail(item, analysis) else needs
     return slots
 
 
-def _harmless(item: Item, analysis: Analysis) -> bool:
+def _cannot_fail(item: Item, analysis: Analysis) -> bool:
     """Whether the item can neither fail nor reach a bound."""
     match item:
         case Guard(value) | Define(_, value):

@@ -10,7 +10,7 @@ from dataclasses import replace
 from quorate.bounds import Bound
 from quorate.language import ir
 from quorate.native.compiler import code_tree as c
-from quorate.native.compiler.lower.context import Lowering
+from quorate.native.compiler.lower.context import LoweringContext
 from quorate.native.compiler.lower.values import STATE_BEFORE, THE_WORKER
 from quorate.support.frozen import frozen
 
@@ -32,25 +32,25 @@ class Reports:
     checks: c.Term = c.TRUE
     outside: c.Term = c.FALSE
 
-    def cut(self, bound: Bound) -> c.Body:
+    def cut_step(self, bound: Bound) -> c.Body:
         """Statements that end a step at a bound."""
-        return self._count(bound), c.Leave()
+        return self._count_cut(bound), c.Leave()
 
-    def _count(self, bound: Bound) -> c.When:
-        is_first = c.both(self.takes, c.negated(self.outside))
-        return c.When(is_first, (c.Do(c.operation("cut", THE_WORKER, c.Bound(bound))),))
+    def _count_cut(self, bound: Bound) -> c.IfStatement:
+        is_first = c.conjunction(self.takes, c.negation(self.outside))
+        return c.IfStatement(is_first, (c.CallStatement(c.operation("cut", THE_WORKER, c.Bound(bound))),))
 
-    def within(self, lower: Lowering, condition: ir.Expr, bound: Bound) -> tuple[c.Body, Reports]:
+    def check_bound(self, lower: LoweringContext, condition: ir.Expr, bound: Bound) -> tuple[c.Body, Reports]:
         """Statements that test a bound, and the reports after them."""
-        is_cut = c.negated(lower.uncut().condition(condition))
+        is_cut = c.negation(lower.without_cuts().condition(condition))
         if bound not in self.constraints:
-            return (c.When(is_cut, (c.When(self.outside, (c.Leave(),)), *lower.escape.cut(bound))),), self
+            return (c.IfStatement(is_cut, (c.IfStatement(self.outside, (c.Leave(),)), *lower.escape.cut(bound))),), self
         outside = c.Name("outside", c.BOOL)
-        test = c.Let(outside, c.either(self.outside, is_cut))
-        cut = c.When(outside, (self._count(bound), c.leave_unless(self.checks)))
+        test = c.Let(outside, c.disjunction(self.outside, is_cut))
+        cut = c.IfStatement(outside, (self._count_cut(bound), c.leave_unless(self.checks)))
         return (test, cut), replace(self, outside=outside)
 
-    def step(self, action: int, touched: int, after: c.Name, emit: c.Statement) -> c.When:
+    def report_step(self, action: int, touched: int, after: c.Name, emit: c.Statement) -> c.IfStatement:
         """The statement that ends a step to the state `after`. `touched`: the goals that it can affect."""
-        check = c.Do(c.operation(CHECK_CUT_STEP, THE_WORKER, touched, STATE_BEFORE, action, after))
-        return c.When(self.outside, (check,), (c.When(self.takes, (emit,)),))
+        check = c.CallStatement(c.operation(CHECK_CUT_STEP, THE_WORKER, touched, STATE_BEFORE, action, after))
+        return c.IfStatement(self.outside, (check,), (c.IfStatement(self.takes, (emit,)),))

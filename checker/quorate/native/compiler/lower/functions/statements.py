@@ -15,14 +15,14 @@ from quorate.language import ir
 from quorate.language.ir import build
 from quorate.language.traverse import Body, expressions, rewrite_bottom_up, walk_with_callees
 from quorate.native.compiler import code_tree as c
-from quorate.native.compiler.lower.choices import choices, nested
+from quorate.native.compiler.lower.choices import choice_loops, nest_body
 from quorate.native.compiler.lower.escape import Escape
 from quorate.native.compiler.lower.expressions import ExpressionLowering
 from quorate.native.compiler.lower.functions.gates import Gates
 from quorate.native.compiler.lower.functions.reports import Reports
 from quorate.native.compiler.lower.functions.updates import assign
 from quorate.native.compiler.lower.subroutines import Subroutines
-from quorate.native.compiler.lower.values import STATE_BEFORE, Lowered, after, named, truth
+from quorate.native.compiler.lower.values import STATE_BEFORE, LoweredValue, bind_name, truth, with_statements
 from quorate.support.frozen import frozen
 
 Continuation: TypeAlias = Callable[["Execution"], c.Body]
@@ -52,14 +52,17 @@ class Execution:
         """The code for the body and the ghost updates, once the parameters are chosen."""
 
         def ghost_updates(at: Execution) -> c.Body:
-            return replace(at, lower=at.lower.uncut()).block(action.ghost_updates, end)
+            return replace(at, lower=at.lower.without_cuts()).block(action.ghost_updates, end)
 
-        return replace(self, lower=replace(self.lower, old=STATE_BEFORE))._on_copy(action.body, ghost_updates)
+        return replace(self, lower=replace(self.lower, old=STATE_BEFORE))._block_on_copy(action.body, ghost_updates)
 
-    def _on_copy(self, body: Body, then: Continuation) -> c.Body:
+    def _block_on_copy(self, body: Body, then: Continuation) -> c.Body:
         """The code for statements that run several times from this point, and so must not change its state."""
         state, marks = c.Name("n", c.STATE), c.Name("marks", c.ROW)
-        copies = (c.Next(state, self.next), *([c.Declare(marks, self.marks, len(self.flags))] if self.flags else ()))
+        copies = (
+            c.StateCopy(state, self.next),
+            *([c.Declare(marks, self.marks, len(self.flags))] if self.flags else ()),
+        )
         lower = replace(self.lower, state=self.next, names={**self.lower.names})
         return *copies, *replace(self, lower=lower, next=state, marks=marks, stale=frozenset()).block(body, then)
 
@@ -74,10 +77,10 @@ class Execution:
                 else walk_with_callees(analysis.spec, [*expressions(statement)])
             )
             if any(isinstance(part, ir.Read) and part.name in at.stale for part in evaluated):
-                code.append(copy := c.Next(c.Name("now", c.STATE), at.next))
+                code.append(copy := c.StateCopy(c.Name("now", c.STATE), at.next))
                 at = replace(at, lower=replace(at.lower, state=copy.name), stale=frozenset())
             if any(isinstance(part, ir.Pick) for part in parts):
-                return *code, *at._choosing(statement, body[number:], then)
+                return *code, *at._lower_with_pick(statement, body[number:], then)
             more, reports = at._statement(statement)
             written = {part.variable for part in parts if isinstance(part, ir.Assign)}
             code += more
@@ -90,18 +93,18 @@ class Execution:
         code: c.Body
         match statement:
             case ir.Within(condition, bound):
-                return self.reports.within(lower, condition, bound)
+                return self.reports.check_bound(lower, condition, bound)
             case ir.Require(condition):
                 code = (c.leave_unless(lower.condition(condition)),)
             case ir.Let(binder, value):
-                code, lower.names[binder.uid] = named(lower.value(value), binder.name)
+                code, lower.names[binder.uid] = bind_name(lower.value(value), binder.name)
             case ir.Assign(name, value) if name in self.flags:  # a flag starts as false, and is never cleared
                 false = build.boolean(False, value.span)
                 is_set = rewrite_bottom_up(value, lambda e: false if isinstance(e, ir.Read) and e.name == name else e)
                 mark = c.Put(self.marks, c.Constant(self.flags.index(name)), 1, c.TRUE)
-                code = (c.When(lower.condition(is_set), (mark,)),)
+                code = (c.IfStatement(lower.condition(is_set), (mark,)),)
             case ir.Assign(name, value):
-                code = assign(lower, self.next, lower.encoding.layout.by_name[name], value)
+                code = assign(lower, self.next, lower.encoding.layout.field_by_name[name], value)
             case ir.Choice():
                 code = self._branches(statement, lambda _: ())
             case ir.Invoke():
@@ -115,7 +118,7 @@ class Execution:
     def _branches(self, choice: ir.Choice, then: Continuation) -> c.Body:
         code = self.block(choice.otherwise, then)
         for test, body in reversed(choice.branches):
-            code = (c.When(self.lower.condition(test), self.block(body, then), code),)
+            code = (c.IfStatement(self.lower.condition(test), self.block(body, then), code),)
         return code
 
     def _procedure(self, call: ir.Invoke) -> ir.ProcedureDecl:
@@ -124,46 +127,50 @@ class Execution:
     def _call(self, call: ir.Invoke) -> c.Body:
         procedure = self._procedure(call)
 
-        def lowered(escape: Escape, parameters: Sequence[Lowered]) -> Lowered:
+        def lowered(escape: Escape, parameters: Sequence[LoweredValue]) -> LoweredValue:
             names = {binder.uid: value for binder, value in zip(procedure.parameters, parameters, strict=True)}
             lower = ExpressionLowering(self.lower.encoding, escape, _CURRENT, STATE_BEFORE, names)
             start = Execution(lower, self.subroutines, Reports(), None, self.flags, _NEXT, _MARKS)
-            return after(start.block(procedure.body), truth(c.TRUE))
+            return with_statements(start.block(procedure.body), truth(c.TRUE))
 
         states: dict[c.Name, c.Term] = {STATE_BEFORE: STATE_BEFORE, _CURRENT: self.lower.state}
         states |= {_NEXT: c.operation(c.IMAGE, self.next), **({_MARKS: self.marks} if self.flags else {})}
         arguments = [*map(self.lower.value, call.arguments)]
-        return named(self.subroutines.call(procedure.name, states, arguments, lowered, self.lower.escape), "done")[0]
+        return bind_name(self.subroutines.call(procedure.name, states, arguments, lowered, self.lower.escape), "done")[
+            0
+        ]
 
-    def _choosing(self, statement: ir.Statement, rest: Body, then: Continuation) -> c.Body:
+    def _lower_with_pick(self, statement: ir.Statement, rest: Body, then: Continuation) -> c.Body:
         """The code for a statement with a `pick`. All that follows runs within its loop."""
         match statement:
             case ir.Pick(binder, where):
-                openings = choices(self.lower, self.lower.encoding.analysis.narrow_subset_binder(binder, where))
-                gates = self.gates and self.gates.after(self.lower.names[binder.uid])
+                openings = choice_loops(self.lower, self.lower.encoding.analysis.narrow_subset_binder(binder, where))
+                gates = self.gates and self.gates.with_choice(self.lower.names[binder.uid])
                 test = () if where is None else (c.leave_unless(self.lower.condition(where)),)
-                inner = replace(self, gates=gates)._on_copy(rest, then)
-                return nested(openings, (c.Attempt((*(gates.admission() if gates else ()), *test, *inner)),))
+                inner = replace(self, gates=gates)._block_on_copy(rest, then)
+                return nest_body(openings, (c.Attempt((*(gates.admission_tests() if gates else ()), *test, *inner)),))
             case ir.Invoke(_, arguments, span):
                 procedure = self._procedure(statement)
                 given = map(partial(ir.Let, span=span), procedure.parameters, arguments)
                 return self.block((*given, *procedure.body, *rest), then)
             case _:
                 assert isinstance(statement, ir.Choice)
-                return self._branches(statement, self._shared(rest, then))
+                return self._branches(statement, self._share_continuation(rest, then))
 
-    def _shared(self, rest: Body, then: Continuation) -> Continuation:
+    def _share_continuation(self, rest: Body, then: Continuation) -> Continuation:
         """A call of one function with the rest of the step, so that several branches can end with it."""
         gates = self.gates and replace(self.gates, key=c.Name("key", c.WORD), party=c.Name("party", c.WORD))
         start = replace(self, gates=gates, next=c.Name("now", c.STATE), marks=c.Name("marks", c.ROW))
-        function = self.subroutines.extracted("rest", start._on_copy(rest, then))
+        function = self.subroutines.extract_function("rest", start._block_on_copy(rest, then))
 
         def call(at: Execution) -> c.Body:
-            given = dict(zip(start._progress(), at._progress(), strict=True))
-            return (c.Do(c.operation(function.name, *(given.get(name, name) for name in function.parameters))),)
+            given = dict(zip(start._branch_state(), at._branch_state(), strict=True))
+            return (
+                c.CallStatement(c.operation(function.name, *(given.get(name, name) for name in function.parameters))),
+            )
 
         return call
 
-    def _progress(self) -> tuple[c.Term, ...]:
+    def _branch_state(self) -> tuple[c.Term, ...]:
         """All that can differ between the ends of branches."""
         return self.next, self.marks, *((self.gates.key, self.gates.party) if self.gates else ())

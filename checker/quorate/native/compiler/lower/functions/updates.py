@@ -13,11 +13,26 @@ from quorate.language.analyses.expressions import has_range
 from quorate.language.traverse import free_uids
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler import shapes as sh
-from quorate.native.compiler.lower.choices import all_choices, choices, items, nested
-from quorate.native.compiler.lower.context import Lowering
+from quorate.native.compiler.lower.choices import all_choice_loops, choice_loops, loop_over_items, nest_body
+from quorate.native.compiler.lower.context import LoweringContext
 from quorate.native.compiler.lower.loop_failures import fails_in_both_ways, may_be_cut
-from quorate.native.compiler.lower.sequences import before, change, has_place, item_shape, place_of, same_everywhere
-from quorate.native.compiler.lower.values import Lowered, add_item, always_fits, evaluated, item_at, named, put
+from quorate.native.compiler.lower.sequences import (
+    change_in_place,
+    changed_container,
+    constant_map,
+    has_key,
+    item_offset,
+    item_shape,
+)
+from quorate.native.compiler.lower.values import (
+    LoweredValue,
+    add_item,
+    always_fits,
+    bind_name,
+    evaluate_for_errors,
+    item_at,
+    put,
+)
 from quorate.native.compiler.state_packing import Field
 from quorate.support.frozen import frozen
 
@@ -37,7 +52,7 @@ class StateSlice:
         return StateSlice(self.at + at, shape, unchanged)
 
 
-def assign(lower: Lowering, state: c.Name, field: Field, value: ir.Expr) -> c.Body:
+def assign(lower: LoweringContext, state: c.Name, field: Field, value: ir.Expr) -> c.Body:
     """Assign the value of an expression to a variable."""
 
     def unchanged(expr: ir.Expr) -> bool:
@@ -50,9 +65,13 @@ def assign(lower: Lowering, state: c.Name, field: Field, value: ir.Expr) -> c.Bo
     return update.change(StateSlice(c.Constant(field.at), field.shape, unchanged), value)
 
 
-def _united(expr: ir.Expr) -> list[ir.Expr]:
+def _union_operands(expr: ir.Expr) -> list[ir.Expr]:
     """The operands of a chain of unions."""
-    return [*_united(expr.left), expr.right] if isinstance(expr, ir.Binary) and expr.operator == "union" else [expr]
+    return (
+        [*_union_operands(expr.left), expr.right]
+        if isinstance(expr, ir.Binary) and expr.operator == "union"
+        else [expr]
+    )
 
 
 def _never(expr: ir.Expr) -> bool:
@@ -63,7 +82,7 @@ def _never(expr: ir.Expr) -> bool:
 class _Update:
     """Writes to one variable of a state. `word`: the word that contains the variable, if there is only one."""
 
-    lower: Lowering
+    lower: LoweringContext
     state: c.Name
     word: int | None
     has_range: bool
@@ -73,7 +92,7 @@ class _Update:
         if place.unchanged(expr):
             return ()
         match expr, place.shape:
-            case ir.WithAt(), sh.Mapping() | sh.Sequence() if self.can_hold(place, self.before_item(expr)):
+            case ir.WithAt(), sh.Mapping() | sh.Sequence() if self.can_hold(place, self.base_container(expr)):
                 return self.change_item(place, expr)
             case ir.WithField(operand, name, new), sh.Tuple(_, fields) if sh.is_wide(place.shape) and self.can_hold(
                 place, operand
@@ -87,31 +106,33 @@ class _Update:
                 field = place.part(below, fields[index][1], same if place.unchanged(operand) else _never)
                 return (*self.change(place, operand), *self.change(field, new))
             case ir.Binary(operator="union"), sh.Collection():
-                first, *others = parts = _united(expr)
+                first, *others = parts = _union_operands(expr)
                 added = (statement for other in others for statement in self.add_all(place, place.shape, other))
-                return (*self.before_ranges(expr, parts), *self.change(place, first), *added)
+                return (*self.evaluate_parts_first(expr, parts), *self.change(place, first), *added)
             case ir.BagWith() | ir.BagWithAll() | ir.BagWithout() | ir.Enqueue() | ir.Dequeue(), _:
-                changed = change(self.lower, self.state, place.at, place.shape, expr)
-                return (*self.change(place, before(expr)), *changed)
+                changed = change_in_place(self.lower, self.state, place.at, place.shape, expr)
+                return (*self.change(place, changed_container(expr)), *changed)
             case ir.If(type=ir.Set(ir.Entry())), _:  # as a whole, since a test of its ranges may have computed it
-                return (self.put(place, self.lower.fitted(self.lower.value(expr), place.shape)),)
+                return (self.put(place, self.lower.fit_to_shape(self.lower.value(expr), place.shape)),)
             case ir.If(condition=condition, then=then, otherwise=otherwise), _:
                 return (
-                    c.When(self.lower.condition(condition), self.change(place, then), self.change(place, otherwise)),
+                    c.IfStatement(
+                        self.lower.condition(condition), self.change(place, then), self.change(place, otherwise)
+                    ),
                 )
-            case ir.MapOf(), sh.Mapping() if self.in_place(expr):
+            case ir.MapOf(), sh.Mapping() if self.can_write_in_place(expr):
                 return self.change_all(place, place.shape, expr)
             case _:
-                return (self.put(place, self.lower.fitted(self.lower.value(expr), place.shape)),)
+                return (self.put(place, self.lower.fit_to_shape(self.lower.value(expr), place.shape)),)
 
-    def before_ranges(self, union: ir.Expr, parts: Sequence[ir.Expr]) -> c.Body:
+    def evaluate_parts_first(self, union: ir.Expr, parts: Sequence[ir.Expr]) -> c.Body:
         """Evaluate all parts of a union, if one may reach a bound after the range of another one was tested."""
         if not (self.has_range and may_be_cut(self.lower, union)):
             return ()
         pieces = (piece for part in parts for piece in (part.items if isinstance(part, ir.SetLiteral) else (part,)))
-        return evaluated(*(self.lower.value(piece).term for piece in pieces))
+        return evaluate_for_errors(*(self.lower.value(piece).term for piece in pieces))
 
-    def in_place(self, loop: ir.MapOf | ir.SetOf) -> bool:
+    def can_write_in_place(self, loop: ir.MapOf | ir.SetOf) -> bool:
         """Whether each item can be written as soon as it is known. A bound comes before the test of a range."""
         return not may_be_cut(self.lower, loop) or not (self.has_range or fails_in_both_ways(self.lower, loop))
 
@@ -119,27 +140,29 @@ class _Update:
         """Whether a value can be written before a part of it is replaced. That part need not be in range."""
         return not self.has_range or place.unchanged(value) or always_fits(self.lower.value(value).shape, place.shape)
 
-    def before_item(self, expr: ir.WithAt) -> ir.Expr:
+    def base_container(self, expr: ir.WithAt) -> ir.Expr:
         """The map or sequence in which an item is replaced, without earlier assignments to this item."""
         operand = expr.operand
-        while isinstance(operand, ir.WithAt) and operand.key == expr.key and self.lower.total(operand):
+        while isinstance(operand, ir.WithAt) and operand.key == expr.key and self.lower.is_total(operand):
             operand = operand.operand
         return operand
 
     def change_item(self, place: StateSlice, expr: ir.WithAt) -> c.Body:
-        key, operand = expr.key, self.before_item(expr)
-        let_key, key_value = named(self.lower.value(key), "key")
+        key, operand = expr.key, self.base_container(expr)
+        let_key, key_value = bind_name(self.lower.value(key), "key")
         whole = (
-            self.lower.value(operand) if isinstance(place.shape, sh.Sequence) else Lowered(place.shape, c.Constant(0))
+            self.lower.value(operand)
+            if isinstance(place.shape, sh.Sequence)
+            else LoweredValue(place.shape, c.Constant(0))
         )
-        let_at = c.Let(c.Name("at", c.WORD), place.at + place_of(place.shape, key_value))
+        let_at = c.Let(c.Name("at", c.WORD), place.at + item_offset(place.shape, key_value))
 
         def same(e: ir.Expr) -> bool:
             return isinstance(e, ir.At) and e.key == key and place.unchanged(e.operand)
 
         inner = same if place.unchanged(operand) else _never
         item = StateSlice(let_at.name, item_shape(place.shape), inner)
-        there = has_place(whole, key_value)
+        there = has_key(whole, key_value)
         checks = () if there is c.TRUE else (self.lower.fail_unless(there),)
         return (*self.change(place, operand), *let_key, *checks, let_at, *self.change(item, expr.value))
 
@@ -147,9 +170,9 @@ class _Update:
         """Assign a map item by item, or at once if all items are the same and the map fits into a word."""
         uid, body = expr.binder.uid, expr.body
         if uid not in free_uids(body) and sh.size(shape.key) > 0 and not sh.is_wide(shape):
-            value = same_everywhere(shape, self.lower.fitted(self.lower.value(body), shape.value))
+            value = constant_map(shape, self.lower.fit_to_shape(self.lower.value(body), shape.value))
             return (self.put(place, value),)
-        openings = choices(self.lower, expr.binder)
+        openings = choice_loops(self.lower, expr.binder)
 
         def same(e: ir.Expr) -> bool:
             return (
@@ -157,23 +180,23 @@ class _Update:
             )
 
         item = place.part(item_at(shape, self.lower.names[uid].code), shape.value, same)
-        return nested(openings, self.change(item, body))
+        return nest_body(openings, self.change(item, body))
 
     def add_all(self, place: StateSlice, shape: sh.Collection, right: ir.Expr) -> c.Body:
         """Add the elements of a set to a set."""
         match right:
             case ir.SetLiteral(items=each):
                 return tuple(self.add(place, shape, self.lower.value(item)) for item in each)
-            case ir.SetOf(binders=binders, where=where, item=item) if self.in_place(right):
-                openings = all_choices(self.lower, binders, where)
-                return nested(openings, (self.add(place, shape, self.lower.value(item)),))
+            case ir.SetOf(binders=binders, where=where, item=item) if self.can_write_in_place(right):
+                openings = all_choice_loops(self.lower, binders, where)
+                return nest_body(openings, (self.add(place, shape, self.lower.value(item)),))
             case _:
-                openings, element = items(self.lower.set_value(right), "item", shape.item)
-                return nested(openings, (self.add(place, shape, element),))
+                openings, element = loop_over_items(self.lower.set_value(right), "item", shape.item)
+                return nest_body(openings, (self.add(place, shape, element),))
 
-    def add(self, place: StateSlice, shape: sh.Collection, item: Lowered) -> c.Statement:
-        added = add_item(self.state, place.at, shape, self.lower.fitted(item, shape.item))
+    def add(self, place: StateSlice, shape: sh.Collection, item: LoweredValue) -> c.Statement:
+        added = add_item(self.state, place.at, shape, self.lower.fit_to_shape(item, shape.item))
         return replace(added, word=self.word) if isinstance(added, c.Put) else added
 
-    def put(self, place: StateSlice, value: Lowered) -> c.Put:
+    def put(self, place: StateSlice, value: LoweredValue) -> c.Put:
         return replace(put(self.state, place.at, value, blank=False), word=self.word)
