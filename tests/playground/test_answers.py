@@ -50,7 +50,7 @@ def test_an_expected_violation_has_the_colour_of_its_trace() -> None:
 
 
 def test_too_many_states_are_inconclusive(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(answers, "MOST_STATES", 3)
+    monkeypatch.setattr(answers, "MAX_STATES", 3)
     answer = ask("check", COUNTER)
     assert answer["line"].startswith("unknown: stopped after 4 states")
     assert answer["events"][0]["tooLarge"] and answer["tooLarge"]

@@ -11,7 +11,7 @@ from types import SimpleNamespace
 import markdown
 import pytest
 from quorate.playground.answers import Request, answer
-from quorate.playground.links import with_links
+from quorate.playground.links import add_try_links
 
 from tests.catalogue import SPECS
 from tests.pages import ROOT, blocks
@@ -19,7 +19,7 @@ from tests.pages import ROOT, blocks
 
 def links(page: str, kind: str) -> list[str]:
     text, parent = ((ROOT / name).read_text("utf-8") for name in (page, "docs/language.md"))
-    return re.findall(rf'href="there/#{kind}=(.*?)"', with_links(text, "there/", parent))
+    return re.findall(rf'href="there/#{kind}=(.*?)"', add_try_links(text, "there/", parent))
 
 
 @pytest.mark.parametrize(

@@ -15,7 +15,7 @@ from typing import Any
 
 import pytest
 from quorate.highlighting.rules import tokens
-from quorate.playground.links import fragment
+from quorate.playground.links import link_fragment
 from selenium.webdriver.common.keys import Keys
 
 from playground.build import ROOT, build
@@ -58,7 +58,7 @@ class Visitor(Window):
         self.wait("document.title")
 
     def open(self, text: str) -> None:
-        self.follow(fragment("mine.spec", text))
+        self.follow(link_fragment("mine.spec", text))
 
     def loaded(self) -> None:
         self.wait(lambda: self.ask("instance.length && !progress.textContent") or self.count("#status.bad"))
@@ -205,8 +205,8 @@ def test_an_edit_changes_the_link_and_outdates_the_result(page: Visitor) -> None
 
 
 def test_a_damaged_or_hostile_link_is_refused(page: Visitor) -> None:
-    shortened, large = fragment("a.spec", PAXOS)[:200], fragment("a.spec", " " * (5 << 20))
-    for link in (shortened, large, fragment("a; reboot; a.spec", COUNTER), "#spec=!", "#example=unknown"):
+    shortened, large = link_fragment("a.spec", PAXOS)[:200], link_fragment("a.spec", " " * (5 << 20))
+    for link in (shortened, large, link_fragment("a; reboot; a.spec", COUNTER), "#spec=!", "#example=unknown"):
         page.follow(link)
         assert page.text("#status").startswith("error[Q0736]")
 

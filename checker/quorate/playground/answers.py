@@ -25,7 +25,7 @@ from quorate.support.frozen import frozen
 from quorate.support.plurals import count
 from quorate.verdict import Verdict
 
-MOST_STATES = 200_000
+MAX_STATES = 200_000
 """The interpreter can need minutes for so many states in a browser."""
 
 _EXPLORE = 10.0  # seconds in which a proof that may fail searches the instances for a violation
@@ -70,29 +70,31 @@ def answer(request: Request, notify: Notify) -> dict[str, Any]:
         return _decline_module(request)
     try:
         loaded = load_source(_source(request.name, request.text), read=request.read)
-        found = {"marks": _marks(loaded.warnings, request), **_outline(loaded.spec)}
+        found = {"marks": _editor_marks(loaded.warnings, request), **_outline(loaded.spec)}
         if request.task == "lint":
             return found
-        verdict = _prove(loaded.spec, notify) if request.task == "prove" else _check(loaded.spec, request, notify)
+        verdict = (
+            _prove(loaded.spec, notify) if request.task == "prove" else _check_instance(loaded.spec, request, notify)
+        )
     except SpecError as error:
         return {
-            "marks": _marks(error.diagnostics, request),
+            "marks": _editor_marks(error.diagnostics, request),
             "line": f"unknown: the spec has {count(len(error.diagnostics), 'error')}",
             "tone": "bad",
             "report": "\n\n".join(d.render() for d in error.diagnostics),
         }
-    return found | _result(verdict, loaded.warnings, request.width)
+    return found | _result_fields(verdict, loaded.warnings, request.width)
 
 
 def _decline_module(request: Request) -> dict[str, Any]:
     """The parser of TLA+ and its evaluator are compiled code, which the page does not have."""
     message, hint = "the playground does not read modules of TLA+", "install Quorate, and run `quorate check NAME.tla`"
-    remark = Diagnostic("Q1103", message, hint=hint, severity=Severity.WARNING)
+    warning = Diagnostic("Q1103", message, hint=hint, severity=Severity.WARNING)
     return {
-        "marks": _marks([remark], request),
+        "marks": _editor_marks([warning], request),
         "line": f"unknown: {message}",
         "tone": "warn",
-        "report": remark.render(),
+        "report": warning.render(),
     }
 
 
@@ -108,17 +110,17 @@ def _outline(spec: ir.Spec) -> dict[str, Any]:
     }
 
 
-def _check(spec: ir.Spec, request: Request, notify: Notify) -> Verdict:
+def _check_instance(spec: ir.Spec, request: Request, notify: Notify) -> Verdict:
     """Explore an instance, even if it expects too many states: a violation can be among the first ones."""
     decls = spec.instances or (default_instance(spec),)
     decl = next((d for d in decls if d.name == request.instance), decls[0])
-    large = any(isinstance(e, ir.ExpectStates) and e.count > MOST_STATES for e in decl.expected)
+    large = any(isinstance(e, ir.ExpectStates) and e.count > MAX_STATES for e in decl.expected)
     notify({"instance": decl.name if spec.instances else "", "tooLarge": large})
 
     def progress(now: Progress) -> None:
         notify({"line": f"{count(now.states, 'state')}, depth {now.depth}"})
 
-    verdict = check(spec, decl, progress=progress, engine=up_to(MOST_STATES))
+    verdict = check(spec, decl, progress=progress, engine=up_to(MAX_STATES))
     return follow_up(spec, decl, Options(), progress, verdict, "interpreter")
 
 
@@ -132,7 +134,7 @@ def _prove(spec: ir.Spec, notify: Notify) -> Verdict:
     return prove(spec, ProofOptions(explore=_EXPLORE, jobs=1), progress)
 
 
-def _result(verdict: Verdict, warnings: Iterable[Diagnostic], width: int) -> dict[str, Any]:
+def _result_fields(verdict: Verdict, warnings: Iterable[Diagnostic], width: int) -> dict[str, Any]:
     line, tone = text.answer(verdict)
     report = clean(text.report(verdict, Style(width, color=True)), color=True)
     counterexample = any(p.trace for p in verdict.violations) or any(o.failure for o in verdict.obligations)
@@ -146,11 +148,11 @@ def _result(verdict: Verdict, warnings: Iterable[Diagnostic], width: int) -> dic
     }
 
 
-def _marks(diagnostics: Iterable[Diagnostic], request: Request) -> list[dict[str, Any]]:
-    return [_mark(d, request.name) for d in diagnostics]
+def _editor_marks(diagnostics: Iterable[Diagnostic], request: Request) -> list[dict[str, Any]]:
+    return [_editor_mark(d, request.name) for d in diagnostics]
 
 
-def _mark(diagnostic: Diagnostic, name: str) -> dict[str, Any]:
+def _editor_mark(diagnostic: Diagnostic, name: str) -> dict[str, Any]:
     """A diagnostic for the editor. It is at the start of the text if it has no position in this file."""
     spans = (diagnostic.span, *(span for _, span in diagnostic.notes))
     span = next((s for s in spans if s is not None and s.source.name == name), None)

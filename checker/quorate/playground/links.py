@@ -16,13 +16,13 @@ _HEAD = re.compile(r"^spec +(?P<name>\w+)(?P<extends> +extends\b)?", re.MULTILIN
 _IN_GALLERY = re.compile(r"^\| \[[\w/*]+\]\((?P<example>[\w/]+)\.spec\)", re.MULTILINE)
 
 
-def fragment(name: str, text: str, files: Mapping[str, str] | None = None) -> str:
+def link_fragment(name: str, text: str, files: Mapping[str, str] | None = None) -> str:
     """The part of a link from `#` on, for a spec with its file name and the files that it can extend."""
     content = json.dumps({"name": name, "text": text, "files": dict(files or {})})
     return "#spec=" + base64.urlsafe_b64encode(zlib.compress(content.encode(), 9)).decode().rstrip("=")
 
 
-def with_links(page: str, address: str, parent: str = "") -> str:
+def add_try_links(page: str, address: str, parent: str = "") -> str:
     """A Markdown page with a "Try it" link after each spec, to the playground at `address`.
 
     A block after `<!-- added to: NAME -->` opens the whole file so far. A spec can extend earlier specs of the page,
@@ -39,7 +39,7 @@ def with_links(page: str, address: str, parent: str = "") -> str:
         text = (files[block["name"]] if block["how"] == "added to" else "") + block["text"]
         head = _HEAD.search(text)
         name = block["name"] or _file_name(head["name"] if head else "Example")
-        to = fragment(name, text, files if head and head["extends"] else None)
+        to = link_fragment(name, text, files if head and head["extends"] else None)
         files[name] = text
         return f"```quorate\n{block['text']}```\n\n{link(to)}\n"  # for Pygments, `spec` is the language of RPM
 

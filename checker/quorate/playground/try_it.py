@@ -8,7 +8,7 @@ from typing import Any
 from markdown import Extension  # type: ignore[import-untyped]
 from markdown.preprocessors import Preprocessor  # type: ignore[import-untyped]
 
-from quorate.playground.links import with_links
+from quorate.playground.links import add_try_links
 
 _BEFORE_FENCES = 35  # a priority of Python-Markdown
 
@@ -19,7 +19,7 @@ class _Links(Preprocessor):  # type: ignore[misc]
         path = context.page.path
         parent = Path(context.config["root_dir"], f"{Path(path).parent}.md")  # `a.md` for `a/b.md`
         before = parent.read_text(encoding="utf-8") if parent.exists() else ""
-        return with_links("\n".join(lines), "../" * path.count("/") + "playground/", before).split("\n")
+        return add_try_links("\n".join(lines), "../" * path.count("/") + "playground/", before).split("\n")
 
 
 class TryIt(Extension):  # type: ignore[misc]
