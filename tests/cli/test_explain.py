@@ -13,7 +13,7 @@ from quorate.language.elaborate.system.node_faults import KINDS
 from quorate.language.lint import heuristic_warnings
 from quorate.language.load import load_source
 from quorate.language.syntax.parser import read_source
-from quorate.prove.planning.obligations import plan
+from quorate.prove.planning.obligations import plan_obligations
 from quorate.search.check import check
 from quorate.search.problem import Options
 from quorate.source import Diagnostic, Severity, Source, SpecError
@@ -66,7 +66,7 @@ def diagnostics(code: str, text: str) -> tuple[Diagnostic, ...]:
     others = {info.removeprefix("spec "): body for info, body in page(code).examples if info.endswith(".spec")}
     try:
         if code.startswith("Q09"):
-            plan(load_source(source, network="set").spec)
+            plan_obligations(load_source(source, network="set").spec)
             return ()
         loaded = load_source(
             source, read=lambda name: Source(name, others[name]) if name in others else read_source(name)

@@ -21,7 +21,7 @@ LIMITS = [
     ("Q0508", "interpret.initial.solutions", "MOST_VALUES MOST_TRIES"),
     ("Q0612", "language.ir", "MAX_SUBSETS_OPERAND_SIZE"),
     ("Q0902", "prove.instance.integers", "_MOST_NAMED _MOST_COMPUTED"),
-    ("Q0902", "prove.counting.thresholds", "MOST_SETS"),
+    ("Q0902", "prove.counting.thresholds", "MAX_SETS"),
     ("Q0902", "prove.counting.sums", "_MOST_SUMS _MOST_POINTS"),
     ("Q1001", "history.values", "_MAX_DEPTH"),
     ("Q1021", "interpret.instance", "MAX_ELEMENTS"),

@@ -26,14 +26,14 @@ from quorate.native.compiler.optimise.masks import _MaskRewriter
 from quorate.prove import prove
 from quorate.prove.counting import linear, regions
 from quorate.prove.failures import counterexample
-from quorate.prove.instance.integers import _Names
+from quorate.prove.instance.integers import _IntegerCollector
 from quorate.prove.instance.unrolling import Unrolling
 from quorate.prove.liveness import conditions
 from quorate.prove.logic import definedness
 from quorate.prove.logic.evaluate import SymbolicEvaluator
 from quorate.prove.planning import obligations
 from quorate.prove.planning.obligations import Obligation
-from quorate.prove.planning.transitions import _Taking
+from quorate.prove.planning.transitions import _PathTranslator
 from quorate.prove.solver import smtlib_names
 
 from tests.fuzz.solvers import without_cross_check
@@ -81,16 +81,18 @@ _CONTAINS = "self.contains(binder.domain, env)(value)"
 
 FAULTS = {
     "assumption_broken": fault(
-        "proofs_hold", 18, (counterexample.state_of, "not interpreter.holds(assumed, state)", "False")
+        "proofs_hold", 18, (counterexample.decode_valid_state, "not interpreter.holds(assumed, state)", "False")
     ),
     "capture": fault(
         "names_for_solvers",
         57,
-        (smtlib_names._symbol, "return symbol\n", 'return (f"{symbol.series}{symbol.number}",)\n'),
-        (smtlib_names._owner, 'return "spec", text, moment', "return text, moment"),
+        (smtlib_names._symbol_words, "return symbol\n", 'return (f"{symbol.series}{symbol.number}",)\n'),
+        (smtlib_names._owner_words, 'return "spec", text, moment', "return text, moment"),
         kind="quantifiers",
     ),
-    "choices_of_one_name": fault("steps_agree", 110, (_Taking.parameter, "(binder.name, count,", "(binder.name, 1,")),
+    "choices_of_one_name": fault(
+        "steps_agree", 110, (_PathTranslator.add_parameter, "(binder.name, count,", "(binder.name, 1,")
+    ),
     "constant_without_element": fault(
         "constants_exist", 14, (_ValuationSearch._check_fits, "sorted(value, key=domains.key(item))", "()")
     ),
@@ -112,7 +114,7 @@ FAULTS = {
     "goal": fault(
         "names_for_solvers",
         212,
-        (smtlib_names._symbol, '("fact", origin.name, origin.occurrence, number)', "(origin.name, number)"),
+        (smtlib_names._symbol_words, '("fact", origin.name, origin.occurrence, number)', "(origin.name, number)"),
         kind="quantifiers",
     ),
     "history_stops_nothing": fault(
@@ -120,16 +122,18 @@ FAULTS = {
         34,
         (Executor.compile_action, "_uncut(self.block(action.ghost_updates))", "self.block(action.ghost_updates)"),
         (ActionSteps.lowering_for, "if is_ghost", "if False"),
-        (_Taking.must_be_defined, "if is_ghost", "if False"),
+        (_PathTranslator.require_defined, "if is_ghost", "if False"),
     ),
     "lie_again": fault("induction_agrees", 538, (Networking.new_message_condition, "or self._forgets(decl)", "")),
     "literal_beyond_window": fault(
-        "bounded_runs_agree", 37, (_Names.bind, "if domain is None else self.within(domain, env)", "")
+        "bounded_runs_agree",
+        37,
+        (_IntegerCollector.collect_from_binder, "if domain is None else self.within(domain, env)", ""),
     ),
     "loss_is_a_step": fault("induction_agrees", 4, (Networking._may_be_lost, "and not self._forgets(decl)", "")),
     "negative_prefix": fault("bounded_runs_agree", 1952, (definedness._has_prefix, "if end.sort == t.INT", "if False")),
     "parameter_from_none": fault(
-        "bounded_runs_agree", 417, (_Taking.parameter, "if binder.domain is not None", "if False")
+        "bounded_runs_agree", 417, (_PathTranslator.add_parameter, "if binder.domain is not None", "if False")
     ),
     "pick_beyond_range": fault(
         "steps_agree",
@@ -140,14 +144,16 @@ FAULTS = {
         "compiled_code_agrees", 191, (_MaskRewriter.rewrite_as_mask, "if isinstance(node.source, c.Range):", "if True:")
     ),
     "regions_may_be_empty": fault(
-        "counts_hold", 1, (regions.arithmetic, "t.le(t.integer(0), size)", "t.le(ONE, size)"), kind="counting"
+        "counts_hold", 1, (regions.to_region_arithmetic, "t.le(t.integer(0), size)", "t.le(ONE, size)"), kind="counting"
     ),
-    "rounded_half": fault("sizes_are_removed_exactly", 1, (linear.surplus, "divisor - 1", "divisor"), kind="counting"),
+    "rounded_half": fault(
+        "sizes_are_removed_exactly", 1, (linear.inequality_slack, "divisor - 1", "divisor"), kind="counting"
+    ),
     "same_name": fault(
         "cuts_prove_nothing",
         2,
-        (obligations.numbered, "o if seen[o.name] == 1", "o if True"),
-        (prove._cut_short, "if not cut:", "if not cut or found.assurance is not Assurance.INCONCLUSIVE:"),
+        (obligations.number_repeated_labels, "o if seen[o.name] == 1", "o if True"),
+        (prove._mark_cut_short, "if not cut:", "if not cut or found.assurance is not Assurance.INCONCLUSIVE:"),
         kind="liveness",
         replaced=(
             (Obligation, "__eq__", lambda a, b: a.name == b.name),
@@ -172,13 +178,15 @@ FAULTS = {
         ),
     ),
     "undefined_in_property": fault(
-        "bounded_runs_agree", 34, (Unrolling.defined, "has_value(in_turn, self.environment(number), self.e)", "t.TRUE")
+        "bounded_runs_agree",
+        34,
+        (Unrolling.defined_formula, "has_value(in_turn, self.environment(number), self.e)", "t.TRUE"),
     ),
     "zero_has_no_previous": fault(
         "bounded_runs_agree",
         34,
-        (definedness._operation, "t.not_(_is_zero(e.scalar(expr.operand, env)))", "t.TRUE"),
-        (definedness.has_value, "course.inside", "t.TRUE"),
+        (definedness._root_operation_conditions, "t.not_(_is_zero(e.scalar(expr.operand, env)))", "t.TRUE"),
+        (definedness.has_value_condition, "course.inside", "t.TRUE"),
     ),
 }
 
@@ -190,8 +198,8 @@ def planted(name: str) -> Iterator[None]:
     The interpreter does not test proofs meanwhile, so the comparison itself has to find a false one.
     """
     with ExitStack() as stack:
-        smtlib_names.name.cache_clear()
-        stack.callback(smtlib_names.name.cache_clear)
+        smtlib_names.symbol_name.cache_clear()
+        stack.callback(smtlib_names.symbol_name.cache_clear)
         stack.enter_context(without_cross_check())
         for owner, attribute, value in FAULTS[name].replaced:
             stack.enter_context(patch.object(owner, attribute, value))

@@ -13,10 +13,10 @@ from unittest.mock import patch
 import z3
 from quorate.prove import prove
 from quorate.prove.solver import discharge
-from quorate.prove.solver.instantiation.search import refute
+from quorate.prove.solver.instantiation.search import refute_by_instantiation
 from quorate.prove.solver.process import worker
 from quorate.prove.solver.process.worker_pool import SolverProcess
-from quorate.prove.solver.threads import Threads
+from quorate.prove.solver.threads import DaemonThreadPool
 
 prover = worker.Prover()
 """One context for all proofs: to make one takes longer than most proofs."""
@@ -27,24 +27,24 @@ MOST_CLAUSES = 200_000
 
 def ask(child: Any, request: Mapping[str, Any], seconds: float) -> dict[str, Any]:
     """The answer that a solver process would give."""
-    if not hasattr(child, "finite"):
-        child.finite = worker.SatSolver(z3.main_ctx())
+    if not hasattr(child, "sat_solver"):
+        child.sat_solver = worker.SatSolver(z3.main_ctx())
         prover.shared = None  # or it would collect the formulas of all specs
-    finite: worker.SatSolver = child.finite
+    finite: worker.SatSolver = child.sat_solver
     arguments = {name: value for name, value in request.items() if name != "op"}
     match request["op"]:
         case "prove":
             answer = prover.prove({**request, "fresh": False})
         case "instantiate":
-            answer = refute(request, z3.Context())
+            answer = refute_by_instantiation(request, z3.Context())
         case "clauses" if len(request["clauses"]) > MOST_CLAUSES:
             answer = {"answer": "unknown", "reason": "too many clauses"}
         case "clauses":
-            answer = finite.add(**arguments)
+            answer = finite.add_clauses(**arguments)
         case "solve":
             answer = finite.solve(**arguments)
         case "shrink":
-            answer = finite.shrink(**arguments)
+            answer = finite.find_small_model(**arguments)
         case other:
             raise ValueError(other)
     return {**answer, "seconds": 0.0}
@@ -53,7 +53,10 @@ def ask(child: Any, request: Mapping[str, Any], seconds: float) -> dict[str, Any
 @contextmanager
 def solving_here() -> Iterator[None]:
     """Use solvers of this process for the duration of a `with` statement."""
-    with patch.object(SolverProcess, "ask", ask), patch.object(discharge, "Threads", lambda _: Threads(0)):
+    with (
+        patch.object(SolverProcess, "ask", ask),
+        patch.object(discharge, "DaemonThreadPool", lambda _: DaemonThreadPool(0)),
+    ):
         yield
 
 

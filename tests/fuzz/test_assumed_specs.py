@@ -5,7 +5,7 @@ from quorate.language.load import load_source
 from quorate.prove.prove import prove
 from quorate.prove.solver.cache import HintCache
 from quorate.prove.solver.discharge import ProofOptions
-from quorate.prove.witness.start import Starts
+from quorate.prove.witness.start import InitialStateSearch
 from quorate.source import Source
 from quorate.verdict import Assurance
 
@@ -33,5 +33,5 @@ def test_a_spec_is_proved_exactly_if_its_assumptions_can_be_true(seed, number):
 
 @pytest.mark.every_commit
 def test_a_proposal_that_is_believed_is_found(monkeypatch):
-    monkeypatch.setattr(Starts, "exist", lambda *_, **__: True)
+    monkeypatch.setattr(InitialStateSearch, "has_witness", lambda *_, **__: True)
     assert any(text for number in range(len(FAMILIES)) for text in wrong(0, number))

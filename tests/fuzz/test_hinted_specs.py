@@ -30,6 +30,8 @@ def test_hints_prove_nothing_false(seed: int) -> None:
 
 @pytest.mark.every_commit
 def test_an_induction_that_assumes_its_goal_is_found(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(guidance.Guide, "_below", lambda self, goal, *_: self.e.truth(goal.formula, goal.env))
+    monkeypatch.setattr(
+        guidance.HintApplier, "_induction_hypothesis", lambda self, goal, *_: self.e.truth(goal.formula, goal.env)
+    )
     with solving_here():
         assert any(findings(2))

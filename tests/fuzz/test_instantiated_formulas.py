@@ -8,14 +8,14 @@ import z3
 from quorate.language import types as ty
 from quorate.language.load import load_source
 from quorate.prove.logic import terms as t
-from quorate.prove.logic.normal_forms import universal_clauses
-from quorate.prove.logic.symbols import LogicVariable, Stored, Uninterpreted
+from quorate.prove.logic.normal_forms import to_skolem_clauses
+from quorate.prove.logic.symbols import LogicVariable, SpecVariable, Uninterpreted
 from quorate.prove.planning.assumptions import Assumption
-from quorate.prove.prove import planned
+from quorate.prove.prove import build_full_plan
 from quorate.prove.solver.finite_scope import FiniteCheck
 from quorate.prove.solver.grounding import FiniteScope
-from quorate.prove.solver.instantiation.search import refute
-from quorate.prove.solver.smtlib import Writer
+from quorate.prove.solver.instantiation.search import refute_by_instantiation
+from quorate.prove.solver.smtlib import ScriptWriter
 from quorate.prove.solver.strategies import ENCODINGS
 from quorate.source import Source
 
@@ -32,13 +32,13 @@ SPEC = "spec S\norder T from zero\nstate x: T = zero\naction a\n    x := x.next\
 def term(random, variables):
     x = random.choice(variables or [t.built_in("zero", ORDER)])
     steps = (t.built_in(kind, ORDER, x) for kind in ("next", "previous"))
-    return random.choice([*[x] * 5, *steps, t.app(Uninterpreted(Stored("f")), (x,), ORDER)])
+    return random.choice([*[x] * 5, *steps, t.app(Uninterpreted(SpecVariable("f")), (x,), ORDER)])
 
 
 def formula(random, depth, variables=()):
     if depth == 0:
         a, b = term(random, variables), term(random, variables)
-        atom = random.choice([t.eq(a, b), t.le(a, b), t.app(Uninterpreted(Stored("r")), (a, b), t.BOOL)])
+        atom = random.choice([t.eq(a, b), t.le(a, b), t.app(Uninterpreted(SpecVariable("r")), (a, b), t.BOOL)])
         return random.choice([atom, t.not_(atom)])
     if random.random() < 0.6:
         x = t.var(LogicVariable("x", depth), ORDER)
@@ -49,15 +49,24 @@ def formula(random, depth, variables=()):
 def refuted(seed):
     random, writer = (
         Random(seed),
-        Writer(planned(load_source(Source("s.spec", SPEC)).spec).vocabulary, ENCODINGS["instances"].style),
+        ScriptWriter(
+            build_full_plan(load_source(Source("s.spec", SPEC)).spec).vocabulary, ENCODINGS["instances"].style
+        ),
     )
     for number in range(40):
         true = []
         with solving_here(), closing(FiniteCheck(FiniteScope({ORDER: 1 + number % 3}, ()), 1.0)) as check:
             for f in (formula(random, 4) for _ in range(10)):
-                true.append(f if check.model([check.grounder.literal(t.and_(f, *true))]) else t.not_(f))
-        script = writer.script([Assumption("fact", f) for f in true], t.FALSE)
-        if refute(vars(script) | {"unlikely": (), "seed": 0, "steps": 200_000}, z3.main_ctx())["answer"] == "unsat":
+                true.append(
+                    f if check.find_model([check.grounder.ground_closed_formula(t.and_(f, *true))]) else t.not_(f)
+                )
+        script = writer.write_script([Assumption("fact", f) for f in true], t.FALSE)
+        if (
+            refute_by_instantiation(vars(script) | {"unlikely": (), "seed": 0, "steps": 200_000}, z3.main_ctx())[
+                "answer"
+            ]
+            == "unsat"
+        ):
             return script.text
     return None
 
@@ -73,5 +82,5 @@ def test_formulas_with_a_model_are_not_refuted(seed):
 )
 @pytest.mark.every_commit
 def test_a_fault_in_the_normal_form_is_found(fault, monkeypatch):
-    monkeypatch.setattr(universal_clauses, "__code__", Edit(universal_clauses, *fault).code())
+    monkeypatch.setattr(to_skolem_clauses, "__code__", Edit(to_skolem_clauses, *fault).code())
     assert refuted(0) is not None

@@ -14,10 +14,10 @@ from quorate.ci.settings import find_settings
 from quorate.language import ir
 from quorate.language.load import load_source
 from quorate.language.traverse import walk_parts
-from quorate.prove.prove import planned
+from quorate.prove.prove import build_full_plan
 from quorate.prove.solver.cache import HintCache
 from quorate.prove.solver.discharge import Discharger, ProofOptions
-from quorate.prove.solver.second_solver import rechecked
+from quorate.prove.solver.second_solver import recheck_with_cvc5
 from quorate.report.formats.cache import VerdictCache
 from quorate.search.check import check
 from quorate.search.problem import Options
@@ -80,10 +80,10 @@ def test_every_instance_expects_a_count_or_a_violation(path: Path, name: str) ->
 @pytest.mark.slow
 def test_cvc5_confirms_all_obligations_of_the_solver(name: str) -> None:
     """`quorate ci` has validated these proofs, and has left their queries in the cache."""
-    proof, options = planned(loaded(SPECS / f"{name}.spec").spec), ProofOptions(jobs=1)
+    proof, options = build_full_plan(loaded(SPECS / f"{name}.spec").spec), ProofOptions(jobs=1)
     discharger = Discharger(proof, options, HintCache(directory()))
     results = discharger.run(o for o in proof.obligations if not o.decided)
-    confirmed, notes = rechecked(results, discharger.writer, options.timeout, options.jobs)
+    confirmed, notes = recheck_with_cvc5(results, discharger.writer, options.timeout, options.jobs)
     assert [r.obligation.name for r in confirmed if r.status != "proved"] == []
     assert results and notes == (f"cvc5 agrees on {len(results)} of {len(results)} obligations",)
 

@@ -5,7 +5,7 @@ from quorate.infer.clauses.source import ClauseSource
 from quorate.infer.repair import repair
 from quorate.infer.text.formulas import clause_texts
 from quorate.language.load import load_source
-from quorate.prove.prove import for_proof
+from quorate.prove.prove import spec_with_proof_network
 from quorate.source import Source
 
 from tests.edits import replaced
@@ -68,7 +68,7 @@ def loaded(text: str):
     ids=["sum", "size", "constants", "large constants"],
 )
 def test_a_relation_of_the_sample_is_a_candidate(text: str, clause: str) -> None:
-    spec = for_proof(loaded(text))
+    spec = spec_with_proof_network(loaded(text))
     assert clause in clause_texts(spec, [each.formula for each in ClauseSource(spec).derived_candidates])
 
 

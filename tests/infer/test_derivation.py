@@ -7,7 +7,7 @@ from quorate.infer.clauses.source import ClauseSource
 from quorate.infer.text.formulas import clause_texts
 from quorate.infer.text.patch import make_patch
 from quorate.language.load import load, load_source
-from quorate.prove.prove import for_proof
+from quorate.prove.prove import spec_with_proof_network
 from quorate.source import Source
 
 from bench.inference import SPECS
@@ -70,7 +70,7 @@ action save
 
 @cache
 def derived(text):
-    spec = for_proof(load_source(Source("test.spec", text)).spec)
+    spec = spec_with_proof_network(load_source(Source("test.spec", text)).spec)
     lines = clause_texts(spec, [clause.formula for clause in ClauseSource(spec).derived_candidates])
     return [line.partition(": ")[2] or line for line in lines]
 
@@ -118,6 +118,6 @@ def test_a_fact_about_a_log_covers_its_prefix(clause):
 @pytest.mark.parametrize("name", ["refinement/paxos_consensus", "chain_replication", "floodset"])
 def test_all_derived_clauses_can_be_written_as_lemmas(name):
     spec = load(SPECS / f"{name}.spec").spec
-    clauses = [clause.formula for clause in ClauseSource(for_proof(spec)).derived_candidates]
+    clauses = [clause.formula for clause in ClauseSource(spec_with_proof_network(spec)).derived_candidates]
     patch = make_patch(spec, clauses)
     assert clauses and set(patch.names) <= {p.name for p in patch.spec.properties}

@@ -16,7 +16,7 @@ from quorate.infer.clauses.source import ClauseSource
 from quorate.infer.clauses.tables import Tables
 from quorate.infer.repair import repair
 from quorate.infer.text.formulas import clause_texts
-from quorate.prove.prove import for_every_size
+from quorate.prove.prove import spec_for_every_size
 from quorate.tla.importer import Import
 from quorate.tla.request import Request
 from quorate.verdict import Assurance
@@ -50,7 +50,7 @@ def infer(directory, text):
 
 def proof_spec(directory, text):
     request = Request(written(directory, text), for_proof=True, is_kept=True, unbounded=True)
-    return for_every_size(Import(request).loaded.spec)[0]
+    return spec_for_every_size(Import(request).loaded.spec)[0]
 
 
 @pytest.mark.parametrize("name", MODULES)

@@ -9,7 +9,7 @@ from quorate.infer.repair import repair
 from quorate.infer.results import RepairOptions
 from quorate.infer.search.sizes import ScopeSizes
 from quorate.language.analyses.sizes import all_sizes, with_sizes
-from quorate.prove.prove import planned
+from quorate.prove.prove import build_full_plan
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.support.budget import UNLIMITED
 
@@ -84,7 +84,7 @@ def test_a_run_is_found_with_a_larger_number_than_that_of_the_instance():
 
 @pytest.mark.parametrize(("assumed", "last"), [("N > 0", 3), ("N == 10", 10), ("F >= 2 and N > 3 * F", 7)])
 def test_the_first_scope_has_all_integers_up_to_the_least_size(assumed, last):
-    plan = planned(spec(DOORS.format(assumed=assumed, guard="false", n=10)))
+    plan = build_full_plan(spec(DOORS.format(assumed=assumed, guard="false", n=10)))
     integers = ScopeSizes(plan).first_scopes()[0].integers
     assert set(range(last + 1)) <= set(integers) and last + 2 not in integers
 

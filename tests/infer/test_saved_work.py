@@ -12,7 +12,7 @@ from quorate.infer.search.sizes import ScopeSizes
 from quorate.infer.verifier import Verifier
 from quorate.interpret.metered import instantiate_metered
 from quorate.language import types as ty
-from quorate.prove.prove import planned, prove
+from quorate.prove.prove import build_full_plan, prove
 from quorate.prove.solver.budget import Budget
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.prove.solver.queries import QuerySession
@@ -86,7 +86,7 @@ def test_turns_on_a_link_need_no_spurious_run_and_no_search_in_the_grammar(monke
 
 
 def test_ordered_nodes_and_other_orders_grow_separately_and_queues_stay_short():
-    scopes = ScopeSizes(planned(spec(CALLS + "order Time\n"), in_transit=True)).first_scopes()
+    scopes = ScopeSizes(build_full_plan(spec(CALLS + "order Time\n"), in_transit=True)).first_scopes()
     assert [(s.sizes[ty.Order("Peer")], s.sizes[ty.Order("Time")]) for s in scopes] == [(2, 4), (3, 3)]
     assert {max(s.integers) for s in scopes} == {2}
 
@@ -112,7 +112,7 @@ def test_a_hasty_proof_finds_a_failure_of_a_later_step_before_it_proves_hard_obl
 def test_a_failed_query_is_not_repeated_but_a_proof_is():
     options = {"only": ("Counted by use",), "in_vain": {}}
     obligations(WITH_COUNTER, **options)
-    with mock.patch.object(QuerySession, "ask", autospec=True, side_effect=QuerySession.ask) as ask:
+    with mock.patch.object(QuerySession, "ask_solver", autospec=True, side_effect=QuerySession.ask_solver) as ask:
         obligations(WITH_COUNTER, **options)
     assert {call.args[2].encoding for call in ask.call_args_list if not call.args[2].incremental} == {"sums"}
 

@@ -8,8 +8,8 @@ from quorate.infer.search import scopes
 from quorate.infer.search.fallbacks import Fallbacks
 from quorate.infer.search.goals import Goals
 from quorate.infer.search.strengthening import AttemptLimits, StrengtheningSearch
-from quorate.prove.prove import planned
-from quorate.prove.solver.finite_scope import scope
+from quorate.prove.prove import build_full_plan
+from quorate.prove.solver.finite_scope import uniform_scope
 
 from tests.prove.proving import spec
 
@@ -32,7 +32,7 @@ step Silent
 
 
 def search_for(text):
-    return closing(StrengtheningSearch(Goals(planned(spec(text))), mock.Mock, lambda _: None))
+    return closing(StrengtheningSearch(Goals(build_full_plan(spec(text))), mock.Mock, lambda _: None))
 
 
 def test_clauses_that_only_need_each_other_are_removed_together():
@@ -69,8 +69,8 @@ def test_a_clause_is_bypassed_only_if_later_ones_replace_it():
 
 def test_a_time_limit_can_end_the_grounding_of_a_goal(monkeypatch):
     monkeypatch.setattr(scopes, "_SLICE_SECONDS", 1e-6)
-    goals, calls = Goals(plan := planned(spec(ALARM))), []
+    goals, calls = Goals(plan := build_full_plan(spec(ALARM))), []
     (goal,) = (goals.obligation_goal(o) for o in plan.obligations if o.action == "ring")
-    with closing(scopes.ScopeSolver(goals, scope(plan, 2), calls.append)) as solver:
+    with closing(scopes.ScopeSolver(goals, uniform_scope(plan, 2), calls.append)) as solver:
         assert solver.follows(goal, []) is False
     assert set(calls) == {goal}

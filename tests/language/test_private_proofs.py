@@ -2,7 +2,7 @@
 
 import pytest
 from quorate.language.load import load_source
-from quorate.prove.prove import for_proof
+from quorate.prove.prove import spec_with_proof_network
 from quorate.source import Source, SpecError
 
 STEP = "state x: 0..1 = 0\naction t\n    x := 1\n"
@@ -23,7 +23,9 @@ FILES = {
 
 def for_proofs(text):
     source = Source("new.spec", f"spec New {text}\n")
-    return for_proof(load_source(source, read=lambda name: Source(name, FILES[name.removesuffix(".spec")])).spec)
+    return spec_with_proof_network(
+        load_source(source, read=lambda name: Source(name, FILES[name.removesuffix(".spec")])).spec
+    )
 
 
 @pytest.mark.parametrize(

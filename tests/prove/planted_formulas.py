@@ -26,12 +26,12 @@ class Planted:
     def planted(self) -> Iterator[None]:
         function, code = self.edit.function, self.edit.function.__code__
         function.__code__ = self.edit.code()
-        choices._axiom.cache_clear()
+        choices._choice_axiom.cache_clear()
         try:
             yield
         finally:
             function.__code__ = code
-            choices._axiom.cache_clear()
+            choices._choice_axiom.cache_clear()
 
 
 def fault(spec: str, function: object, right: str, wrong: str) -> Planted:
@@ -113,8 +113,8 @@ def _unused_argument(parameters: str, guard: str) -> Planted:
 _ONE_KEY = "expr.binder.uid, self.signature.arbitrary(expr.binder.type))"
 
 REVERTED = {
-    "map_of_max": fault(SUMMARY, evaluate.SymbolicEvaluator.map_value, "expr.binder.uid, k)", _ONE_KEY),
-    "max_says_that_there_is_one": fault(NEWEST, choices.Chosen.exists.fget, "or _is_inhabited(s)", "or True"),
+    "map_of_max": fault(SUMMARY, evaluate.SymbolicEvaluator.translate_map_operation, "expr.binder.uid, k)", _ONE_KEY),
+    "max_says_that_there_is_one": fault(NEWEST, choices.AppliedChoice.exists.fget, "or _is_inhabited(s)", "or True"),
     "skipped_argument": _unused_argument("a, b, c in Node", "a != b and b != c and a != c"),
     "needs_five_nodes": _unused_argument("group in Set[Node]", "size(group) > 4"),
     "needs_seven_nodes": _unused_argument("group in Set[Node]", "size(group) > 6"),
@@ -232,30 +232,42 @@ proof First
 Evaluator, Signature, Planner = evaluate.SymbolicEvaluator, values.Signature, obligations._Planner
 
 FORMULAS = {
-    "none_is_not_least": fault(OFFERS, evaluate.at_most, "t.and_(q, at_most(x, y))", "at_most(x, y)"),
+    "none_is_not_least": fault(OFFERS, evaluate.less_or_equal, "t.and_(q, at_most(x, y))", "at_most(x, y)"),
     "domain_is_ignored": fault(OFFERS, Evaluator.member, "self.contains(binder.domain, env)(value)", "t.TRUE"),
     "none_equals_all": fault(OFFERS, Signature.equal, "t.iff(some_a, some_b)", "t.implies(some_a, some_b)"),
-    "range_lacks_its_end": fault(OFFERS, Signature.well_typed, "t.le(value, self", "t.lt(value, self"),
-    "range_is_not_checked": fault(OFFERS, transitions._Taking.assign, "if has_range(", "if False and has_range("),
-    "unwrap_is_total": fault(OFFERS, definedness._operation, "e.option(expr.operand, env).some", "t.TRUE"),
-    "or_guards_like_and": fault(OFFERS, definedness._in_turn, "t.not_(value) if until else value", "value"),
+    "range_lacks_its_end": fault(OFFERS, Signature.within_ranges_formula, "t.le(value, self", "t.lt(value, self"),
+    "range_is_not_checked": fault(
+        OFFERS, transitions._PathTranslator.translate_assignment, "if has_range(", "if False and has_range("
+    ),
+    "unwrap_is_total": fault(
+        OFFERS, definedness._root_operation_conditions, "e.option(expr.operand, env).some", "t.TRUE"
+    ),
+    "or_guards_like_and": fault(
+        OFFERS, definedness._short_circuit_conditions, "t.not_(value) if until else value", "value"
+    ),
     "clause_is_taken_as_total": fault(OFFERS, Analysis.is_total_root, "_ALWAYS_DEFINED.has_root(expr)", "True"),
-    "negated_iff": fault(OFFERS, normal_forms.negation_normal, "t.or_(a, b), t.or_", "a, t.or_"),
+    "negated_iff": fault(OFFERS, normal_forms.negation_normal_form, "t.or_(a, b), t.or_", "a, t.or_"),
     "else_ends_the_step": fault(
         OFFERS, _SymbolicExecutor.execute_choice, "choice.otherwise + rest", "choice.otherwise"
     ),
     "check_assumes_later_guards": fault(
         STEPS,
-        transitions.transition,
+        transitions.translate_transition,
         "tuple(taking.checks)",
         "tuple(replace(each, facts=tuple(taking.facts)) for each in taking.checks)",
     ),
-    "first_assignment_wins": fault(STEPS, transitions._Taking.assign, " and known[0] == expr", ""),
+    "first_assignment_wins": fault(
+        STEPS, transitions._PathTranslator.translate_assignment, " and known[0] == expr", ""
+    ),
     "definition_reads_old_state": fault(
         STEPS, _SymbolicExecutor._inline_calls_reading, "e.name) & written", "e.name) <= written"
     ),
-    "choices_share_a_symbol": fault(STEPS, transitions._Taking.parameter, "(binder.name, count,", "(binder.name, 1,"),
-    "append_loses_the_item": fault(STEPS, Evaluator.sequence_value, "t.eq(p, last)", "t.eq(p, whole.length)"),
+    "choices_share_a_symbol": fault(
+        STEPS, transitions._PathTranslator.add_parameter, "(binder.name, count,", "(binder.name, 1,"
+    ),
+    "append_loses_the_item": fault(
+        STEPS, Evaluator.translate_sequence_operation, "t.eq(p, last)", "t.eq(p, whole.length)"
+    ),
     "frame_is_too_large": fault(STEPS, Planner.is_untouched, "path.writes.isdisjoint(", "not path.writes.issubset("),
     "initial_value_is_zero": fault(
         STEPS,
@@ -263,27 +275,33 @@ FORMULAS = {
         "self.e.value(v.initial, self.here)",
         "t.integer(0) if isinstance(v.type, ty.Range) else self.e.value(v.initial, self.here)",
     ),
-    "opposite_threshold": fault(VOTES, thresholds.Levels.negated, "(1, {ONE: 1})", "(2, {ONE: 1})"),
+    "opposite_threshold": fault(VOTES, thresholds.LevelClaim.negated, "(1, {ONE: 1})", "(2, {ONE: 1})"),
     "one_element_too_many": fault(
-        VOTES + "assume size(Node) > 1\n", facts.FactSearch.at_least, "range(number)", "range(number + 1)"
+        VOTES + "assume size(Node) > 1\n", facts.FactSearch.lower_bound_fact, "range(number)", "range(number + 1)"
     ),
     "fact_about_sizes": fault(
         VOTES, facts.CountingFact.formula.fget, "t.implies(passing, self.conclusion)", "self.conclusion"
     ),
-    "all_quorums_meet": fault(QUORUMS, quorums.intersections, "ty.Quorum(other)", "ty.Quorum(family.name)"),
-    "min_is_max": fault(NEWEST, choices._is_extreme, 'limit.kind == "max"', 'limit.kind == "min"'),
-    "induction_assumes_the_goal": fault(HINTED, guidance.Guide._below, "found = t.FALSE", "found = t.TRUE"),
+    "all_quorums_meet": fault(
+        QUORUMS, quorums.quorum_intersection_axioms, "ty.Quorum(other)", "ty.Quorum(family.name)"
+    ),
+    "min_is_max": fault(NEWEST, choices._is_extreme_formula, 'limit.kind == "max"', 'limit.kind == "min"'),
+    "induction_assumes_the_goal": fault(
+        HINTED, guidance.HintApplier._induction_hypothesis, "found = t.FALSE", "found = t.TRUE"
+    ),
     "instance_lacks_its_premise": fault(
         HINTED,
-        guidance.Guide._at,
+        guidance.HintApplier._instantiate_clause,
         "t.implies(only(env), e.truth(clause, env))",
         "t.and_(only(env), e.truth(clause, env))",
     ),
 }
 
 TEXT = {
-    "order_is_reversed": fault(OFFERS, smtlib._Text._comparison, "{a} {b})", "{b} {a})"),
-    "witness_is_universal": fault(QUORUMS, normal_forms._flat, 'case "forall":', 'case "forall" | "exists":'),
-    "minus_for_plus": fault(STEPS, smtlib._Text._term, '"add": "+"', '"add": "-"'),
+    "order_is_reversed": fault(OFFERS, smtlib._TermPrinter._write_comparison, "{a} {b})", "{b} {a})"),
+    "witness_is_universal": fault(
+        QUORUMS, normal_forms._flatten_clauses, 'case "forall":', 'case "forall" | "exists":'
+    ),
+    "minus_for_plus": fault(STEPS, smtlib._TermPrinter._write_term_uncached, '"add": "+"', '"add": "-"'),
 }
 """These change only the text for the solver."""

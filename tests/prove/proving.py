@@ -11,11 +11,11 @@ from pathlib import Path
 from quorate.language.ir import Spec
 from quorate.language.load import load, load_source
 from quorate.prove.logic import terms as t
-from quorate.prove.planning.obligations import Obligation, ProofPlan, plan
+from quorate.prove.planning.obligations import Obligation, ProofPlan, plan_obligations
 from quorate.prove.prove import ProofProgress, prove
 from quorate.prove.solver.cache import HintCache
 from quorate.prove.solver.discharge import Discharger, ProofOptions
-from quorate.prove.solver.finite_scope import FiniteCheck, FiniteModel, scope
+from quorate.prove.solver.finite_scope import FiniteCheck, FiniteModel, uniform_scope
 from quorate.source import Source
 from quorate.verdict import InductionFailure, Status, Verdict
 
@@ -50,7 +50,7 @@ def refutations(of: ProofPlan, among: list[Obligation], options: ProofOptions) -
         left = iter(among)
         while True:
             with closing(Discharger(of, options, HintCache(None))) as discharger:
-                with closing(FiniteCheck(scope(of, size), options.timeout)) as larger:
+                with closing(FiniteCheck(uniform_scope(of, size), options.timeout)) as larger:
                     doubtful = next(filter(partial(_fails, discharger.checks.get(size, larger)), left), None)
                 if doubtful is None:
                     break
@@ -83,7 +83,7 @@ def changed(of: ProofPlan, base: Path) -> list[Obligation]:
 
 @cache
 def _statements_of(base: Path) -> frozenset[tuple[int, ...]]:
-    return frozenset(statement for _, statement in _statements(plan(load(base, "set").spec)))
+    return frozenset(statement for _, statement in _statements(plan_obligations(load(base, "set").spec)))
 
 
 def _statements(of: ProofPlan) -> Iterator[tuple[Obligation, tuple[int, ...]]]:
@@ -92,7 +92,7 @@ def _statements(of: ProofPlan) -> Iterator[tuple[Obligation, tuple[int, ...]]]:
 
     def number(formula: t.Term) -> int:
         if id(formula) not in seen:
-            seen[id(formula)] = _numbers.setdefault(t.renamed(formula), len(_numbers))
+            seen[id(formula)] = _numbers.setdefault(t.renumber_bound_variables(formula), len(_numbers))
         return seen[id(formula)]
 
     for o in of.obligations:

@@ -6,9 +6,9 @@ from pathlib import Path
 
 import pytest
 from quorate.language.load import load, load_source
-from quorate.prove.planning.obligations import plan
-from quorate.prove.planning.selection import selected
-from quorate.prove.prove import planned
+from quorate.prove.planning.obligations import plan_obligations
+from quorate.prove.planning.selection import select_obligations
+from quorate.prove.prove import build_full_plan
 from quorate.prove.solver.budget import Budget
 from quorate.prove.solver.discharge import ProofOptions
 
@@ -63,7 +63,7 @@ BROKEN = [path for path in MUTANTS if path.stem not in BROKEN_AT and is_proved(l
 def test_mutant_is_not_proved(path: Path) -> None:
     """Only the obligations that the mutation changes are tried. The others are proved for the original spec."""
     mutant = load_mutant(path)
-    obligations = plan(load_source(mutant.source, "set").spec)
+    obligations = plan_obligations(load_source(mutant.source, "set").spec)
     results = refutations(obligations, changed(obligations, mutant.base), OPTIONS)
     assert next(results, None) is not None, "it should have a counterexample to induction"
 
@@ -72,7 +72,7 @@ def test_mutant_is_not_proved(path: Path) -> None:
 @pytest.mark.every_commit
 def test_proof_of_a_mutant_fails_at_the_mutated_step(path: Path) -> None:
     only = (BROKEN_AT[path.stem],)
-    obligations = selected(planned(load_source(load_mutant(path).source).spec, only=only), only)
+    obligations = select_obligations(build_full_plan(load_source(load_mutant(path).source).spec, only=only), only)
     failures = refutations(obligations, [o for o in obligations.obligations if not o.decided], OPTIONS)
     assert next(failures, None) is not None, "it should have a counterexample to induction"
 
@@ -85,6 +85,6 @@ def test_two_plans_of_a_spec_have_equal_obligations(tmp_path: Path) -> None:
         "action tell(n in Node)\n    send Group({n})\n"
         "invariant NotEmpty\n    forall g in Set[Node]: sent Group(g) => g != {}\n"
     )
-    obligations = plan(load(path, "set").spec)
-    assert obligations.evaluator.signature.reified
+    obligations = plan_obligations(load(path, "set").spec)
+    assert obligations.evaluator.signature.collection_sorts
     assert changed(obligations, path) == []

@@ -7,11 +7,11 @@ import z3
 from quorate.language import types as ty
 from quorate.prove.logic import symbols as s
 from quorate.prove.logic import terms as t
-from quorate.prove.logic.choices import choice, is_representative
+from quorate.prove.logic.choices import is_representative, make_choice
 from quorate.prove.planning.assumptions import Assumption
-from quorate.prove.prove import planned
+from quorate.prove.prove import build_full_plan
 from quorate.prove.solver.grounding import FiniteScope, Grounder
-from quorate.prove.solver.smtlib import Style, Writer
+from quorate.prove.solver.smtlib import ScriptWriter, Style
 from quorate.verdict import Assurance
 
 from tests.edits import replaced
@@ -42,9 +42,9 @@ invariant Claim
 
 
 def test_the_mentions_of_a_max_are_one_term_and_need_no_condition_about_ties():
-    plan = planned(spec(replaced(MARKS, ("CLAIM", "forall n in Node: latest(n, seen[n]) == seen[n]"))))
+    plan = build_full_plan(spec(replaced(MARKS, ("CLAIM", "forall n in Node: latest(n, seen[n]) == seen[n]"))))
     (kept,) = (o for o in plan.obligations if o.kind == "kept" and o.action == "look")
-    script = Writer(plan.vocabulary, Style()).script(kept.facts, kept.goal)
+    script = ScriptWriter(plan.vocabulary, Style()).write_script(kept.facts, kept.goal)
     assert len(re.findall(r"declare-fun \|choice \w+ 0\|", script.declarations)) == 1
     assert "|fact " not in script.declarations
     assert all(o.decided for o in plan.obligations if o.kind == "defined")
@@ -98,7 +98,9 @@ NOTHING = s.Vocabulary({}, {}, frozenset())
 def answer(facts, goal, vocabulary=NOTHING):
     solver = z3.Solver()
     solver.set("rlimit", 300_000)
-    solver.from_string(Writer(vocabulary, Style(marks=False)).script([Assumption("fact", f) for f in facts], goal).text)
+    solver.from_string(
+        ScriptWriter(vocabulary, Style(marks=False)).write_script([Assumption("fact", f) for f in facts], goal).text
+    )
     return solver.check()
 
 
@@ -108,7 +110,7 @@ def answer(facts, goal, vocabulary=NOTHING):
     ids=["empty", "without a greatest element", "ties"],
 )
 def test_the_axiom_of_an_undefined_max_contradicts_nothing(member, key):
-    (greatest,) = choice((X,), member, t.Rank("max", t.TRUE, key)).values
+    (greatest,) = make_choice((X,), member, t.Rank("max", t.TRUE, key)).values
     assert answer([t.eq(greatest, t.integer(7))], t.FALSE) != z3.unsat
 
 
@@ -124,7 +126,7 @@ def test_the_axiom_of_an_undefined_max_contradicts_nothing(member, key):
 )
 def test_the_element_that_represents_a_value_with_cases_contradicts_nothing(item, test):
     """A finite scope would refute the obligation first, so the solver gets it directly."""
-    plan = planned(
+    plan = build_full_plan(
         spec(f"""
 spec Replies
 sort Node
@@ -147,7 +149,7 @@ invariant Never
 
 def test_the_bound_of_a_key_is_no_argument_of_a_representative():
     """For a negative `N`, each map would have the type, and the set of their entries would be infinite."""
-    plan = planned(
+    plan = build_full_plan(
         spec("""
 spec Entries
 constant N: Int
@@ -166,7 +168,7 @@ invariant Off
 
 def test_the_bound_of_a_key_is_no_argument_of_a_choice_with_a_sum():
     """For a smaller quorum, each map would have the type, and the sum would have infinitely many terms."""
-    plan = planned(
+    plan = build_full_plan(
         spec("""
 spec Entries
 sort Node
@@ -186,7 +188,7 @@ invariant Off
 
 
 def test_a_bounded_set_of_integers_has_its_greatest_element():
-    (greatest,) = choice((X,), t.le(X, t.integer(7)), t.Rank("max", t.TRUE, X)).values
+    (greatest,) = make_choice((X,), t.le(X, t.integer(7)), t.Rank("max", t.TRUE, X)).values
     assert answer([], t.eq(greatest, t.integer(7))) == z3.unsat
 
 
@@ -194,4 +196,4 @@ def test_a_free_variable_is_an_internal_error():
     with pytest.raises(AssertionError, match="free variables"):
         answer([t.le(X, Y)], t.FALSE)
     with pytest.raises(AssertionError, match="free variables"):
-        Grounder(FiniteScope({ty.Sort("Node"): 2}, range(2))).literal(t.le(X, Y))
+        Grounder(FiniteScope({ty.Sort("Node"): 2}, range(2))).ground_closed_formula(t.le(X, Y))

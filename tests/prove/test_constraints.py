@@ -4,7 +4,7 @@ from dataclasses import replace
 from random import Random
 
 import pytest
-from quorate.prove.planning.constraints import constraints_of
+from quorate.prove.planning.constraints import classify_constraints
 from quorate.prove.prove import prove
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.search.check import check
@@ -89,7 +89,7 @@ def test_a_mistake_is_not_proved(old, new, obligation):
     ],
 )
 def test_a_constraint_that_may_hide_a_run_is_ignored(old, new, reason):
-    found = constraints_of(spec(replaced(DOOR, (old, new))))
+    found = classify_constraints(spec(replaced(DOOR, (old, new))))
     assert not found.assumed and reason in found.ignored[0]
 
 
@@ -99,7 +99,7 @@ def test_counters_can_have_a_range_of_keys(bounded):
         ("action enter", "state load: Map[1..2, Count] = []\naction enter"),
         ("entered <= most", f"{bounded} <= most"),
     )
-    assert constraints_of(spec(replaced(DOOR, *edits))).constants == {"most"}
+    assert classify_constraints(spec(replaced(DOOR, *edits))).constants == {"most"}
 
 
 def test_the_report_says_why_a_constraint_is_ignored():
@@ -123,7 +123,7 @@ def test_a_proved_property_holds_beyond_the_constraint(seed):
     wide = spec(replaced(text, ("0..most+1", "0..9"), ("constraint entered <= most", "constraint entered <= 8")))
     explored = check(wide, wide.instances[0], Options(stop_at_first=False))
     assert proved <= {p.name for p in explored.properties if p.status is Status.HOLDS}
-    assert proved or constraints_of(spec(text)).ignored
+    assert proved or classify_constraints(spec(text)).ignored
 
 
 BITS = """

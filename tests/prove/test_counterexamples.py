@@ -129,8 +129,8 @@ invariant Small
 
 @pytest.mark.slow
 def test_shrinking_keeps_to_the_limit_of_the_solver(monkeypatch):
-    limits, limited = set(), Grounder.limited
-    monkeypatch.setattr(Grounder, "limited", lambda self, seconds: limits.add(seconds) or limited(self, seconds))
+    limits, limited = set(), Grounder.limit_work
+    monkeypatch.setattr(Grounder, "limit_work", lambda self, seconds: limits.add(seconds) or limited(self, seconds))
     assert [p.name for p in verdict(NESTED_SUMS, timeout=1.0).violations] == ["Small"] and max(limits) == 1.0
 
 
@@ -168,7 +168,7 @@ def test_counterexample_shows_the_first_value_of_a_type(guard: str, claim: str, 
 
 @pytest.mark.slow
 def test_counterexample_that_is_not_shrunk_shows_its_facts(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(counterexample, "_fewest", lambda *_: (None, 0.0))
+    monkeypatch.setattr(counterexample, "_find_minimal_counterexample", lambda *_: (None, 0.0))
     text = replaced(FAILING, ("GUARD", "status[n][true] != refused"), ("CLAIM", "is_booked(n)"))
     facts = failure_of(text).relevant
     assert any(fact.endswith("[true] == unknown") for fact in facts)

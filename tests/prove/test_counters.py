@@ -78,11 +78,11 @@ def test_counting_an_element_twice_is_refuted() -> None:
 
 @pytest.mark.every_commit
 def test_the_validation_finds_a_wrong_law(monkeypatch: pytest.MonkeyPatch) -> None:
-    law = differences._law
+    law = differences._difference_law
 
     def wrong(a, b, x, y):
         return t.and_(law(a, b, x, y), t.forall((*a.parameters, *b.parameters), t.le(a.size, b.size)))
 
-    monkeypatch.setattr(differences, "_law", wrong)
+    monkeypatch.setattr(differences, "_difference_law", wrong)
     with pytest.raises(FalseProof, match="a law of sizes is false"):
         verdict(POOL + CONSERVED)

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 import z3
-from quorate.prove.prove import planned
+from quorate.prove.prove import build_full_plan
 from quorate.source import SpecError
 from quorate.verdict import Assurance
 
@@ -94,7 +94,7 @@ def test_false_claim_has_a_counterexample_that_counts(claim: str, assumed: str) 
 @pytest.mark.every_commit
 def test_an_endless_order_is_not_counted(claim: str) -> None:
     with pytest.raises(SpecError) as error:
-        planned(spec(claiming(claim)), endless=True)
+        build_full_plan(spec(claiming(claim)), unbounded=True)
     assert [(d.code, "has no end" in d.message) for d in error.value.diagnostics] == [("Q0902", True)]
 
 
@@ -115,7 +115,9 @@ def test_wrong_threshold_has_a_counterexample_of_the_size_that_it_needs(claim: s
 
 def test_a_size_that_an_assertion_cannot_compare_prevents_no_other_proof() -> None:
     text = "action grow(k in 0..2)\n    a := a union b\nafter grow\n    assert Large: size(rounds) % 3 >= k\n"
-    assert list(planned(spec(claiming("strong(a) => strong(a union b)") + text), endless=True).refused) == ["Large"]
+    assert list(build_full_plan(spec(claiming("strong(a) => strong(a union b)") + text), unbounded=True).refused) == [
+        "Large"
+    ]
 
 
 def test_a_count_of_options_is_reported_as_a_count_of_their_sort() -> None:

@@ -6,7 +6,7 @@ import time
 
 import pytest
 from quorate.prove import prove as prover
-from quorate.prove.solver.results import Discharged
+from quorate.prove.solver.results import DischargeResult
 from quorate.prove.solver.smtlib import Script
 from quorate.prove.validation.cross_check import FalseProof, _time_limit, cross_check
 from quorate.verdict import Assurance
@@ -22,7 +22,7 @@ def unsound(monkeypatch):
     """Plant a false proof: the solver proves every obligation."""
 
     def lying(self, obligations, *_):
-        return tuple(Discharged(o, "proved", script=Script((), ())) for o in obligations)
+        return tuple(DischargeResult(o, "proved", script=Script((), ())) for o in obligations)
 
     monkeypatch.setattr(prover.Discharger, "run", lying)
 

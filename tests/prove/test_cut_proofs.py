@@ -53,15 +53,15 @@ def cut_at(count):
 
 
 def test_obligations_have_different_labels():
-    names = [o.name for o in prover.planned(spec(TRUE)).obligations]
+    names = [o.name for o in prover.build_full_plan(spec(TRUE)).obligations]
     assert len(set(names)) == len(names) and "Done: the order of `least` is total #2" in names
 
 
 @pytest.mark.slow
 def test_obligations_with_one_label_have_their_own_results(monkeypatch):
-    plan = prover.planned(spec(NOT_TOTAL))
+    plan = prover.build_full_plan(spec(NOT_TOTAL))
     same = replace(plan, obligations=tuple(replace(o, name="same") for o in plan.obligations))
-    monkeypatch.setattr(prover, "planned", lambda *_, **__: same)
+    monkeypatch.setattr(prover, "build_full_plan", lambda *_, **__: same)
     for _ in ("first", "from the cache"):
         found = prover.prove(plan.spec, OPTIONS)
         assert found.assurance is Assurance.INCONCLUSIVE
@@ -72,7 +72,7 @@ def test_obligations_with_one_label_have_their_own_results(monkeypatch):
 @pytest.mark.parametrize("text", [pytest.param(TRUE, id="true"), pytest.param(NOT_TOTAL, id="false")])
 def test_proof_that_is_cut_at_any_obligation_is_not_proved(text):
     loaded = spec(text)
-    for count in range(1, len(prover.planned(loaded).obligations) + 1):
+    for count in range(1, len(prover.build_full_plan(loaded).obligations) + 1):
         found = prover.prove(loaded, OPTIONS, cut_at(count))
         assert (found.assurance, found.cut, is_answer(found)) == (Assurance.INCONCLUSIVE, "interrupted", False)
     assert (prover.prove(loaded, OPTIONS).assurance is Assurance.PROVED) is (text == TRUE)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 from quorate.prove.failures.advice import Adviser
-from quorate.prove.prove import planned
+from quorate.prove.prove import build_full_plan
 from quorate.report.text.proof import report
 from quorate.report.text.style import Style
 from quorate.verdict import Assurance, Status
@@ -107,9 +107,9 @@ proof Goal from First, Second
 """
 
     def advice(more: str) -> str:
-        plan = planned(spec(SETS + text + more), only=["Goal"])
+        plan = build_full_plan(spec(SETS + text + more), only=["Goal"])
         (o,) = plan.obligations
-        return Adviser(plan.spec, o, o.hypotheses).for_too_few(["Second"])
+        return Adviser(plan.spec, o, o.hypotheses).advise_on_too_few_instances(["Second"])
 
     assert advice("").startswith("`folded covers`, so that the solver sees that Second and First share it")
     assert advice("folded covers\n").startswith("`from Second(a, b)`")

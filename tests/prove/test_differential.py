@@ -14,11 +14,11 @@ from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import EnabledStep, Interpreter
 from quorate.language.ir import Expr
 from quorate.language.load import load
-from quorate.prove.logic.structure import Decoder, Structure
+from quorate.prove.logic.structure import Decoder, FiniteStructure
 from quorate.prove.planning.assumptions import Assumption
-from quorate.prove.planning.obligations import ProofPlan, plan, stated
-from quorate.prove.prove import for_proof
-from quorate.prove.solver.finite_scope import FiniteCheck, FiniteModel, scope
+from quorate.prove.planning.obligations import ProofPlan, invariants_and_lemmas, plan_obligations
+from quorate.prove.prove import spec_with_proof_network
+from quorate.prove.solver.finite_scope import FiniteCheck, FiniteModel, uniform_scope
 
 from tests.catalogue import one_in
 
@@ -38,7 +38,7 @@ def models(
     If literals are `wanted`, there is a structure for each one that can be true. Otherwise there are `MODELS`.
     """
     chance = random.Random(seed)
-    assumptions = [check.grounder.literal(f.formula) for f in facts]
+    assumptions = [check.grounder.ground_closed_formula(f.formula) for f in facts]
     starts = [[literal] for literal in wanted] or [[] for _ in range(MODELS)]
     for chosen in starts:
         answer = check.solve([*assumptions, *chosen])
@@ -56,21 +56,21 @@ def models(
 
 @pytest.fixture(scope="module", params=one_in(4, FILES))
 def planned(request: pytest.FixtureRequest) -> ProofPlan:
-    return plan(for_proof(load(SPECS / request.param).spec))
+    return plan_obligations(spec_with_proof_network(load(SPECS / request.param).spec))
 
 
 @pytest.mark.every_commit
 def test_prover_and_interpreter_agree_in_arbitrary_states(planned: ProofPlan) -> None:
-    check = FiniteCheck(scope(planned, 2), 10.0)
+    check = FiniteCheck(uniform_scope(planned, 2), 10.0)
     compared = set()
     try:
-        clauses = [check.grounder.literal(fact.formula) for fact in planned.invariants]
+        clauses = [check.grounder.ground_closed_formula(fact.formula) for fact in planned.invariants]
         both = [literal for clause in clauses for literal in (clause, -clause)]
         for model in models(check, (*planned.axioms, *planned.ranges), 1, both):
-            structure = Structure(model, check.grounder)
+            structure = FiniteStructure(model, check.grounder)
             decoder = Decoder(planned.spec, planned.evaluator, structure)
-            instance = decoder.instance()
-            interpreter, state = Interpreter(instance), decoder.state(instance, planned.state)
+            instance = decoder.decode_instance()
+            interpreter, state = Interpreter(instance), decoder.decode_state(instance, planned.state)
             for fact, clause in zip(planned.invariants, _clauses(planned), strict=True):
                 try:
                     expected = interpreter.holds([clause], state)
@@ -85,7 +85,7 @@ def test_prover_and_interpreter_agree_in_arbitrary_states(planned: ProofPlan) ->
 
 @pytest.mark.every_commit
 def test_prover_and_interpreter_agree_after_steps(planned: ProofPlan) -> None:
-    check = FiniteCheck(scope(planned, 2), 10.0)
+    check = FiniteCheck(uniform_scope(planned, 2), 10.0)
     compared = 0
     try:
         for transition in planned.transitions:
@@ -93,12 +93,12 @@ def test_prover_and_interpreter_agree_after_steps(planned: ProofPlan) -> None:
             conditions = tuple(Assumption("defined", c.formula) for c in transition.checks)
             facts = (*planned.axioms, *planned.ranges, *transition.guards, *conditions)
             for o in goals:
-                check.grounder.literal(o.goal)
+                check.grounder.ground_closed_formula(o.goal)
             for model in models(check, facts, 2):
-                structure = Structure(model, check.grounder)
+                structure = FiniteStructure(model, check.grounder)
                 decoder = Decoder(planned.spec, planned.evaluator, structure)
-                instance = decoder.instance()
-                interpreter, state = Interpreter(instance), decoder.state(instance, planned.state)
+                instance = decoder.decode_instance()
+                interpreter, state = Interpreter(instance), decoder.decode_state(instance, planned.state)
                 name = transition.path.action
                 taken = [
                     s
@@ -119,7 +119,7 @@ def test_prover_and_interpreter_agree_after_steps(planned: ProofPlan) -> None:
 
 
 def _clauses(planned: ProofPlan) -> list[Expr]:
-    return [clause for p in stated(planned.spec) for clause in p.clauses]
+    return [clause for p in invariants_and_lemmas(planned.spec) for clause in p.clauses]
 
 
 def _clause(planned: ProofPlan, name: str, i: int) -> Expr:

@@ -9,10 +9,10 @@ import pytest
 import z3
 from quorate.language.analyses.endless import unbounded_orders
 from quorate.language.analyses.finiteness import Finiteness
-from quorate.prove.liveness.orders import needing_an_end
-from quorate.prove.prove import planned, prove
+from quorate.prove.liveness.orders import finite_only_properties
+from quorate.prove.prove import build_full_plan, prove
 from quorate.prove.solver.discharge import ProofOptions
-from quorate.prove.solver.smtlib import Style, Writer
+from quorate.prove.solver.smtlib import ScriptWriter, Style
 from quorate.verdict import Assurance, Status, Verdict, show
 
 from tests.edits import replaced
@@ -181,10 +181,10 @@ def test_the_encoding_as_integers_has_an_end_only_without_liveness() -> None:
     """Each query must leave open whether there is a last element, even with the limit as a term to try."""
 
     def proves_an_end(text: str) -> bool:
-        of = planned(spec(text))
+        of = build_full_plan(spec(text))
         (goal,) = (f.formula for f in of.invariants if f.source == "HasEnd")
         solver = z3.Then("qe", "smt").solver()
-        solver.from_string(Writer(of.vocabulary, Style("int", marks=False)).script((), goal).text)
+        solver.from_string(ScriptWriter(of.vocabulary, Style("int", marks=False)).write_script((), goal).text)
         return solver.check() == z3.unsat
 
     assert proves_an_end(STATED) and not proves_an_end(STATED + FINISHES)
@@ -244,7 +244,7 @@ def test_an_abstract_spec_cannot_count_an_endless_order(tmp_path: Path) -> None:
     abstract = "spec A\nsort T\nstate s: Set[T] = {}\ninvariant Few\n    2 * size(s) < size(T)\n"
     (tmp_path / "abstract.spec").write_text(abstract)
     text = f"{STEPS}state s: Set[T] = {{}}\nrefinement R of abstract\n{FINISHES}"
-    assert list(needing_an_end(spec(text, str(tmp_path / "concrete.spec")))) == ["R.Few"]
+    assert list(finite_only_properties(spec(text, str(tmp_path / "concrete.spec")))) == ["R.Few"]
 
 
 def test_an_abstract_spec_is_proved_without_ends(tmp_path: Path) -> None:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from quorate.prove.planning.obligations import plan
+from quorate.prove.planning.obligations import plan_obligations
 from quorate.verdict import Assurance
 
 from tests.prove.proving import spec, verdict
@@ -28,5 +28,5 @@ def test_quorums_with_other_members_differ(claim: str) -> None:
 
 
 def test_only_the_obligations_that_compare_quorums_get_the_axiom() -> None:
-    found = plan(spec(HEAD + SAME + "invariant Other\n    not mark\nstep P\n    last == old(last)\n"))
+    found = plan_obligations(spec(HEAD + SAME + "invariant Other\n    not mark\nstep P\n    last == old(last)\n"))
     assert {o.about for o in found.obligations if any(fact.name == "equal Q" for fact in o.facts)} == {"P"}

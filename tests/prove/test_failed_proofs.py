@@ -63,14 +63,14 @@ def test_a_failed_proof_with_many_properties_fits_on_a_screen() -> None:
 
 
 def test_bounded_model_checking_reports_the_depth_that_it_reached(monkeypatch) -> None:
-    extend = bounded_check.Unrolling.extend
+    extend = bounded_check.Unrolling.add_state
 
     def three_steps(unrolling):
         if len(unrolling.states) > 3:
             raise TimeoutError
         extend(unrolling)
 
-    monkeypatch.setattr(bounded_check.Unrolling, "extend", three_steps)
+    monkeypatch.setattr(bounded_check.Unrolling, "add_state", three_steps)
     read = spec(replaced(POKED, ("GUARD", "a in poked")) + "instance two\n    Node = 2\n")
     found = check(read, read.instances[0], Options(depth=500), engine=bounded_check.ENGINE)
     assert (found.cut, found.census.depth) == ("time", 3)

@@ -9,7 +9,7 @@ import pytest
 from quorate.language.load import load, load_source
 from quorate.prove.instance.bounded_check import ENGINE
 from quorate.prove.instance.induction import prove_instance
-from quorate.prove.prove import for_proof
+from quorate.prove.prove import spec_with_proof_network
 from quorate.search.check import check
 from quorate.search.interpreted.reference import INTERPRETER
 from quorate.search.problem import Options
@@ -74,7 +74,7 @@ instance one
 @pytest.mark.parametrize("name", one_in(2, PROVED))
 def test_property_proved_for_every_size_is_inductive_on_an_instance(name: str) -> None:
     declared = load(SPECS / name).spec
-    found = prove_instance(for_proof(declared), declared.instances[0], 1, 30.0)
+    found = prove_instance(spec_with_proof_network(declared), declared.instances[0], 1, 30.0)
     assert found.assurance is Assurance.INDUCTIVE, found.reason
 
 
@@ -121,5 +121,5 @@ def test_induction_reports_violation_in_the_base_case() -> None:
 def test_mutant_is_not_inductive(path: Path) -> None:
     mutant = load_source(load_mutant(path).source).spec
     everything = replace(mutant.instances[0], only=None)
-    found = prove_instance(for_proof(mutant), everything, 1, 20.0)
+    found = prove_instance(spec_with_proof_network(mutant), everything, 1, 20.0)
     assert found.assurance in (Assurance.INCONCLUSIVE, Assurance.VIOLATED)

@@ -6,14 +6,14 @@ import pytest
 from quorate.prove.counting import cells, finite_sets
 from quorate.prove.instance.induction import prove_instance
 from quorate.prove.logic import terms as t
-from quorate.prove.prove import planned
-from quorate.prove.solver.budget import patience, steps
-from quorate.prove.solver.finite_scope import FiniteCheck, FiniteModel, scope
+from quorate.prove.prove import build_full_plan
+from quorate.prove.solver.budget import hang_timeout_seconds, seconds_to_steps
+from quorate.prove.solver.finite_scope import FiniteCheck, FiniteModel, uniform_scope
 from quorate.prove.solver.process.worker_pool import SolverProcess
-from quorate.prove.solver.smtlib import Writer
+from quorate.prove.solver.smtlib import ScriptWriter
 from quorate.prove.solver.strategies import ENCODINGS
 from quorate.prove.validation.cross_check import FalseProof
-from quorate.prove.validation.validate import validate
+from quorate.prove.validation.validate import validate_plan
 from quorate.search.check import check
 from quorate.verdict import Assurance
 
@@ -215,11 +215,14 @@ def test_a_design_is_proved(name):
 def test_no_encoding_proves_its_mutant(name):
     """A proof would stop at the counterexample of a finite scope, so the solver gets the facts directly."""
     text, label, *edit = DESIGNS[name]
-    plan, child, limit = planned(spec(replaced(text, tuple(edit)))), SolverProcess(), steps(0.03)
+    plan, child, limit = build_full_plan(spec(replaced(text, tuple(edit)))), SolverProcess(), seconds_to_steps(0.03)
     (o,) = (o for o in plan.obligations if o.name == label)
     for encoding in (each for each in ENCODINGS.values() if not each.style.skolem):
-        script = Writer(plan.vocabulary, encoding.style).script(o.facts, o.goal)
-        assert child.ask(encoding.request(script, limit), patience(limit))["answer"] in ("sat", "unknown")
+        script = ScriptWriter(plan.vocabulary, encoding.style).write_script(o.facts, o.goal)
+        assert child.ask(encoding.make_request(script, limit), hang_timeout_seconds(limit))["answer"] in (
+            "sat",
+            "unknown",
+        )
     child.close()
 
 
@@ -250,10 +253,10 @@ invariant Some
 @pytest.mark.parametrize("seed", range(16))
 def test_the_laws_of_cells_hold_in_all_small_structures(seed):
     text = random_counts(Random(seed))
-    plan = planned(spec(numbered(text, "P") if seed >= 12 else text))
+    plan = build_full_plan(spec(numbered(text, "P") if seed >= 12 else text))
     (o,) = (o for o in plan.obligations if o.name == "Some by go")
-    laws = [*cells.laws(o.goal, [f.formula for f in o.hypotheses], plan.vocabulary, cells.Detail.ELEMENTS)]
-    check = FiniteCheck(scope(plan, 2 + seed % 2), 10.0)
+    laws = [*cells.cell_laws(o.goal, [f.formula for f in o.hypotheses], plan.vocabulary, cells.CellLawDetail.ELEMENTS)]
+    check = FiniteCheck(uniform_scope(plan, 2 + seed % 2), 10.0)
     assert len(laws) > 2
     assert check.decide((), t.and_(*laws), smallest=False, model=False).facts == ()
     assert isinstance(check.decide((), t.not_(t.and_(*laws)), smallest=False), FiniteModel)
@@ -262,23 +265,23 @@ def test_the_laws_of_cells_hold_in_all_small_structures(seed):
 
 @pytest.mark.every_commit
 def test_the_validation_finds_a_wrong_law_of_cells(monkeypatch):
-    monkeypatch.setattr(cells, "_as_sum", lambda whole, _: t.eq(whole.size, t.integer(0)))
+    monkeypatch.setattr(cells, "_size_as_cell_sum_law", lambda whole, _: t.eq(whole.size, t.integer(0)))
     with pytest.raises(FalseProof, match="a law of sizes is false"):
-        validate(planned(spec(PIPELINE)))
+        validate_plan(build_full_plan(spec(PIPELINE)))
 
 
 @pytest.mark.every_commit
 def test_the_validation_finds_a_wrong_law_of_sequences(monkeypatch):
-    monkeypatch.setattr(finite_sets, "size_of", lambda *_: t.integer(1))
+    monkeypatch.setattr(finite_sets, "sort_size_term", lambda *_: t.integer(1))
     with pytest.raises(FalseProof, match="the fact `length of line` is false"):
-        validate(planned(spec(WAITING)))
+        validate_plan(build_full_plan(spec(WAITING)))
 
 
 @pytest.mark.every_commit
 def test_the_validation_finds_a_wrong_law_of_keys(monkeypatch):
-    monkeypatch.setattr(finite_sets, "_with_extreme", lambda claim: [t.FALSE])
+    monkeypatch.setattr(finite_sets, "_extreme_key_facts_for_claim", lambda claim: [t.FALSE])
     with pytest.raises(FalseProof, match="the fact `extreme key 1` is false"):
-        validate(planned(spec(BIDS)))
+        validate_plan(build_full_plan(spec(BIDS)))
 
 
 def nested(depth):
@@ -302,7 +305,7 @@ invariant NoMark
 
 def test_nested_comprehensions_do_not_multiply_the_cases_of_an_enum():
     def work(depth):
-        return next(planned(spec(nested(depth))).evaluator.signature.counter)
+        return next(build_full_plan(spec(nested(depth))).evaluator.signature.counter)
 
     assert work(6) <= 2 * work(3)
     assert verdict(nested(6)).assurance is Assurance.PROVED
@@ -361,4 +364,4 @@ def test_a_filter_means_the_same_in_proofs_and_in_the_interpreter(seed):
     loaded = spec(random_filter(Random(seed)))
     holds = not check(loaded, loaded.instances[0]).violations
     assert (prove_instance(loaded, loaded.instances[0], 1, 10.0).assurance is Assurance.INDUCTIVE) == holds
-    assert validate(planned(loaded)).states
+    assert validate_plan(build_full_plan(loaded)).states

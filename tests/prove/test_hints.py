@@ -5,7 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from quorate.prove.planning.obligations import Obligation, plan
+from quorate.prove.planning.obligations import Obligation, plan_obligations
 from quorate.search.check import check
 from quorate.search.problem import Options
 from quorate.source import SpecError
@@ -35,7 +35,7 @@ ALL_BELOW = "lemma AllBelow\n    forall t in Term: t in done => below(t)\n"
 
 
 def obligation(text: str, name: str) -> Obligation:
-    return next(o for o in plan(spec(text)).obligations if o.name == name)
+    return next(o for o in plan_obligations(spec(text)).obligations if o.name == name)
 
 
 def sources(o: Obligation) -> set[str]:

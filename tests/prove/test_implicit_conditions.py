@@ -7,7 +7,7 @@ from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter
 from quorate.prove.instance import bounded_check
 from quorate.prove.instance.induction import prove_instance
-from quorate.prove.prove import for_proof, prove
+from quorate.prove.prove import prove, spec_with_proof_network
 from quorate.search.check import check
 from quorate.search.problem import Options, problem
 from quorate.source import SpecError
@@ -215,7 +215,7 @@ def test_a_property_named_definedness_is_an_ordinary_one():
 
 def inductive(text):
     spec = loaded(text).spec
-    return prove_instance(for_proof(spec), spec.instances[0], 1, 5.0).assurance is Assurance.INDUCTIVE
+    return prove_instance(spec_with_proof_network(spec), spec.instances[0], 1, 5.0).assurance is Assurance.INDUCTIVE
 
 
 def test_a_limit_on_messages_in_transit_does_not_limit_the_sent_ones():

@@ -20,7 +20,7 @@ FACTS = {
 
 
 def ask(prover, facts, declarations=SYMBOLS, steps=100_000, incremental=True):
-    request = ENCODINGS["marks"].request(Script(declarations, tuple(facts.items())), steps)
+    request = ENCODINGS["marks"].make_request(Script(declarations, tuple(facts.items())), steps)
     return prover.prove(request | {"incremental": incremental})
 
 

@@ -7,11 +7,11 @@ from quorate.language.control_paths import control_paths_of
 from quorate.prove.instance import induction, unrolling
 from quorate.prove.instance.bounded_check import ENGINE
 from quorate.prove.instance.induction import _Induction, prove_instance
-from quorate.prove.instance.queries import Says, Statement
+from quorate.prove.instance.queries import Statement, StatementKind
 from quorate.prove.instance.unrolling import Unrolling
 from quorate.prove.kernel import InvalidProof
 from quorate.prove.logic import terms as t
-from quorate.prove.planning.transitions import transition
+from quorate.prove.planning.transitions import translate_transition
 from quorate.prove.validation.cross_check import FalseProof
 from quorate.search.check import check
 from quorate.search.problem import Options
@@ -50,22 +50,22 @@ def proof(text, k=1):
 
 
 def assuming(extra):
-    query = _Induction.query
+    query = _Induction.build_query
 
     def changed(*arguments):
         found = query(*arguments)
         return replace(found, facts=(*found.facts, extra(found.goal)))
 
-    return _Induction, "query", changed
+    return _Induction, "build_query", changed
 
 
-def circular(read, items=induction._items):
+def circular(read, items=induction._induction_claims):
     other = {"P": (("Q", 0),), "Q": (("P", 0),)}
     return [replace(item, premises=other.get(item.property, ())) for item in items(read)]
 
 
 def without_update(*arguments):
-    found = transition(*arguments)
+    found = translate_transition(*arguments)
     return replace(found, after=replace(found.after, state=found.inside.state))
 
 
@@ -78,20 +78,20 @@ PLANS = {
         COUNTER,
         (unrolling, "control_paths_of", lambda *arguments: control_paths_of(*arguments)[:1]),
     ),
-    "circular": (COUNTER, (induction, "_items", circular)),
-    "a goal is missing": (FALSE_AT_FIRST, (_Induction, "base", lambda *_: None)),
-    "may not assume": (UNDEFINED, assuming(lambda goal: Statement(Says.ENTERED, goal.state))),
+    "circular": (COUNTER, (induction, "_induction_claims", circular)),
+    "a goal is missing": (FALSE_AT_FIRST, (_Induction, "check_base_case", lambda *_: None)),
+    "may not assume": (UNDEFINED, assuming(lambda goal: Statement(StatementKind.ENTERED, goal.state))),
 }
 
 FORMULAS = {
-    "wrong update": (COUNTER, (unrolling, "transition", without_update)),
-    "dropped path": (COUNTER, (Unrolling, "step", first_path)),
-    "no initial state": (FALSE_AT_FIRST, (Unrolling, "initial", lambda _: t.FALSE)),
-    "no undefined step": (UNDEFINED, (Unrolling, "has_error", lambda *_: t.FALSE)),
-    "nothing is cut off": (CUT_OFF, (Unrolling, "beyond", lambda *_: t.FALSE)),
-    "true clauses": (COUNTER, (Unrolling, "holds", lambda *_: t.TRUE)),
-    "empty ranges": (COUNTER, (Unrolling, "well_typed", lambda *_: t.FALSE)),
-    "missing integer": (PICKED, (unrolling, "named", lambda *_: (0, 1, 2, 3))),
+    "wrong update": (COUNTER, (unrolling, "translate_transition", without_update)),
+    "dropped path": (COUNTER, (Unrolling, "step_formula", first_path)),
+    "no initial state": (FALSE_AT_FIRST, (Unrolling, "initial_formula", lambda _: t.FALSE)),
+    "no undefined step": (UNDEFINED, (Unrolling, "step_error_formula", lambda *_: t.FALSE)),
+    "nothing is cut off": (CUT_OFF, (Unrolling, "cut_off_formula", lambda *_: t.FALSE)),
+    "true clauses": (COUNTER, (Unrolling, "holds_formula", lambda *_: t.TRUE)),
+    "empty ranges": (COUNTER, (Unrolling, "ranges_formula", lambda *_: t.FALSE)),
+    "missing integer": (PICKED, (unrolling, "needed_integers", lambda *_: (0, 1, 2, 3))),
 }
 
 

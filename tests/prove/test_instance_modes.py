@@ -11,8 +11,8 @@ import pytest
 from quorate.language.ir import Spec
 from quorate.prove.instance.bounded_check import ENGINE
 from quorate.prove.instance.induction import prove_instance
-from quorate.prove.planning.obligations import plan
-from quorate.prove.prove import ProofProgress, for_proof, prove
+from quorate.prove.planning.obligations import plan_obligations
+from quorate.prove.prove import ProofProgress, prove, spec_with_proof_network
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.report.text.exploration import answer
 from quorate.report.text.proof import report
@@ -45,7 +45,7 @@ def explored(read: Spec, depth: int = 4) -> Found:
 
 
 def inductive(read: Spec, k: int = 1) -> bool:
-    return prove_instance(for_proof(read), read.instances[0], k, 10.0).assurance is Assurance.INDUCTIVE
+    return prove_instance(spec_with_proof_network(read), read.instances[0], k, 10.0).assurance is Assurance.INDUCTIVE
 
 
 @pytest.mark.parametrize(("positions", "expected"), [(1, {"Low": 2}), (2, {"Low": 2}), (3, {"Low": 2, "Small": 3})])
@@ -589,4 +589,4 @@ def test_progress_counts_all_obligations() -> None:
     read = spec(SLOW)
     seen: list[ProofProgress] = []
     prove(read, ProofOptions(cache=False, explore=0.0, jobs=1), seen.append)
-    assert seen[-1].decided == seen[-1].obligations == len(plan(read).obligations)
+    assert seen[-1].decided == seen[-1].obligations == len(plan_obligations(read).obligations)

@@ -3,7 +3,7 @@
 import pytest
 import z3
 from quorate.prove.solver.instantiation.ground import GroundSolver
-from quorate.prove.solver.instantiation.search import refute
+from quorate.prove.solver.instantiation.search import refute_by_instantiation
 
 DECLARATIONS = """
 (declare-sort |order T| 0) (declare-fun |le order T| (|order T| |order T|) Bool)
@@ -25,7 +25,7 @@ GOAL = "(not (|p| (|f| (|f| (|f| |c|)))))"
 
 def answer(steps=200_000, unlikely=(), **assertions):
     request = {"declarations": DECLARATIONS, "assertions": [*assertions.items()], "seed": 0}
-    return refute(request | {"steps": steps, "unlikely": unlikely}, z3.main_ctx())
+    return refute_by_instantiation(request | {"steps": steps, "unlikely": unlikely}, z3.main_ctx())
 
 
 @pytest.mark.parametrize("unlikely", [(), ("step",)])
@@ -63,7 +63,7 @@ def test_a_sort_without_terms_has_an_element():
 
 def test_an_integer_is_not_accepted_as_an_element_of_an_order():
     ground = GroundSolver(DECLARATIONS, [("last", every("(|le order T| |x| |c|)"))], z3.Context(), 0)
-    ground.add(0, ["(+ |c| 1)"])
+    ground.add_instance(0, ["(+ |c| 1)"])
     ground.check(10_000)
     with pytest.raises(z3.Z3Exception):
-        ground.answer()
+        ground.build_answer()

@@ -7,14 +7,14 @@ from types import SimpleNamespace
 import pytest
 from quorate.prove import kernel
 from quorate.prove import prove as prover
-from quorate.prove.kernel import Accepted, InvalidProof, Lack, accept
+from quorate.prove.kernel import AcceptedProof, InvalidProof, MissingWitness, accept_proof
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.symbols import LogicVariable
 from quorate.prove.planning.assumptions import Assumption, Basis
-from quorate.prove.prove import planned, prove
+from quorate.prove.prove import build_full_plan, prove
 from quorate.prove.solver.cache import HintCache
 from quorate.prove.solver.queries import QuerySession
-from quorate.prove.solver.results import Discharged
+from quorate.prove.solver.results import DischargeResult
 from quorate.prove.solver.smtlib import Script
 from quorate.source import SpecError
 from quorate.verdict import Assurance, Outcome, Status
@@ -74,20 +74,20 @@ WAITING = """
     proof Ends
         decreases {b in Bool | not done}
 """
-ABSTRACT = {"R": Accepted(frozenset({"EachHasOne"}), safe=True, complete=True)}
+ABSTRACT = {"R": AcceptedProof(frozenset({"EachHasOne"}), safe=True, complete=True)}
 
 
 @pytest.fixture(scope="module")
 def plan():
-    return planned(loaded(RICH, STORE + EACH_HAS_ONE).spec, {"R.EachHasOne"})
+    return build_full_plan(loaded(RICH, STORE + EACH_HAS_ONE).spec, {"R.EachHasOne"})
 
 
 def answers(plan, failing=(), using=()):
     """Results as a solver would give them, if all obligations but the `failing` ones were true."""
     return [
-        Discharged(o, "unknown")
+        DischargeResult(o, "unknown")
         if o.name in failing
-        else Discharged(o, "proved", used=dict(using).get(o.name, ()), script=Script((), ()))
+        else DischargeResult(o, "proved", used=dict(using).get(o.name, ()), script=Script((), ()))
         for o in plan.obligations
     ]
 
@@ -181,20 +181,25 @@ WITNESSED = witnesses()
 
 
 def test_nothing_is_proved_or_inherited_without_an_initial_state(plan):
-    accepted = accept(plan, answers(plan), ABSTRACT, witnesses(start=False))
+    accepted = accept_proof(plan, answers(plan), ABSTRACT, witnesses(start=False))
     assert (accepted.proved, accepted.safe, accepted.complete) == (frozenset(), False, False)
 
 
-@pytest.mark.parametrize("lack", [Lack.RUN, Lack.FAIR_RUN])
+@pytest.mark.parametrize("lack", [MissingWitness.RUN, MissingWitness.FAIR_RUN])
 def test_liveness_is_not_proved_without_a_run(lack):
-    whole = planned(loaded(WAITING).spec)
-    accepted = accept(whole, answers(whole), {}, witnesses(run=lack))
-    assert not accepted.proved and not accepted.complete and accepted.safe and set(accepted.lacks.values()) == {lack}
+    whole = build_full_plan(loaded(WAITING).spec)
+    accepted = accept_proof(whole, answers(whole), {}, witnesses(run=lack))
+    assert (
+        not accepted.proved
+        and not accepted.complete
+        and accepted.safe
+        and set(accepted.missing_witnesses.values()) == {lack}
+    )
 
 
 def test_a_plan_without_a_fault_is_accepted(plan):
-    accepted = accept(plan, answers(plan), ABSTRACT, WITNESSED)
-    assert accepted == Accepted(frozenset(p.name for p in plan.spec.properties), safe=True, complete=True)
+    accepted = accept_proof(plan, answers(plan), ABSTRACT, WITNESSED)
+    assert accepted == AcceptedProof(frozenset(p.name for p in plan.spec.properties), safe=True, complete=True)
 
 
 @pytest.mark.parametrize("name", FAULTS)
@@ -202,29 +207,29 @@ def test_a_planted_fault_of_the_plan_is_rejected(plan, name):
     fault, message = FAULTS[name]
     faulty = fault(plan)
     with pytest.raises(InvalidProof, match=message):
-        accept(faulty, answers(faulty), ABSTRACT, WITNESSED)
+        accept_proof(faulty, answers(faulty), ABSTRACT, WITNESSED)
 
 
-@pytest.mark.parametrize("abstract", [Accepted(), Accepted(frozenset({"EachHasOne"}), safe=False)])
+@pytest.mark.parametrize("abstract", [AcceptedProof(), AcceptedProof(frozenset({"EachHasOne"}), safe=False)])
 def test_an_incomplete_abstract_proof_is_not_inherited(plan, abstract):
     with pytest.raises(InvalidProof, match="EachHasOne"):
-        accept(plan, answers(plan), {"R": abstract}, WITNESSED)
+        accept_proof(plan, answers(plan), {"R": abstract}, WITNESSED)
 
 
 def test_each_obligation_of_a_liveness_proof_is_needed():
-    whole = planned(loaded(WAITING).spec)
-    assert accept(whole, answers(whole), {}, WITNESSED).complete and len(whole.obligations) > 2
+    whole = build_full_plan(loaded(WAITING).spec)
+    assert accept_proof(whole, answers(whole), {}, WITNESSED).complete and len(whole.obligations) > 2
     for o in whole.obligations:
         with pytest.raises(InvalidProof, match="a goal is missing"):
-            accept(without(o.name)(whole), answers(whole), {}, WITNESSED)
-    assert accept(replace(whole, obligations=()), [], {}, WITNESSED) == Accepted(safe=True)
+            accept_proof(without(o.name)(whole), answers(whole), {}, WITNESSED)
+    assert accept_proof(replace(whole, obligations=()), [], {}, WITNESSED) == AcceptedProof(safe=True)
 
 
 def test_each_obligation_needs_an_answer_of_its_own(plan):
     results = answers(plan)
     for i, o in enumerate(plan.obligations):
         other = replace(results[i], obligation=replace(o))
-        accepted = accept(plan, [*results[:i], other, *results[i + 1 :]], ABSTRACT, WITNESSED)
+        accepted = accept_proof(plan, [*results[:i], other, *results[i + 1 :]], ABSTRACT, WITNESSED)
         assert not accepted.complete and o.about not in accepted.proved
 
 
@@ -232,7 +237,7 @@ def test_each_obligation_needs_an_answer_of_its_own(plan):
 def test_an_answer_must_fit_its_obligation(plan, change):
     results = [replace(r, **change) if r.obligation.name == "Small by tick" else r for r in answers(plan)]
     with pytest.raises(InvalidProof, match="Small by tick"):
-        accept(plan, results, ABSTRACT, WITNESSED)
+        accept_proof(plan, results, ABSTRACT, WITNESSED)
 
 
 @pytest.mark.parametrize(
@@ -244,7 +249,7 @@ def test_an_answer_must_fit_its_obligation(plan, change):
     ],
 )
 def test_a_failure_costs_exactly_what_rests_on_it(plan, failing, lost):
-    accepted = accept(plan, answers(plan, [failing], {"Smaller from Small": ("Small",)}), ABSTRACT, WITNESSED)
+    accepted = accept_proof(plan, answers(plan, [failing], {"Smaller from Small": ("Small",)}), ABSTRACT, WITNESSED)
     assert {p.name for p in plan.spec.properties} - accepted.proved == lost and not accepted.complete
 
 
@@ -252,21 +257,23 @@ def test_cached_answers_pass_through_the_kernel(monkeypatch):
     spec, cache = loaded(STORE + EACH_HAS_ONE).spec, HintCache(None)
     with solving_here():
         assert prove(spec, OPTIONS, hints=cache).assurance is Assurance.PROVED
-        monkeypatch.setattr(QuerySession, "ask", lambda *_: pytest.fail("the cache has the answer"))
+        monkeypatch.setattr(QuerySession, "ask_solver", lambda *_: pytest.fail("the cache has the answer"))
         assert prove(spec, OPTIONS, hints=cache).assurance is Assurance.PROVED
-        monkeypatch.setattr(prover, "planned", lambda *given, **_: without("EachHasOne by store")(planned(*given)))
+        monkeypatch.setattr(
+            prover, "build_full_plan", lambda *given, **_: without("EachHasOne by store")(build_full_plan(*given))
+        )
         with pytest.raises(InvalidProof):
             prove(spec, OPTIONS, hints=cache)
 
 
 def test_headline_rows_and_outcome_come_from_the_kernel(monkeypatch):
-    monkeypatch.setattr(prover, "accept", lambda *_: kernel.Accepted())
+    monkeypatch.setattr(prover, "accept_proof", lambda *_: kernel.AcceptedProof())
     found = proof(STORE + EACH_HAS_ONE)
     assert (found.assurance, proved(found), found.outcome) == (Assurance.INCONCLUSIVE, set(), Outcome.UNKNOWN)
 
 
 def test_no_row_is_proved_that_a_second_solver_contradicts(monkeypatch):
-    monkeypatch.setattr("quorate.prove.solver.second_solver._ask", lambda *_: "sat")
+    monkeypatch.setattr("quorate.prove.solver.second_solver._ask_cvc5", lambda *_: "sat")
     found = proof(STORE + EACH_HAS_ONE, options=replace(OPTIONS, recheck=True))
     assert found.assurance is Assurance.INCONCLUSIVE and not proved(found)
     assert any(note.startswith("cvc5 contradicts: EachHasOne") for note in found.notes)

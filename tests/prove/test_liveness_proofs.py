@@ -5,9 +5,9 @@ from __future__ import annotations
 import re
 
 import pytest
-from quorate.prove.liveness.plan import with_liveness
-from quorate.prove.planning.obligations import plan
-from quorate.prove.solver.finite_scope import Core, FiniteCheck, scope
+from quorate.prove.liveness.plan import add_liveness_obligations
+from quorate.prove.planning.obligations import plan_obligations
+from quorate.prove.solver.finite_scope import FiniteCheck, UnsatCore, uniform_scope
 from quorate.report.text.proof import report
 from quorate.report.text.style import Style
 from quorate.verdict import Assurance, Status
@@ -183,11 +183,11 @@ def test_random_false_property_has_an_obligation_that_fails(seed: int) -> None:
     of = spec(Generator(seed).spec(claims=10))
     runs = Runs(of)
     false = {p.name for p in of.liveness if runs.violate(p)}
-    obligations = with_liveness(plan(of))
-    check = FiniteCheck(scope(obligations, 2), 5.0)
+    obligations = add_liveness_obligations(plan_obligations(of))
+    check = FiniteCheck(uniform_scope(obligations, 2), 5.0)
     try:
         for o in obligations.obligations:
-            if o.about in false and not isinstance(check.decide((*o.givens, *o.hypotheses), o.goal, False), Core):
+            if o.about in false and not isinstance(check.decide((*o.givens, *o.hypotheses), o.goal, False), UnsatCore):
                 false.remove(o.about)
     finally:
         check.close()

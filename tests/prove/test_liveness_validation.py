@@ -5,13 +5,13 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from quorate.prove.liveness.helpful import HelpfulSteps, _Outcomes
+from quorate.prove.liveness.helpful import HelpfulSteps, _OutcomeTranslator
 from quorate.prove.liveness.obligations import RankingObligations
-from quorate.prove.liveness.ranking import FiniteSets
+from quorate.prove.liveness.ranking import RankingSetFormulas
 from quorate.prove.logic import terms as t
-from quorate.prove.prove import planned
+from quorate.prove.prove import build_full_plan
 from quorate.prove.validation.cross_check import FalseProof
-from quorate.prove.validation.validate import validate
+from quorate.prove.validation.validate import validate_plan
 
 from tests.cases.headers import CASES
 from tests.edits import replaced
@@ -97,7 +97,7 @@ def in_obligations(kind, change):
     def changed(found, _):
         return tuple(change(o) if o.kind == kind else o for o in found)
 
-    return instead(RankingObligations, "all", changed)
+    return instead(RankingObligations, "generate_all", changed)
 
 
 def trivial(kind):
@@ -129,22 +129,28 @@ def unconditional(helpful, step, env):
 
 
 FAULTS = {
-    "a lucky pick helps": (ONE_STEP, instead(HelpfulSteps, "all_help", lambda *_: t.TRUE)),
-    "`fair where` is ignored": (ONE_STEP, with_arguments(HelpfulSteps, "condition", unconditional)),
-    "guards are ignored": (WEAK, (_Outcomes, "under", lambda _, condition, rest: rest)),
-    "domains are ignored": (WEAK, instead(FiniteSets, "member", lambda *_: t.TRUE)),
-    "each step is progress": (WEAK, instead(RankingObligations, "progress", lambda *_: t.TRUE)),
-    "before and after are swapped": (WEAK, with_arguments(FiniteSets, "loses", lambda s, e, a, b, w: (s, e, b, a, w))),
-    "a set reads nothing": (WEAK, with_arguments(FiniteSets, "loses", lambda s, e, a, b, _: (s, e, a, b, set()))),
-    "a step changes nothing": (WEAK, (RankingObligations, "at", lambda proof, _: proof.here)),
-    "an obligation is missing": (WEAK, (RankingObligations, "add_pending", lambda *_: None)),
+    "a lucky pick helps": (ONE_STEP, instead(HelpfulSteps, "all_outcomes_progress_formula", lambda *_: t.TRUE)),
+    "`fair where` is ignored": (ONE_STEP, with_arguments(HelpfulSteps, "helpful_formula", unconditional)),
+    "guards are ignored": (WEAK, (_OutcomeTranslator, "guard_with", lambda _, condition, rest: rest)),
+    "domains are ignored": (WEAK, instead(RankingSetFormulas, "in_domain_formula", lambda *_: t.TRUE)),
+    "each step is progress": (WEAK, instead(RankingObligations, "progress_formula", lambda *_: t.TRUE)),
+    "before and after are swapped": (
+        WEAK,
+        with_arguments(RankingSetFormulas, "loses_element_formula", lambda s, e, a, b, w: (s, e, b, a, w)),
+    ),
+    "a set reads nothing": (
+        WEAK,
+        with_arguments(RankingSetFormulas, "loses_element_formula", lambda s, e, a, b, _: (s, e, a, b, set())),
+    ),
+    "a step changes nothing": (WEAK, (RankingObligations, "post_state_env", lambda proof, _: proof.here)),
+    "an obligation is missing": (WEAK, (RankingObligations, "add_condition_stays_true", lambda *_: None)),
     **{f"no {kind} goal": (WEAK, trivial(kind)) for kind in ("start", "pending", "order", "ranking", "helpful")},
     **{f"a wrong {kind} fact": (WEAK, last_fact_denied(kind)) for kind in ("start", "ranking", "helpful", "stays")},
     "no finite goal": (COUNTED, trivial("finite")),
     "a wrong finite fact": (COUNTED, last_fact_denied("finite")),
-    "no lower bound": (COUNTED, instead(RankingObligations, "bounds", upper_bounds_only)),
-    "a limit for each element": (COUNTED, instead(RankingObligations, "bounds", any_element)),
-    "one field is bounded twice": (COUNTED, with_arguments(RankingObligations, "bounds", first_field)),
+    "no lower bound": (COUNTED, instead(RankingObligations, "bound_goals", upper_bounds_only)),
+    "a limit for each element": (COUNTED, instead(RankingObligations, "bound_goals", any_element)),
+    "one field is bounded twice": (COUNTED, with_arguments(RankingObligations, "bound_goals", first_field)),
     "no stays goal": (ONE_STEP, trivial("stays")),
     "no stable goal": (STABLE, trivial("stable")),
     "no strong goal": (STRONG, trivial("strong")),
@@ -158,12 +164,14 @@ FAULTS = {
 def test_a_planted_fault_is_noticed(text, fault, monkeypatch) -> None:
     monkeypatch.setattr(*fault)
     with pytest.raises(FalseProof):
-        validate(planned(spec(text)), work=2_000_000)
+        validate_plan(build_full_plan(spec(text)), work=2_000_000)
 
 
 def test_each_proof_is_validated(monkeypatch) -> None:
     text = STEPS + "liveness Done\n    eventually todo == {}\nproof Done\n    decreases todo\n"
-    monkeypatch.setattr(*instead(RankingObligations, "all", lambda found, _: tuple(map(proved_by_form, found))))
+    monkeypatch.setattr(
+        *instead(RankingObligations, "generate_all", lambda found, _: tuple(map(proved_by_form, found)))
+    )
     with pytest.raises(FalseProof):
         verdict(text)
 
@@ -175,11 +183,11 @@ def proved_by_form(o):
 @pytest.mark.slow
 @pytest.mark.parametrize("text", [WEAK, ONE_STEP, STABLE, STRONG, PARTIAL, COUNTED], ids=range(6))
 def test_the_real_formulas_agree_with_the_interpreter(text) -> None:
-    assert validate(planned(spec(text)), work=400_000).steps > 50
+    assert validate_plan(build_full_plan(spec(text)), work=400_000).steps > 50
 
 
 @pytest.mark.slow
 def test_wrong_and_random_rankings_raise_no_alarm() -> None:
     wrong = [path.read_text(encoding="utf-8") for path in sorted((CASES / "false_rankings").iterdir())]
     texts = [*wrong, *(Generator(seed).spec(3) for seed in range(20))]
-    assert all(validate(planned(spec(text)), work=60_000).states for text in texts)
+    assert all(validate_plan(build_full_plan(spec(text)), work=60_000).states for text in texts)

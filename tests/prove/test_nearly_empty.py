@@ -12,8 +12,8 @@ from quorate.cli import run
 from quorate.language.load import load
 from quorate.prove.prove import ProofProgress, prove
 from quorate.prove.reporting import size_limits
-from quorate.prove.reporting.remarks import remarks_on
-from quorate.prove.reporting.scope import scope_of
+from quorate.prove.reporting.remarks import find_proof_warnings
+from quorate.prove.reporting.scope import describe_proof_scope
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.report.text.proof import answer
 from quorate.support.budget import Stopped
@@ -113,12 +113,14 @@ def test_assumptions_that_allow_larger_sizes_get_no_message(lines: str) -> None:
 @pytest.mark.every_commit
 def test_the_answer_names_a_fixed_setting(lines: str, assumed: str) -> None:
     assert headline(lines) == f"proved, but it assumes {assumed}"
-    assert all(each.endswith("that the assumptions allow") for each in scope_of(load("seats.spec").written).sizes)
+    assert all(
+        each.endswith("that the assumptions allow") for each in describe_proof_scope(load("seats.spec").written).sizes
+    )
 
 
 @pytest.mark.every_commit
 def test_a_limit_that_is_not_proved_is_still_reported(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(size_limits, "follows", lambda *_: False)
+    monkeypatch.setattr(size_limits, "is_quickly_provable", lambda *_: False)
     assert headline(SLIP) == "proved, but no initial state was found with more than one element of Guest"
 
 
@@ -160,8 +162,8 @@ def test_the_answer_names_a_refinement_whose_image_was_not_tested(monkeypatch: p
 
 @pytest.mark.every_commit
 def test_a_proof_that_is_cut_short_before_its_remarks_still_has_them(monkeypatch: pytest.MonkeyPatch) -> None:
-    calls = iter([mock.Mock(side_effect=KeyboardInterrupt), remarks_on])
-    monkeypatch.setattr("quorate.prove.prove.remarks_on", lambda *given: next(calls)(*given))
+    calls = iter([mock.Mock(side_effect=KeyboardInterrupt), find_proof_warnings])
+    monkeypatch.setattr("quorate.prove.prove.find_proof_warnings", lambda *given: next(calls)(*given))
     Path("seats.spec").write_text(SEATS % "refinement Grows of growing\n    known = {}")
     verdict = prove(load("seats.spec").spec, ProofOptions(jobs=1, cache=False))
     assert verdict.cut == "interrupted"

@@ -3,8 +3,8 @@
 from random import Random
 
 import pytest
-from quorate.prove.prove import planned
-from quorate.prove.validation.validate import validate
+from quorate.prove.prove import build_full_plan
+from quorate.prove.validation.validate import validate_plan
 from quorate.source import SpecError
 from quorate.verdict import Assurance
 
@@ -115,9 +115,9 @@ def test_random_folds_agree_with_the_interpreter(number):
     folds = {x: f"fold o in {chance.choice(LOGS)} from a = {x}: {update(chance, x, 'a', 3)}" for x in WRITES}
     steps = [f"action set_{kind}\n    {kind} := {fold}\n" for kind, fold in folds.items()]
     claims = "".join(f"step Keeps{kind.title()}\n    {kind} == old({kind})\n" for kind in WRITES)
-    plan = planned(spec(SETTING + "".join(steps) + claims))
+    plan = build_full_plan(spec(SETTING + "".join(steps) + claims))
     assert not plan.refused
-    found = validate(plan, number, 400_000)
+    found = validate_plan(plan, number, 400_000)
     assert found.steps and found.refuted
 
 
@@ -136,6 +136,6 @@ def test_random_folds_agree_with_the_interpreter(number):
 )
 def test_a_fold_whose_steps_read_the_result_is_refused(formula):
     with pytest.raises(SpecError) as error:
-        planned(spec(f"{SETTING}action clear\n    ops := []\ninvariant P\n    {formula}\n"))
+        build_full_plan(spec(f"{SETTING}action clear\n    ops := []\ninvariant P\n    {formula}\n"))
     (found,) = error.value.diagnostics
     assert found.code == "Q0902" and "without reading the result" in found.message

@@ -5,11 +5,11 @@ from itertools import product
 
 import pytest
 from quorate.prove.logic import terms as t
-from quorate.prove.prove import planned
+from quorate.prove.prove import build_full_plan
 from quorate.prove.solver import products
-from quorate.prove.solver.budget import patience, steps
+from quorate.prove.solver.budget import hang_timeout_seconds, seconds_to_steps
 from quorate.prove.solver.process.worker_pool import SolverProcess
-from quorate.prove.solver.smtlib import Writer
+from quorate.prove.solver.smtlib import ScriptWriter
 from quorate.prove.solver.strategies import ENCODINGS
 from quorate.verdict import Assurance
 
@@ -39,18 +39,18 @@ BY_SEARCH = replaced(RING, ("n % slots", "n - slots * (max k in 0..items where k
 
 
 def test_the_laws_are_true():
-    for variables, body, _ in products.laws():
+    for variables, body, _ in products.product_laws():
         for values in product(range(-7, 8), repeat=len(variables)):
             assert t.substitute(body, {v.name: t.integer(x) for v, x in zip(variables, values, strict=True)}) is t.TRUE
 
 
 def answers(text, label):
-    plan, limit = planned(spec(text)), steps(0.3)
+    plan, limit = build_full_plan(spec(text)), seconds_to_steps(0.3)
     (o,) = (o for o in plan.obligations if o.name == label)
     with closing(SolverProcess()) as child:
         for encoding in (each for each in ENCODINGS.values() if each.style.linear):
-            script = Writer(plan.vocabulary, encoding.style).script(o.facts, o.goal)
-            yield child.ask(encoding.request(script, limit), patience(limit))["answer"]
+            script = ScriptWriter(plan.vocabulary, encoding.style).write_script(o.facts, o.goal)
+            yield child.ask(encoding.make_request(script, limit), hang_timeout_seconds(limit))["answer"]
 
 
 @pytest.mark.slow

@@ -16,13 +16,13 @@ import z3
 from quorate.explain import page
 from quorate.infer.suggest import with_suggestion_time, with_suggestions
 from quorate.language.load import load
-from quorate.prove.planning.obligations import plan
-from quorate.prove.prove import for_proof, prove
+from quorate.prove.planning.obligations import plan_obligations
+from quorate.prove.prove import prove, spec_with_proof_network
 from quorate.prove.solver.cache import Hint, HintCache
 from quorate.prove.solver.discharge import Discharger, ProofOptions
-from quorate.prove.solver.process.worker_pool import CannotStart, SolverProcess, end_idle_solvers
+from quorate.prove.solver.process.worker_pool import SolverProcess, SolverStartError, end_idle_solvers
 from quorate.prove.solver.queries import QuerySession
-from quorate.prove.solver.results import Discharged
+from quorate.prove.solver.results import DischargeResult
 from quorate.source import SpecError
 from quorate.verdict import Assurance, Status
 
@@ -195,14 +195,14 @@ reachable Got
 def test_seconds_of_an_obligation_exclude_waiting(monkeypatch: pytest.MonkeyPatch) -> None:
     ask = SolverProcess.ask
     monkeypatch.setattr(SolverProcess, "ask", lambda *given: {**ask(*given), "seconds": 64.0})
-    obligations = plan(spec(COUNTER.format(guard="N")))
+    obligations = plan_obligations(spec(COUNTER.format(guard="N")))
     found = Discharger(obligations, ProofOptions(jobs=1), HintCache(None)).run(obligations.obligations)
     assert {r.seconds % 64 for r in found} == {0} and any(r.seconds for r in found)
 
 
 def test_proofs_are_recalled_from_the_cache(tmp_path: Path) -> None:
     cache = HintCache(tmp_path)
-    obligations = plan(spec(COUNTER.format(guard="N")))
+    obligations = plan_obligations(spec(COUNTER.format(guard="N")))
     first = Discharger(obligations, ProofOptions(jobs=1), cache).run(obligations.obligations)
     cache.save()
     again = HintCache(tmp_path)
@@ -215,7 +215,7 @@ def test_proofs_are_recalled_from_the_cache(tmp_path: Path) -> None:
 def test_cached_proof_counts_only_for_the_same_text(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """The solver is not called again, unless the text or the program has changed or the cache is damaged."""
     discharged: list[str] = []
-    unsat_core = QuerySession.unsat_core
+    unsat_core = QuerySession.find_unsat_core
 
     def counted(self: QuerySession, work: Any, *query: Any) -> Any:
         discharged.append(work.obligation.name)
@@ -223,14 +223,14 @@ def test_cached_proof_counts_only_for_the_same_text(tmp_path: Path, monkeypatch:
 
     def run(text: str) -> int:
         discharged.clear()
-        obligations, cache = plan(spec(text)), HintCache(tmp_path)
+        obligations, cache = plan_obligations(spec(text)), HintCache(tmp_path)
         assert all(
             r.status == "proved" for r in Discharger(obligations, ProofOptions(), cache).run(obligations.obligations)
         )
         cache.save()
         return len(discharged)
 
-    monkeypatch.setattr(QuerySession, "unsat_core", counted)
+    monkeypatch.setattr(QuerySession, "find_unsat_core", counted)
     text = COUNTER.format(guard="N")
     assert run(text) > 0 and run(text) == 0
     assert run("# a line more\n" + text) == 0, "the text for the solver should not depend on line numbers"
@@ -255,11 +255,11 @@ def test_proofs_at_the_same_time_keep_the_hints_of_each_other(tmp_path: Path) ->
 
 @pytest.mark.every_commit
 def test_wrong_hint_in_the_cache_proves_nothing(tmp_path: Path) -> None:
-    obligations = plan(spec(COUNTER.format(guard="N + 1")))
+    obligations = plan_obligations(spec(COUNTER.format(guard="N + 1")))
     cache = HintCache(tmp_path)
     for o in obligations.obligations:
         discharger = Discharger(obligations, ProofOptions(), cache)
-        cache.hints[discharger.cache.key(o)] = Hint("marks")
+        cache.hints[discharger.cache.obligation_key(o)] = Hint("marks")
     found = Discharger(obligations, ProofOptions(timeout=5.0), cache).run(obligations.obligations)
     assert any(r.status == "refuted" for r in found)
 
@@ -321,11 +321,11 @@ def test_smt2_files_are_unsatisfiable(tmp_path: Path) -> None:
 
 @pytest.mark.slow
 def test_interrupt_keeps_finished_results() -> None:
-    obligations = plan(for_proof(load(SPECS / "peterson.spec").spec))
+    obligations = plan_obligations(spec_with_proof_network(load(SPECS / "peterson.spec").spec))
     discharger = Discharger(obligations, ProofOptions(cache=False, jobs=1), HintCache(None))
     seen: list[str] = []
 
-    def interrupt(r: Discharged) -> None:
+    def interrupt(r: DischargeResult) -> None:
         seen.append(r.obligation.name)
         if not r.obligation.decided:
             raise KeyboardInterrupt
@@ -352,7 +352,7 @@ def test_solver_that_does_not_answer_is_killed() -> None:
 def test_solver_that_crashes_in_limited_address_space_is_out_of_memory(monkeypatch: pytest.MonkeyPatch) -> None:
     end_idle_solvers()
     monkeypatch.setattr("quorate.support.processes.module", lambda _: [sys.executable, "-c", "import os; os.abort()"])
-    with pytest.raises(CannotStart):
+    with pytest.raises(SolverStartError):
         SolverProcess().ask({}, 20.0)
     monkeypatch.setattr("resource.getrlimit", lambda _: (1 << 26, 1 << 26))
     with pytest.raises(MemoryError):
@@ -378,7 +378,7 @@ def test_solver_process_that_owes_an_answer_is_not_reused(monkeypatch: pytest.Mo
 
     child = SolverProcess()
     child.ask({"op": "clauses", "clauses": [[1]]}, 600)
-    monkeypatch.setattr(child, "_answer", interrupted)
+    monkeypatch.setattr(child, "_exchange_line", interrupted)
     with pytest.raises(KeyboardInterrupt):
         child.ask({}, 600)
     process = child.process

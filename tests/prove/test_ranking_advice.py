@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 
 import pytest
-from quorate.prove.liveness.advice import ranking_flaw, suggested_ranking
+from quorate.prove.liveness.advice import find_ranking_flaw, suggest_ranking
 from quorate.prove.solver.budget import Budget
 from quorate.verdict import Assurance
 
@@ -24,7 +24,7 @@ def ranked(text: str, line: str) -> str:
 
 def advice(text: str) -> tuple[str, str]:
     of = spec(text)
-    return ranking_flaw(of, of.liveness[0], PATIENT), suggested_ranking(of, of.liveness[0], PATIENT)
+    return find_ranking_flaw(of, of.liveness[0], PATIENT), suggest_ranking(of, of.liveness[0], PATIENT)
 
 
 def test_a_ranking_that_only_needs_a_lemma_gets_no_advice() -> None:

@@ -4,15 +4,15 @@ import pytest
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.choices import Graph
 from quorate.prove.planning import reach
-from quorate.prove.prove import planned
-from quorate.prove.solver.budget import patience, steps
-from quorate.prove.solver.finite_scope import Core, FiniteCheck, scope
+from quorate.prove.prove import build_full_plan
+from quorate.prove.solver.budget import hang_timeout_seconds, seconds_to_steps
+from quorate.prove.solver.finite_scope import FiniteCheck, UnsatCore, uniform_scope
 from quorate.prove.solver.process.worker_pool import SolverProcess
-from quorate.prove.solver.smtlib import Writer
+from quorate.prove.solver.smtlib import ScriptWriter
 from quorate.prove.solver.strategies import ENCODINGS
 from quorate.prove.validation.cross_check import FalseProof
-from quorate.prove.validation.validate import validate
-from quorate.prove.witness.existence import exists
+from quorate.prove.validation.validate import validate_plan
+from quorate.prove.witness.existence import solver_finds_witness
 from quorate.source import SpecError
 from quorate.verdict import Assurance
 
@@ -112,11 +112,14 @@ def test_a_design_is_proved(name):
 def test_the_laws_do_not_prove_its_mutant(name):
     """A proof would stop at the counterexample of a finite scope, so the solver gets the facts directly."""
     text, label, *edit = DESIGNS[name]
-    plan, child, limit = planned(spec(replaced(text, tuple(edit)))), SolverProcess(), steps(0.01)
+    plan, child, limit = build_full_plan(spec(replaced(text, tuple(edit)))), SolverProcess(), seconds_to_steps(0.01)
     (o,) = (o for o in plan.obligations if o.name == label)
     for encoding in (ENCODINGS["marks"], ENCODINGS["plain"]):
-        script = Writer(plan.vocabulary, encoding.style).script(o.facts, o.goal)
-        assert child.ask(encoding.request(script, limit), patience(limit))["answer"] in ("sat", "unknown")
+        script = ScriptWriter(plan.vocabulary, encoding.style).write_script(o.facts, o.goal)
+        assert child.ask(encoding.make_request(script, limit), hang_timeout_seconds(limit))["answer"] in (
+            "sat",
+            "unknown",
+        )
     child.close()
 
 
@@ -131,30 +134,32 @@ def test_a_counterexample_has_a_real_path():
 @pytest.mark.slow
 @pytest.mark.parametrize("number", seeds(range(1, 25), 2))
 def test_the_laws_hold_in_all_small_structures(number):
-    plan = planned(spec(graphs_text(0, number)))
+    plan = build_full_plan(spec(graphs_text(0, number)))
     laws = {fact.formula for o in plan.obligations for fact in o.givens if fact.law}
-    check = FiniteCheck(scope(plan, 3 if plan.spec.sorts else 2), 10.0)
+    check = FiniteCheck(uniform_scope(plan, 3 if plan.spec.sorts else 2), 10.0)
     assert laws
     for law in laws:  # together they can exceed the limit of one query
-        assert isinstance(check.decide((), law, smallest=False, model=False), Core)
+        assert isinstance(check.decide((), law, smallest=False, model=False), UnsatCore)
     check.close()
 
 
 @pytest.mark.every_commit
 def test_the_validation_finds_a_wrong_law(monkeypatch):
     def symmetric(graph: Graph):
-        a, b, *_ = reach._elements(graph.sort)
+        a, b, *_ = reach._element_variables(graph.sort)
         yield t.forall((a, b), t.implies(graph.path(a, b), graph.path(b, a)))
 
-    monkeypatch.setattr(reach, "_of_graph", symmetric)
+    monkeypatch.setattr(reach, "_basic_path_laws", symmetric)
     with pytest.raises(FalseProof, match="the formulas of the proof differ from the spec"):
-        validate(planned(spec(CHAIN)))
+        validate_plan(build_full_plan(spec(CHAIN)))
 
 
 def test_a_model_of_the_solver_is_no_witness():
     """No node has a link, so only one is connected. A solver that ignores the meaning of paths finds two."""
-    plan = planned(spec(replaced(FLOOD, ("state knows", "assume forall n in Node: links[n] == {}\nstate knows"))))
-    assert not exists(plan, (*plan.axioms, *plan.initial), {"Node": 2})
+    plan = build_full_plan(
+        spec(replaced(FLOOD, ("state knows", "assume forall n in Node: links[n] == {}\nstate knows")))
+    )
+    assert not solver_finds_witness(plan, (*plan.axioms, *plan.initial), {"Node": 2})
 
 
 @pytest.mark.parametrize(
@@ -171,6 +176,6 @@ def test_other_forms_are_refused(formula, reason):
         f"spec S\norder T from zero\nstate s: Set[T] = any\naction clear\n    s := {{}}\ninvariant P\n    {formula}\n"
     )
     with pytest.raises(SpecError) as error:
-        planned(spec(text))
+        build_full_plan(spec(text))
     (found,) = error.value.diagnostics
     assert found.code == "Q0902" and reason in found.message

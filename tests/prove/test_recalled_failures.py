@@ -77,7 +77,7 @@ def test_an_undecided_obligation_is_tried_again_with_more_work_another_seed_or_o
 @pytest.mark.parametrize("cut", ["no portfolio", "interrupt", "lost solver"])
 @pytest.mark.every_commit
 def test_what_was_cut_short_is_not_kept(tmp_path, monkeypatch, cut):
-    undecided = Discharger.undecided
+    undecided = Discharger.diagnose_undecided
 
     def disturbed(self, *arguments):
         if cut == "interrupt":
@@ -85,7 +85,7 @@ def test_what_was_cut_short_is_not_kept(tmp_path, monkeypatch, cut):
         self.children[0].losses += cut == "lost solver"
         return undecided(self, *arguments)
 
-    monkeypatch.setattr(Discharger, "undecided", disturbed)
+    monkeypatch.setattr(Discharger, "diagnose_undecided", disturbed)
     options = ProofOptions(
         0.1, 0, jobs=1, cache=False, portfolio=cut != "no portfolio", failures=VerdictCache(tmp_path)
     )

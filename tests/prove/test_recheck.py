@@ -7,12 +7,12 @@ from dataclasses import replace
 import pytest
 import z3
 from quorate.cli import run
-from quorate.prove.prove import planned
+from quorate.prove.prove import build_full_plan
 from quorate.prove.solver import phases, second_solver
 from quorate.prove.solver.cache import HintCache
 from quorate.prove.solver.discharge import Discharger, ProofOptions
 from quorate.prove.solver.instantiation.ground import GroundSolver
-from quorate.prove.solver.process.worker import recheck
+from quorate.prove.solver.process.worker import run_cvc5
 from quorate.prove.solver.process.worker_pool import SolverProcess
 from quorate.prove.solver.queries import ObligationWork
 
@@ -43,7 +43,7 @@ def test_an_unconfirmed_obligation_fails_and_is_named(command, monkeypatch, caps
     def ask(_writer, _seconds, r):
         return answer if r.obligation.name == "Low by up" else "unsat"
 
-    monkeypatch.setattr("quorate.prove.solver.second_solver._ask", ask)
+    monkeypatch.setattr("quorate.prove.solver.second_solver._ask_cvc5", ask)
     assert run([*command, *options]) == 4
     assert "unknown: Low by up" in capsys.readouterr().print_result
 
@@ -74,18 +74,18 @@ def test_cvc5_gets_instances_if_it_fails_with_quantifiers(command, monkeypatch):
 
 
 def test_a_wrong_unsat_core_is_contradicted():
-    plan = planned(spec(TEXT))
+    plan = build_full_plan(spec(TEXT))
     discharger = Discharger(plan, ProofOptions(jobs=1), HintCache(None))
     (proved,) = discharger.run(o for o in plan.obligations if o.name == "Low by up")
-    (found,), notes = second_solver.rechecked([replace(proved, used=())], discharger.writer, 1.0, 1)
+    (found,), notes = second_solver.recheck_with_cvc5([replace(proved, used=())], discharger.writer, 1.0, 1)
     assert (found.status, notes) == ("unknown", ("cvc5 contradicts: Low by up",))
 
 
 def test_the_cache_has_all_that_repeats_a_search_for_instances(tmp_path, monkeypatch):
     query = phases.Query("instances", "core first", 1.0, seed=3)
-    monkeypatch.setattr(phases, "DIRECT", phases.Phase((phases.Action.READ_CACHE, query)))
-    monkeypatch.setattr(ObligationWork, "unlikely", ["Low"])
-    plan = planned(spec(TEXT))
+    monkeypatch.setattr(phases, "DIRECT", phases.Phase((phases.PhaseAction.READ_CACHE, query)))
+    monkeypatch.setattr(ObligationWork, "unlikely_hypotheses", ["Low"])
+    plan = build_full_plan(spec(TEXT))
     for recalled in (False, True):
         hints = HintCache(tmp_path)
         (found,) = Discharger(plan, ProofOptions(jobs=1), hints).run(
@@ -98,10 +98,10 @@ def test_the_cache_has_all_that_repeats_a_search_for_instances(tmp_path, monkeyp
 def test_cvc5_checks_the_sorts_of_instances_itself(monkeypatch):
     monkeypatch.setattr(z3, "parse_smt2_string", lambda *_, **__: None)
     ground = GroundSolver(DECLARATIONS, [("last", every("(|le order T| |x| |c|)"))], z3.Context(), 0)
-    ground.add(0, ["(+ |c| 1)"])
+    ground.add_instance(0, ["(+ |c| 1)"])
     ground.check(10_000)
     with pytest.raises(RuntimeError, match="arithmetic"):
-        recheck({"text": ground.answer(export=True)["text"], "enumerate": False, "steps": 100_000})
+        run_cvc5({"text": ground.answer(export=True)["text"], "enumerate": False, "steps": 100_000})
 
 
 def test_the_induction_of_an_instance_cannot_be_rechecked(command, capsys):

@@ -86,7 +86,7 @@ def test_a_refusal_is_reported_before_the_search_for_a_witness(
         raise KeyboardInterrupt
 
     monkeypatch.setattr("quorate.cli.output.progress.FIRST_PLAIN_SECONDS", 0.0)
-    monkeypatch.setattr("quorate.prove.witness.start.Starts.exist", interrupt)
+    monkeypatch.setattr("quorate.prove.witness.start.InitialStateSearch.has_witness", interrupt)
     (path := tmp_path / "votes.spec").write_text(f"{VOTES}{FINISH}invariant Late\n    done => yes != {{}}\n")
     assert run(["prove", str(path), "--no-cache"]) != 0
     assert SIZE in " ".join(capsys.readouterr().err.split())

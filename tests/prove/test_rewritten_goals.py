@@ -5,8 +5,8 @@ from random import Random
 
 import pytest
 from quorate.prove.logic import terms as t
-from quorate.prove.logic.case_splits import by_cases
-from quorate.prove.logic.symbols import LogicVariable, Stored, Uninterpreted
+from quorate.prove.logic.case_splits import split_goal_by_cases
+from quorate.prove.logic.symbols import LogicVariable, SpecVariable, Uninterpreted
 from quorate.verdict import Assurance
 
 from tests.fuzz.solvers import solving_here
@@ -15,14 +15,16 @@ from tests.prove.proving import verdict
 pytestmark = pytest.mark.every_commit
 
 MODULUS = 3
-CONSTANTS = [t.app(Uninterpreted(Stored(name)), (), t.INT) for name in "ab"]
+CONSTANTS = [t.app(Uninterpreted(SpecVariable(name)), (), t.INT) for name in "ab"]
 
 
 def term(random, depth, variables):
     if depth == 0 or random.random() < 0.3:
         return random.choice([*variables, *variables, *CONSTANTS])
     a, b = (term(random, depth - 1, variables) for _ in range(2))
-    items = [t.app(Uninterpreted(Stored("f")), (each,), t.INT) for each in (a, t.arithmetic("add", a, t.integer(1)))]
+    items = [
+        t.app(Uninterpreted(SpecVariable("f")), (each,), t.INT) for each in (a, t.arithmetic("add", a, t.integer(1)))
+    ]
     return random.choice([*items, t.ite(formula(random, 0, variables, 0), a, b)])
 
 
@@ -63,17 +65,17 @@ def value(whole, names):
     return meanings[whole.op]()
 
 
-@pytest.mark.parametrize("rewritten", [by_cases, t.without_equated])
+@pytest.mark.parametrize("rewritten", [split_goal_by_cases, t.eliminate_equated_variables])
 def test_a_random_formula_keeps_its_value(rewritten):
     random, changed = Random(0), 0
     for _ in range(300):
         x = t.var(LogicVariable("x", 3), t.INT)
         old = t.exists([x], t.and_(t.eq(x, term(random, 1, (x,))), formula(random, 2, (x,))))
         new = rewritten(old := random.choice([old, formula(random, 3)]))
-        changed += t.renamed(new) != t.renamed(old)
+        changed += t.renumber_bound_variables(new) != t.renumber_bound_variables(old)
         for _ in range(4):
             a, b, *f = (random.randrange(MODULUS) for _ in range(2 + MODULUS))
-            names = {CONSTANTS[0].name: a, CONSTANTS[1].name: b, Uninterpreted(Stored("f")): f}
+            names = {CONSTANTS[0].name: a, CONSTANTS[1].name: b, Uninterpreted(SpecVariable("f")): f}
             assert value(new, names) == value(old, names), old
     assert changed > 10
 

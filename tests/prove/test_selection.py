@@ -6,7 +6,7 @@ import json
 
 import pytest
 from quorate.cli import run
-from quorate.prove.prove import planned
+from quorate.prove.prove import build_full_plan
 from quorate.source import SpecError
 from quorate.verdict import Assurance, Outcome, Status
 
@@ -41,19 +41,21 @@ lemma Calm
     ],
 )
 def test_patterns_select_properties_clauses_and_steps(patterns, labels):
-    assert [o.name for o in planned(spec(POKED), only=patterns).obligations] == labels
+    assert [o.name for o in build_full_plan(spec(POKED), only=patterns).obligations] == labels
 
 
 @pytest.mark.parametrize("pattern", ["up [x < 9]: *", "up*is in range", "range of x by up"])
 def test_a_pattern_selects_an_obligation_about_a_range(pattern):
     text = "spec Up\nstate x: 0..3 = 0\naction up\n    if x < 9\n        x := x + 1\ninvariant Low\n    x >= 0\n"
-    assert [o.name for o in planned(spec(text), only=[pattern]).obligations] == ["up [x < 9]: line 5 is in range"]
+    assert [o.name for o in build_full_plan(spec(text), only=[pattern]).obligations] == [
+        "up [x < 9]: line 5 is in range"
+    ]
 
 
 @pytest.mark.parametrize(("pattern", "meant"), [("Claen", "`Clean`"), ("Clean by pokes", "`poke`")])
 def test_each_pattern_must_select_something(pattern, meant):
     with pytest.raises(SpecError) as raised:
-        planned(spec(POKED), only=["Calm", pattern])
+        build_full_plan(spec(POKED), only=["Calm", pattern])
     (error,) = raised.value.diagnostics
     assert error.code == "Q0904" and meant in error.hint
 

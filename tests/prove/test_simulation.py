@@ -12,7 +12,7 @@ from quorate.language.elaborate.system.outboxes import Outbox
 from quorate.language.load import load
 from quorate.prove import prove as prover
 from quorate.prove.instance.induction import prove_instance
-from quorate.prove.prove import for_proof
+from quorate.prove.prove import spec_with_proof_network
 from quorate.prove.validation.cross_check import FalseProof
 from quorate.prove.validation.simulation import validate_network
 from quorate.verdict import Assurance
@@ -77,7 +77,7 @@ def start(field):
 
 def compared(text, **options):
     declared = spec(text)
-    return validate_network(declared, for_proof(declared), **options)
+    return validate_network(declared, spec_with_proof_network(declared), **options)
 
 
 _TOTAL = "if self.symbols.total(sender, receiver) or"
@@ -165,7 +165,7 @@ def test_only_the_simulation_refuses_the_false_proof(name):
 def test_proof_of_an_instance_is_refused_too():
     planted = FALSE_PROOFS["an empty bag does not need the pattern"]
     with planted.planted(), solving_here(), pytest.raises(FalseProof, match="the network of the proof differs"):
-        prove_instance(read := for_proof(spec(planted.spec)), read.instances[0], 1, 5.0)
+        prove_instance(read := spec_with_proof_network(spec(planted.spec)), read.instances[0], 1, 5.0)
 
 
 @pytest.mark.parametrize("seed", seeds(range(5), 1))
@@ -197,5 +197,7 @@ def test_gallery_and_each_kind_of_network_cause_no_alarm():
         *(loaded(path).spec for path in PROTOCOLS if THOROUGH or path.stem in ("zab", "floodset", "sharded_store")),
         *(load(path).spec for path in little),
     ]
-    steps = [validate_network(s, for_proof(s), seed=1) for s in specs if s.network and s.network.kind != "set"]
+    steps = [
+        validate_network(s, spec_with_proof_network(s), seed=1) for s in specs if s.network and s.network.kind != "set"
+    ]
     assert len(steps) > 10 and min(steps) > 20

@@ -5,10 +5,10 @@ from __future__ import annotations
 from contextlib import closing
 
 import pytest
-from quorate.prove.failures.counterexample import confirmed
-from quorate.prove.planning.obligations import plan
-from quorate.prove.prove import for_proof
-from quorate.prove.solver.finite_scope import FiniteCheck, FiniteModel, scope
+from quorate.prove.failures.counterexample import confirm_counterexample
+from quorate.prove.planning.obligations import plan_obligations
+from quorate.prove.prove import spec_with_proof_network
+from quorate.prove.solver.finite_scope import FiniteCheck, FiniteModel, uniform_scope
 from quorate.prove.solver.slots import with_slots
 from quorate.verdict import Assurance, Status
 
@@ -54,14 +54,14 @@ action alarm
 
 @pytest.mark.parametrize(("lemmas", "failures"), [(HEARD, 1), (HEARD + PAST, 0)])
 def test_slots_give_the_same_answers_with_fewer_clauses(lemmas: str, failures: int) -> None:
-    of = plan(for_proof(spec(NOTES + lemmas)))
-    exact, found = scope(of, 2), 0
+    of = plan_obligations(spec_with_proof_network(spec(NOTES + lemmas)))
+    exact, found = uniform_scope(of, 2), 0
     with closing(FiniteCheck(exact, 10)) as whole, closing(FiniteCheck(with_slots(exact, of.spec), 10)) as few:
         for o in (o for o in of.obligations if not o.decided):
             outcome = few.decide(o.facts, o.goal, smallest=False)
             assert type(outcome) is type(whole.decide(o.facts, o.goal, smallest=False))
             if isinstance(outcome, FiniteModel):
-                found += confirmed(of, o, outcome, few.grounder) is not None
+                found += confirm_counterexample(of, o, outcome, few.grounder) is not None
         assert found == failures
         assert whole.is_exact and not few.is_exact
         assert 2 * len(few.grounder.circuit.clauses) < len(whole.grounder.circuit.clauses)

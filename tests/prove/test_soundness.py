@@ -5,7 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from quorate.prove.prove import for_proof
+from quorate.prove.prove import spec_with_proof_network
 
 from tests.prove.proving import failed, spec, verdict
 
@@ -43,7 +43,7 @@ action idle
 invariant Fine
     true
 """)
-    assert {a.qualified for a in of.actions} <= {a.qualified for a in for_proof(of).actions}
+    assert {a.qualified for a in of.actions} <= {a.qualified for a in spec_with_proof_network(of).actions}
 
 
 @pytest.mark.parametrize(

@@ -5,13 +5,13 @@ from dataclasses import replace
 import pytest
 from quorate.prove.counting import sums
 from quorate.prove.logic import terms as t
-from quorate.prove.prove import planned
-from quorate.prove.solver.budget import patience, steps
+from quorate.prove.prove import build_full_plan
+from quorate.prove.solver.budget import hang_timeout_seconds, seconds_to_steps
 from quorate.prove.solver.process.worker_pool import SolverProcess
-from quorate.prove.solver.smtlib import Writer
+from quorate.prove.solver.smtlib import ScriptWriter
 from quorate.prove.solver.strategies import ENCODINGS
 from quorate.prove.validation.cross_check import FalseProof
-from quorate.prove.validation.validate import validate
+from quorate.prove.validation.validate import validate_plan
 from quorate.verdict import Assurance
 
 from tests.cases.headers import CASES
@@ -53,11 +53,14 @@ def test_no_encoding_proves_a_mistake(name):
     label, *edit = MISTAKES[name]
     text = replaced(design(name), tuple(edit))
     assert [o.name for o in verdict(text, only=(label,)).obligations if o.failure] == [label]
-    plan, child, limit = planned(spec(text)), SolverProcess(), steps(0.05)
+    plan, child, limit = build_full_plan(spec(text)), SolverProcess(), seconds_to_steps(0.05)
     (o,) = (o for o in plan.obligations if o.name == label)
     for encoding in (each for each in ENCODINGS.values() if each.style.sums):
-        script = Writer(plan.vocabulary, encoding.style).script(o.facts, o.goal)
-        assert child.ask(encoding.request(script, limit), patience(limit))["answer"] in ("sat", "unknown")
+        script = ScriptWriter(plan.vocabulary, encoding.style).write_script(o.facts, o.goal)
+        assert child.ask(encoding.make_request(script, limit), hang_timeout_seconds(limit))["answer"] in (
+            "sat",
+            "unknown",
+        )
     child.close()
 
 
@@ -65,7 +68,7 @@ def test_the_validation_finds_a_law_that_counts_a_key_twice(monkeypatch):
     among = sums._is_among
     monkeypatch.setattr(sums, "_is_among", lambda point, points: among(point, points) if point[0].free else t.FALSE)
     with pytest.raises(FalseProof, match="a law of sizes is false"):
-        validate(planned(spec(design("transfers"))), work=500_000)
+        validate_plan(build_full_plan(spec(design("transfers"))), work=500_000)
 
 
 def test_the_validation_finds_a_shift_that_loses_terms(monkeypatch):
@@ -73,9 +76,9 @@ def test_the_validation_finds_a_shift_that_loses_terms(monkeypatch):
         (x,) = laws.element
         return replace(each, term=t.substitute(each.term, {x.name: t.arithmetic("add", x, x)}))
 
-    monkeypatch.setattr(sums._Laws, "shifted", stretched)
+    monkeypatch.setattr(sums._SumLawBuilder, "shift_sum", stretched)
     with pytest.raises(FalseProof, match="a law of sizes is false"):
-        validate(planned(spec(design("work_queue"))), work=500_000)
+        validate_plan(build_full_plan(spec(design("work_queue"))), work=500_000)
 
 
 FLAG = "spec Flag\nstate up: Bool = false\naction hoist\n    up := true\ninvariant Down\n    not up\n"

@@ -11,8 +11,8 @@ from quorate.language import types as ty
 from quorate.prove.logic import symbols as s
 from quorate.prove.logic import terms as t
 from quorate.prove.planning.assumptions import Assumption
-from quorate.prove.solver.smtlib import Style, Writer
-from quorate.prove.solver.smtlib_names import name, sort_name
+from quorate.prove.solver.smtlib import ScriptWriter, Style
+from quorate.prove.solver.smtlib_names import sort_name, symbol_name
 from quorate.verdict import Assurance
 
 from tests.edits import replaced
@@ -24,7 +24,7 @@ NOTHING = s.Vocabulary({}, {}, frozenset())
 
 def sorts():
     named = [kind(word) for kind in (ty.Sort, ty.Order, ty.Quorum, ty.Enum) for word in WORDS]
-    return [t.BOOL, t.INT, *named, *(s.Objects(ty.Set(ty.Sort("x")), number) for number in (0, 1))]
+    return [t.BOOL, t.INT, *named, *(s.CollectionSort(ty.Set(ty.Sort("x")), number) for number in (0, 1))]
 
 
 def selections():
@@ -36,12 +36,12 @@ def selections():
 def symbols(all_sorts):
     moments, numbers = (None, 0, 1), (0, 1)
     owners = [
-        *(s.Stored(*fields) for fields in product(WORDS, moments)),
+        *(s.SpecVariable(*fields) for fields in product(WORDS, moments)),
         *(s.Parameter(*fields) for fields in product(WORDS, numbers, moments)),
-        *(s.Quantified(*fields) for fields in product(WORDS, WORDS)),
+        *(s.BoundName(*fields) for fields in product(WORDS, WORDS)),
         *map(s.FairParameter, WORDS),
         *map(s.Arbitrary, WORDS),
-        *map(s.Folded, WORDS),
+        *map(s.FoldedDefinition, WORDS),
         *map(s.SampleElement, numbers),
         *all_sorts[-2:],
     ]
@@ -65,7 +65,7 @@ def symbols(all_sorts):
         *map(s.Membership, all_sorts),
         *(t.Choice(*fields) for fields in product(selections(), (None, *numbers))),
         *map(t.Paths, selections()),
-        *(s.Counting(*fields) for fields in product(("passes", "level", "size"), WORDS, (None, *numbers))),
+        *(s.CountingSymbol(*fields) for fields in product(("passes", "level", "size"), WORDS, (None, *numbers))),
         *(s.LogicVariable(*fields) for fields in product("vuxap", numbers)),
     ]
 
@@ -74,7 +74,7 @@ def test_different_sorts_and_symbols_have_different_names_that_no_solver_uses() 
     all_sorts = sorts()
     all_symbols = symbols(all_sorts)
     assert {type(symbol) for symbol in all_symbols} == {s.LogicVariable, *get_args(t.Symbol)}
-    names = [*map(sort_name, all_sorts[2:]), *map(name, all_symbols)]
+    names = [*map(sort_name, all_sorts[2:]), *map(symbol_name, all_symbols)]
     assert len(set(names)) == len(names)
     for text in names:
         assert " " in text and text.isascii() and text.isprintable() and not {"|", "\\"} & set(text[1:-1])
@@ -82,14 +82,14 @@ def test_different_sorts_and_symbols_have_different_names_that_no_solver_uses() 
 
 def answer(vocabulary, style, facts, goal):
     solver = z3.Solver()
-    solver.from_string(Writer(vocabulary, style).script([Assumption(*each) for each in facts], goal).text)
+    solver.from_string(ScriptWriter(vocabulary, style).write_script([Assumption(*each) for each in facts], goal).text)
     return solver.check()
 
 
 @pytest.mark.parametrize("style", [Style("free"), Style("int")], ids=["free", "int"])
 def test_the_next_element_is_greater_in_every_style(style: Style) -> None:
     index = ty.Order("Index")
-    x = t.app(s.Uninterpreted(s.Stored("x")), (), index)
+    x = t.app(s.Uninterpreted(s.SpecVariable("x")), (), index)
     after = t.built_in("next", index, x)
     goes_on = [("guard", t.built_in("continues", index, x))]
     vocabulary = s.Vocabulary({index: True}, {}, frozenset({index}))
@@ -101,7 +101,7 @@ def test_the_next_element_is_greater_in_every_style(style: Style) -> None:
 @pytest.mark.parametrize("kind", ["next", "previous"])
 def test_an_end_of_an_order_can_be_its_own_neighbour_in_every_style(style: Style, kind: str) -> None:
     index = ty.Order("Index")
-    x = t.app(s.Uninterpreted(s.Stored("x")), (), index)
+    x = t.app(s.Uninterpreted(s.SpecVariable("x")), (), index)
     vocabulary = s.Vocabulary({index: True}, {}, frozenset({index}))
     assert answer(vocabulary, style, [], t.not_(t.eq(t.built_in(kind, index, x), x))) != z3.unsat
 
@@ -109,7 +109,7 @@ def test_an_end_of_an_order_can_be_its_own_neighbour_in_every_style(style: Style
 @pytest.mark.parametrize("label", ["guard 1", "goal"])
 def test_facts_with_the_same_name_have_different_witnesses(label: str) -> None:
     x = t.var(s.LogicVariable("v", 0), ty.Sort("Node"))
-    red = t.app(s.Uninterpreted(s.Stored("red")), (x,), t.BOOL)
+    red = t.app(s.Uninterpreted(s.SpecVariable("red")), (x,), t.BOOL)
     facts = [(label, t.exists((x,), red)), (label, t.exists((x,), t.not_(red)))]
     assert answer(NOTHING, Style(), facts, t.forall((x,), red)) == z3.sat
 

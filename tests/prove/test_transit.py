@@ -7,10 +7,10 @@ from collections.abc import Iterator
 import pytest
 from quorate.prove.logic import queues, transit
 from quorate.prove.planning import network
-from quorate.prove.prove import planned
+from quorate.prove.prove import build_full_plan
 from quorate.prove.solver.budget import Budget
 from quorate.prove.validation.cross_check import FalseProof
-from quorate.prove.validation.validate import validate
+from quorate.prove.validation.validate import validate_plan
 from quorate.source import SpecError
 from quorate.verdict import Assurance
 
@@ -76,24 +76,34 @@ def test_a_mutant_has_a_counterexample_to_induction(case, step, edits):
 @pytest.mark.parametrize("kind", ["fifo", "reordering"])
 def test_a_forall_whose_choices_can_send_equal_messages_is_refused(kind, names):
     with pytest.raises(SpecError, match="need each name of this `forall`"):
-        planned(spec(replaced(text_of("breaking"), ("n in Node", names), ("fifo, breaking", kind))))
+        build_full_plan(spec(replaced(text_of("breaking"), ("n in Node", names), ("fifo, breaking", kind))))
 
 
 FAULTS = {
     "all copies are taken": ("money", queues.BagV.without_one_of_each, "t.lt(ONE, self.times(m, ONE))", "t.FALSE"),
     "copies count once": ("money", queues.stored_bag, "t.le(count, ONE)", "t.TRUE"),
-    "the last message is missing": ("order_in_one_kind", queues.copies, "t.le(i, lane.stored)", "t.lt(i, lane.stored)"),
-    "positions do not move": ("positions", queues.copies, 't.arithmetic("sub", i, gone)', "i"),
-    "two sends are swapped": ("order_of_two_kinds", queues.QueueV.appended, "-1 - sum", "-9 + sum"),
+    "the last message is missing": (
+        "order_in_one_kind",
+        queues.copies_in_lane,
+        "t.le(i, lane.stored)",
+        "t.lt(i, lane.stored)",
+    ),
+    "positions do not move": ("positions", queues.copies_in_lane, 't.arithmetic("sub", i, gone)', "i"),
+    "two sends are swapped": ("order_of_two_kinds", queues.QueueV.with_message_appended, "-1 - sum", "-9 + sum"),
     "another kind blocks": (
         "order_of_two_kinds",
-        transit._leads,
+        transit._starts_with_kind,
         "is_older(kind, age, x, queue.age(x, ONE))",
         "t.FALSE",
     ),
-    "ahead is reversed": ("order_in_one_kind", transit.Transit._ahead, "a.is_ahead_of(b)", "b.is_ahead_of(a)"),
-    "ages rise": ("order_of_two_kinds", network._laws, "t.lt(i, j)", "t.le(ONE, j)"),
-    "a forall takes the wrong end": ("breaking", transit.sent_for_all, '"from"', '"to"'),
+    "ahead is reversed": (
+        "order_in_one_kind",
+        transit.TransitTranslator._translate_ahead,
+        "a.is_ahead_of(b)",
+        "b.is_ahead_of(a)",
+    ),
+    "ages rise": ("order_of_two_kinds", network._laws_of_one_queue, "t.lt(i, j)", "t.le(ONE, j)"),
+    "a forall takes the wrong end": ("breaking", transit.translate_forall_send, '"from"', '"to"'),
 }
 
 
@@ -104,4 +114,4 @@ def test_a_fault_in_the_encoding_is_an_alarm(name):
     case, *edit = FAULTS[name]
     fault = Planted(text_of(case), Edit(*edit))
     with fault.planted(), pytest.raises(FalseProof):
-        validate(planned(spec(fault.spec)))
+        validate_plan(build_full_plan(spec(fault.spec)))

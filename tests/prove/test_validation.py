@@ -12,11 +12,11 @@ from unittest.mock import patch
 import pytest
 from quorate.language.load import load
 from quorate.prove import prove as prover
-from quorate.prove.prove import planned, prove
+from quorate.prove.prove import build_full_plan, prove
 from quorate.prove.solver.cache import HintCache
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.prove.validation.cross_check import FalseProof
-from quorate.prove.validation.validate import usual_work, validate
+from quorate.prove.validation.validate import default_work_units, validate_plan
 from quorate.report.text.proof import report
 from quorate.report.text.style import Style
 from quorate.report.text.trace import View
@@ -35,7 +35,7 @@ WITH_TEXT = 600_000
 
 @pytest.fixture(autouse=True)
 def validation_alone() -> Iterator[None]:
-    with solving_here(), patch.object(prover, "_cross_checked", lambda _, found, _constraints: found):
+    with solving_here(), patch.object(prover, "_cross_check_proof", lambda _, found, _constraints: found):
         yield
 
 
@@ -59,23 +59,23 @@ def test_false_proof_is_refused_if_its_repair_is_reverted(name):
 @pytest.mark.every_commit
 def test_planted_fault_is_an_alarm(name, seed):
     with FORMULAS[name].planted(), pytest.raises(FalseProof):
-        validate(planned(spec(FORMULAS[name].spec)), seed)
+        validate_plan(build_full_plan(spec(FORMULAS[name].spec)), seed)
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", TEXT)
 @pytest.mark.every_commit
 def test_planted_fault_in_the_solvers_text_is_an_alarm(name):
-    plan = planned(spec(TEXT[name].spec))
-    validate(plan, work=WITH_TEXT, text=True)
+    plan = build_full_plan(spec(TEXT[name].spec))
+    validate_plan(plan, work=WITH_TEXT, text=True)
     with TEXT[name].planted(), pytest.raises(FalseProof, match="in the encoding"):
-        validate(plan, work=WITH_TEXT, text=True)
+        validate_plan(plan, work=WITH_TEXT, text=True)
 
 
 @pytest.mark.slow
 def test_specs_of_planted_faults_cause_no_alarm_without_them():
     for text in dict.fromkeys(fault.spec for fault in (*REVERTED.values(), *FORMULAS.values())):
-        assert validate(planned(spec(text))).untested == (), text
+        assert validate_plan(build_full_plan(spec(text))).untested == (), text
 
 
 def test_alarm_shows_the_state_and_the_step():
@@ -196,8 +196,8 @@ CORRECT = {
 
 @pytest.mark.parametrize("text", CORRECT.values(), ids=CORRECT)
 def test_correct_formulas_cause_no_alarm(text):
-    plan = planned(spec("spec S" + text.replace("\n        ", "\n").rstrip() + "\n"))
-    assert all(validate(plan, seed).steps for seed in range(2))
+    plan = build_full_plan(spec("spec S" + text.replace("\n        ", "\n").rstrip() + "\n"))
+    assert all(validate_plan(plan, seed).steps for seed in range(2))
 
 
 PROOFS = [path for path in PROTOCOLS if "\nlemma " in path.read_text(encoding="utf-8")]
@@ -207,8 +207,8 @@ USUAL = ("paxos", "fast_paxos", "sharded_store", "ring_election", "multi_paxos_l
 @pytest.mark.slow
 @pytest.mark.parametrize("path", [p for p in PROOFS if THOROUGH or p.stem in USUAL], ids=lambda path: path.stem)
 def test_gallery_is_validated_at_length(path):
-    plan = planned(loaded(path).spec)
-    found = validate(plan, seed=1, work=(4 if THOROUGH else 2) * usual_work(plan) + WITH_TEXT, text=True)
+    plan = build_full_plan(loaded(path).spec)
+    found = validate_plan(plan, seed=1, work=(4 if THOROUGH else 2) * default_work_units(plan) + WITH_TEXT, text=True)
     assert 2 * len(found.untested) < found.paths and found.refuted
 
 
@@ -226,8 +226,8 @@ def test_random_specs_are_validated(kind):
 
 def test_work_is_limited_however_costly_a_formula_is():
     slow = "invariant Slow\n    forall a, b in 0..999: forall c in 0..999: a + b + c >= x - x\n"
-    plan = planned(spec("spec S\nstate x: 0..999 = 0\n" + slow))
-    found, calls = counted(lambda: validate(plan))
+    plan = build_full_plan(spec("spec S\nstate x: 0..999 = 0\n" + slow))
+    found, calls = counted(lambda: validate_plan(plan))
     assert found.abandoned and calls < 1_000_000
 
 

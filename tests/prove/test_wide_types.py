@@ -5,10 +5,10 @@ from contextlib import closing
 import pytest
 from quorate.prove.logic import terms as t
 from quorate.prove.logic import values
-from quorate.prove.prove import planned
-from quorate.prove.solver.finite_scope import Core, FiniteCheck, FiniteUnknown, scope
+from quorate.prove.prove import build_full_plan
+from quorate.prove.solver.finite_scope import FiniteCheck, FiniteUnknown, UnsatCore, uniform_scope
 from quorate.prove.validation.cross_check import FalseProof
-from quorate.prove.validation.validate import validate
+from quorate.prove.validation.validate import validate_plan
 from quorate.verdict import Assurance
 
 from tests.edits import replaced
@@ -44,9 +44,9 @@ lemma Told
 
 def test_formulas_and_their_grounding_grow_linearly():
     def costs(fields):
-        plan = planned(spec(notes(fields)))
-        with closing(FiniteCheck(scope(plan, 3), 10)) as check:
-            assert all(isinstance(check.decide(o.facts, o.goal, smallest=False), Core) for o in plan.obligations)
+        plan = build_full_plan(spec(notes(fields)))
+        with closing(FiniteCheck(uniform_scope(plan, 3), 10)) as check:
+            assert all(isinstance(check.decide(o.facts, o.goal, smallest=False), UnsatCore) for o in plan.obligations)
             return sum(len([*t.subterms(o.goal)]) for o in plan.obligations), check.grounder.meter.spent
 
     assert all(large < 2.2 * small for small, large in zip(costs(8), costs(16), strict=True))
@@ -108,16 +108,16 @@ invariant Either
 
 @pytest.mark.every_commit
 def test_the_validation_finds_an_absent_option_with_another_row(monkeypatch):
-    blank = values._blank
-    monkeypatch.setattr(values, "_blank", lambda sort: t.TRUE if sort == t.BOOL else blank(sort))
+    blank = values._blank_value
+    monkeypatch.setattr(values, "_blank_value", lambda sort: t.TRUE if sort == t.BOOL else blank(sort))
     with pytest.raises(FalseProof):
-        validate(planned(spec(BOARD)), work=500_000)
+        validate_plan(build_full_plan(spec(BOARD)), work=500_000)
 
 
 def test_a_formula_that_exceeds_the_limit_of_grounding_is_tried_once():
-    plan = planned(spec(notes(8)))
-    with closing(FiniteCheck(scope(plan, 3), 10, grounding=0.001)) as check:
+    plan = build_full_plan(spec(notes(8)))
+    with closing(FiniteCheck(uniform_scope(plan, 3), 10, grounding=0.001)) as check:
         for _ in range(3):
             assert isinstance(check.decide(plan.invariants, t.FALSE), FiniteUnknown)
             assert 0 < check.grounder.meter.spent <= 1000
-        assert isinstance(check.decide((), t.TRUE), Core)
+        assert isinstance(check.decide((), t.TRUE), UnsatCore)

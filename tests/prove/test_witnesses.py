@@ -1,9 +1,9 @@
 """A proof needs a witness: an initial state, and for liveness a run. Correct proofs find theirs."""
 
 import pytest
-from quorate.prove.liveness.ends import Ends
+from quorate.prove.liveness.ends import OrderEndAnalysis
 from quorate.prove.prove import prove
-from quorate.prove.reporting.scope import scope_of
+from quorate.prove.reporting.scope import describe_proof_scope
 from quorate.prove.solver.cache import Hint, HintCache
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.prove.witness import start
@@ -52,13 +52,13 @@ ZONES = f"{SAFE}enum Zone = east, west, north\nconstant each: 1..20\nassume (sum
 
 
 def test_the_cache_has_a_witness_that_is_confirmed_again(monkeypatch):
-    monkeypatch.setattr(start, "small", lambda *_: [])
+    monkeypatch.setattr(start, "small_proposals", lambda *_: [])
     cache = HintCache(None)
     assert prove(spec(ZONES), OPTIONS, hints=cache).assurance is Assurance.PROVED
     (key,) = (key for key, hint in cache.hints.items() if hint.witness)
-    monkeypatch.setattr(start, "from_scopes", lambda *_: [])
+    monkeypatch.setattr(start, "proposals_from_scopes", lambda *_: [])
     assert prove(spec(ZONES), OPTIONS, hints=cache).assurance is Assurance.PROVED
-    monkeypatch.setattr(start, "seal", lambda *_: key)
+    monkeypatch.setattr(start, "proof_digest", lambda *_: key)
     assert prove(spec(replaced(ZONES, (", north", ""))), OPTIONS, hints=cache).assurance is Assurance.INCONCLUSIVE
     cache.put(key, Hint())
     assert prove(spec(ZONES), OPTIONS, hints=cache).assurance is Assurance.INCONCLUSIVE
@@ -73,7 +73,9 @@ def test_an_undefined_assumption_has_no_witness():
 def test_the_length_of_a_longer_sequence_observes_the_end():
     lines = "order Slot from zero\nstate log: Seq[Slot, Bool] = []\n"
     premise = "(exists s in Slot: s > length(log)) and (forall s in Slot: s <= length(append(log, true)))"
-    assert set(Ends(spec(f"{FLAG}{lines}liveness Done\n    {premise} leads to done\n{RANKING}")).observed) == {"Slot"}
+    assert set(
+        OrderEndAnalysis(spec(f"{FLAG}{lines}liveness Done\n    {premise} leads to done\n{RANKING}")).observed_orders
+    ) == {"Slot"}
 
 
 def test_the_scope_has_only_the_assumptions_of_the_user():
@@ -95,7 +97,7 @@ def test_the_scope_has_only_the_assumptions_of_the_user():
 )
 @pytest.mark.every_commit
 def test_the_scope_has_the_ranges_that_must_not_be_empty(lines, assumed):
-    assert scope_of(spec(f"{SAFE}{lines}\n")).assumptions == assumed
+    assert describe_proof_scope(spec(f"{SAFE}{lines}\n")).assumptions == assumed
 
 
 COUNTER = "state n: 0..{0} = 0\naction count\n    require n < {0}\n    n := n + 1\n"
@@ -155,8 +157,8 @@ OBSERVING = [
 
 @pytest.mark.parametrize("guard", BOUNDED + OBSERVING)
 def test_the_form_of_a_guard_shows_whether_it_observes_the_end(guard):
-    ends = Ends(spec(f"{CLOCK}action look\n    require {guard}\n    done := true\n"))
-    assert set(ends.observed) == ({"T"} if guard in OBSERVING else set())
+    ends = OrderEndAnalysis(spec(f"{CLOCK}action look\n    require {guard}\n    done := true\n"))
+    assert set(ends.observed_orders) == ({"T"} if guard in OBSERVING else set())
 
 
 @pytest.mark.parametrize(
@@ -172,12 +174,12 @@ def test_the_form_of_a_guard_shows_whether_it_observes_the_end(guard):
 )
 def test_initially_can_fix_the_entries_that_no_step_has_written(lines, observes):
     look = "action look\n    require forall t in T: m[t] != zero => t < x\n    done := true\n"
-    assert bool(Ends(spec(f"{CLOCK}{lines}\n{look}")).observed) is observes
+    assert bool(OrderEndAnalysis(spec(f"{CLOCK}{lines}\n{look}")).observed_orders) is observes
 
 
 def test_initially_does_not_make_a_constant_finite():
     lines = "constant jobs: Set[T]\ninitially jobs == jobs minus {zero}\naction look\n    require jobs != {}\n"
-    assert Ends(spec(f"{CLOCK}{lines}    done := true\n")).observed
+    assert OrderEndAnalysis(spec(f"{CLOCK}{lines}    done := true\n")).observed_orders
 
 
 @pytest.mark.slow

@@ -9,7 +9,7 @@ from textwrap import dedent
 import pytest
 from quorate.ci.plan import plan_specs
 from quorate.ci.settings import ProjectSettings
-from quorate.prove.prove import inheritance, prove
+from quorate.prove.prove import prove, prove_abstract_specs
 from quorate.prove.solver.budget import Budget
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.report.formats.cache import VerdictCache
@@ -155,12 +155,12 @@ def test_the_abstract_proof_ends_when_a_step_can_leave_a_range(guard: str, is_de
     """
     reports = []
     with solving_here():
-        known = inheritance(loaded(FLAG + "        a = 1\n", MUTEX + counted).spec, OPTIONS, reports.append)
+        known = prove_abstract_specs(loaded(FLAG + "        a = 1\n", MUTEX + counted).spec, OPTIONS, reports.append)
     assert any(now.latest and now.latest.name == "Light by enter" for now in reports) == is_decided
     assert any("within their ranges" in note for note in known.notes) != is_decided
 
 
 def test_an_abstract_invariant_with_an_unsupported_construct_is_named() -> None:
     abstract = replaced(MUTEX, ("forall m, n in inside: m == n", "size({s in subsets(inside) | s != {}}) <= 1"))
-    (note,) = inheritance(loaded(FLAG, abstract).spec, OPTIONS, lambda _: None).notes
+    (note,) = prove_abstract_specs(loaded(FLAG, abstract).spec, OPTIONS, lambda _: None).notes
     assert "does not prove Exclusion" in note

@@ -3,7 +3,7 @@
 import pytest
 import quorate
 from quorate.language.load import load_source
-from quorate.prove.reporting.scope import scope_of
+from quorate.prove.reporting.scope import describe_proof_scope
 from quorate.report.formats.json import verdict_from_json, verdict_to_json
 from quorate.report.text.proof import report
 from quorate.report.text.style import Style
@@ -81,7 +81,7 @@ def test_a_proof_of_nothing_covers_and_guarantees_nothing() -> None:
 )
 def test_the_scope_names_each_fault_with_its_condition(line: str, words: str) -> None:
     spec = load_source(Source("ping.spec", PING.replace("fault stop where self in weak", line))).written
-    assert scope_of(spec).faults == ("Hub can crash and restart", f"Node can {words}")
+    assert describe_proof_scope(spec).faults == ("Hub can crash and restart", f"Node can {words}")
 
 
 RESTART = (
@@ -100,4 +100,4 @@ DISK = "    durable up: Bool = true\n    buffered up\n    action drop\n        u
 )
 def test_the_scope_has_the_assumptions_outside_of_assume(members: str, items: str, more: tuple[str, ...]) -> None:
     text = PING.replace("    fault stop where self in weak\n", members) + items
-    assert scope_of(load_source(Source("ping.spec", text)).written).assumptions[2:] == more
+    assert describe_proof_scope(load_source(Source("ping.spec", text)).written).assumptions[2:] == more

@@ -195,8 +195,8 @@ def test_a_proof_that_stops_at_a_satisfiable_query_does_not_blame_the_limit(
     monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     """Without the finite scopes, it is as if each counterexample needed many elements."""
-    monkeypatch.setattr(Refuter, "structure", lambda *_: None)
-    monkeypatch.setattr(Refuter, "elsewhere", lambda *_: ())
+    monkeypatch.setattr(Refuter, "find_falsifying_model", lambda *_: None)
+    monkeypatch.setattr(Refuter, "search_other_scopes", lambda *_: ())
     assert run(["prove", "door.spec", "--jobs", "1", "--no-hunt", "--no-cache"]) == 4
     out = " ".join(capsys.readouterr().out.split())
     assert "does not follow from its premises" in out and "unknown: not proved" in out

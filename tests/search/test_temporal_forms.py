@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from quorate.export.tla import export
 from quorate.prove.instance.induction import prove_instance
-from quorate.prove.prove import for_proof
+from quorate.prove.prove import spec_with_proof_network
 from quorate.source import SpecError
 from quorate.verdict import Status
 
@@ -72,7 +72,7 @@ instance i
 def test_induction_on_an_instance_refuses_the_messages_in_transit(network: str) -> None:
     def proved(lines: str) -> list[str]:
         spec = spec_of(WORK.format(network=network) + lines)
-        found = prove_instance(for_proof(spec), spec.instances[0], 1, 10.0)
+        found = prove_instance(spec_with_proof_network(spec), spec.instances[0], 1, 10.0)
         return [p.name for p in found.properties if p.status is Status.HOLDS]
 
     assert proved("    check Bounded\n") == ["Bounded"]

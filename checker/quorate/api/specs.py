@@ -242,7 +242,7 @@ class Spec:
         the spec uses constructs that proofs do not support.
         """
         from quorate.check.engines import engine
-        from quorate.prove.missing_intersections import with_intersections
+        from quorate.prove.missing_intersections import add_intersection_advice
         from quorate.prove.prove import prove
         from quorate.prove.solver.discharge import ProofOptions
 
@@ -261,7 +261,7 @@ class Spec:
                 from quorate.failed_proofs.suspects import with_hunt
 
                 verdict = with_hunt(spec, verdict, options.total, options.jobs, engine=options.engine)
-            verdict = verdict if patterns else with_intersections(spec, verdict)
+            verdict = verdict if patterns else add_intersection_advice(spec, verdict)
             return with_suggestions(spec, verdict, options) if suggest else verdict
 
         return self._prove(options, prover)

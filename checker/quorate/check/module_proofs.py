@@ -11,8 +11,8 @@ from dataclasses import replace
 
 from quorate.language import ir
 from quorate.language.load import LoadedSpec, reload
-from quorate.prove.missing_intersections import with_intersections
-from quorate.prove.preview import Preview
+from quorate.prove.missing_intersections import add_intersection_advice
+from quorate.prove.preview import ProofPreview
 from quorate.prove.prove import prove
 from quorate.prove.solver.cache import HintCache
 from quorate.prove.solver.discharge import ProofOptions
@@ -152,14 +152,14 @@ class ModuleProof:
 
         def prover(spec: ir.Spec, prover_options: ProofOptions) -> Verdict:
             verdict = prove(spec, prover_options, lambda _: tick(), hints)
-            return verdict if prover_options.hasty else with_intersections(spec, verdict)
+            return verdict if prover_options.hasty else add_intersection_advice(spec, verdict)
 
         return self.run_prover(self.prepare_spec(options, tick), options, prover, has_liveness=has_liveness)
 
     def prepare_spec(self, options: ProofOptions, tick: Tick = no_tick) -> ir.Spec:
         """Return the translation, in which a property that follows from others has a `proof` that says so."""
         with self.errors_in_module():
-            derivations = self.drop_range_guesses(options, tick).derivations()
+            derivations = self.drop_range_guesses(options, tick).find_derivable_invariants()
             lines = (f"proof {name} from {', '.join(premises)}\n" for name, premises in derivations.items())
             return reload(self.spec, "declared", "\n".join([self.spec.source.text, *lines]))
 
@@ -187,15 +187,17 @@ class ModuleProof:
                 self.verdict_translator().verdict(verdict, has_liveness=has_liveness), self.request
             )
 
-    def drop_range_guesses(self, options: ProofOptions, tick: Tick = no_tick) -> Preview:
+    def drop_range_guesses(self, options: ProofOptions, tick: Tick = no_tick) -> ProofPreview:
         """Drop each guess that a variable has only natural numbers, unless it is easy to prove.
 
         Returns the preview of the resulting translation.
         """
         while True:
             with self.errors_in_module():
-                preview, variables = Preview(self.spec, options, tick), self._import.runs.written.variables
-            if not (newly_signed := {variables[name] for name in preview.open_ranges()} - self._signed_variables):
+                preview, variables = ProofPreview(self.spec, options, tick), self._import.runs.written.variables
+            if not (
+                newly_signed := {variables[name] for name in preview.find_unproved_ranges()} - self._signed_variables
+            ):
                 return preview
             self._signed_variables |= newly_signed
             self._import.allow_negative_numbers(newly_signed)

@@ -144,11 +144,11 @@ def _useful_proof(verdict: Verdict, file: str) -> str:
     refused: set[str] = set()
     if any(p.kind == "liveness" for p in verdict.properties):
         from quorate.language.load import load
-        from quorate.prove.liveness.unsupported import unsupported
+        from quorate.prove.liveness.unsupported import unsupported_reason
 
         with suppress(SpecError):
             spec = load(file).written
-            refused = {p.name for p in spec.liveness if p.name in open_ and unsupported(spec, p)}
+            refused = {p.name for p in spec.liveness if p.name in open_ and unsupported_reason(spec, p)}
     return "a proof" if not refused else "a proof of safety" if open_ - refused else ""
 
 

@@ -147,7 +147,7 @@ def _profiled_options(request: ProofRequest, console: Console) -> Iterator[Proof
     options.profile.add("start and front end", time.process_time())
     yield options
     if request.solver["profile"] and request.printed:
-        console.print_result(options.profile.table() + "\n")
+        console.print_result(options.profile.format_table() + "\n")
 
 
 def _cached_or_new_verdict(
@@ -178,13 +178,13 @@ def _run_proof(
     shown: Callable[[ObligationResult], ObligationResult] | None = lambda each: each,
 ) -> Verdict:
     """Proves a spec. The progress names each failure as it is `shown`, or else only counts."""
-    from quorate.prove.missing_intersections import with_intersections
-    from quorate.prove.prove import ProofProgress, for_proof, prove
-    from quorate.prove.solver.budget import patience, steps
+    from quorate.prove.missing_intersections import add_intersection_advice
+    from quorate.prove.prove import ProofProgress, prove, spec_with_proof_network
+    from quorate.prove.solver.budget import hang_timeout_seconds, seconds_to_steps
 
     limits = ProofLimits(replace(options.total, memory=request.memory))
     # `timeout` is the time for each obligation. The time to generate obligations and check premises is not limited.
-    hanging = _PREPARATION_SECONDS + patience(steps(options.timeout))
+    hanging = _PREPARATION_SECONDS + hang_timeout_seconds(seconds_to_steps(options.timeout))
     line = ProofProgressLine(console, f"{spec.name} obligations")
 
     def tick() -> None:
@@ -216,7 +216,7 @@ def _run_proof(
 
                 with options.profile.phase("exploration"):
                     verdict = with_hunt(spec, verdict, options.total, options.jobs, hunting, engine=options.engine)
-            verdict = verdict if options.only else with_intersections(spec, verdict)
+            verdict = verdict if options.only else add_intersection_advice(spec, verdict)
             if request.solver["suggest"]:
                 from quorate.infer.suggest import with_suggestions
 
@@ -229,7 +229,7 @@ def _run_proof(
             from quorate.interpret.instance import selected_instances
             from quorate.prove.instance.induction import prove_instance
 
-            [decl] = selected_instances(spec := for_proof(spec), [request.instance], request.overrides)
+            [decl] = selected_instances(spec := spec_with_proof_network(spec), [request.instance], request.overrides)
             verdict = prove_instance(spec, decl, request.k, options.timeout, progress)
             if changes := ", ".join(f"{name} = {value}" for name, value in request.overrides.items()):
                 verdict = replace(verdict, notes=(f"this is the instance {decl.name} with {changes}", *verdict.notes))
@@ -240,10 +240,10 @@ def _run_proof(
 
 def list_obligations(found: LoadedSpecs, only: tuple[str, ...], json: str | None, console: Console) -> None:
     """Prints the obligations, one on each line. Those that need no solver include how they are decided."""
-    from quorate.prove.prove import planned
+    from quorate.prove.prove import build_full_plan
 
     specs = (*((path, each.spec) for path, each in found.loaded), *((x.request.path, x.spec) for x in found.proofs))
-    listed = [(path, o) for path, spec in specs for o in planned(spec, only=only).obligations]
+    listed = [(path, o) for path, spec in specs for o in build_full_plan(spec, only=only).obligations]
     if json is not None:
         rows = [{"file": path, "kind": o.kind, "name": o.name} for path, o in listed]
         save_document({"format": "quorate.obligations", "version": 1, "obligations": rows}, json, console)

@@ -14,7 +14,7 @@ from quorate.failed_proofs.growing import ShortSearches
 from quorate.failed_proofs.impossible_step import impossible_step
 from quorate.language import ir
 from quorate.prove.planning.known_start import counts_copies, is_start_known
-from quorate.prove.prove import for_every_size
+from quorate.prove.prove import spec_for_every_size
 from quorate.support.budget import Budget
 from quorate.support.frozen import frozen
 from quorate.verdict import Clause, ObligationResult, PropertyResult, Verdict
@@ -84,7 +84,7 @@ class SpuriousSearch:
         declared = self.declared
         if not declared.spec.has_transit:
             return None
-        spec = for_every_size(declared.spec)[0]
+        spec = spec_for_every_size(declared.spec)[0]
         if not spec.has_abstract_network or not is_start_known(spec) or counts_copies(spec, spec.actions):
             return None
         properties = tuple(p for p in spec.properties if not counts_copies(spec, p))

@@ -17,8 +17,8 @@ from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.analyses.transit import transit_variables
 from quorate.language.load import make_expression_reader, reload
-from quorate.prove.missing_intersections import with_intersections
-from quorate.prove.prove import for_every_size
+from quorate.prove.missing_intersections import add_intersection_advice
+from quorate.prove.prove import spec_for_every_size
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.search.agenda import proof_agenda
 from quorate.source import Source, SpecError
@@ -54,7 +54,7 @@ def find_lemmas(
     found = repair(spec, search, progress)
     verdict = _with_false_lemmas(_verdict_without_patch(spec, found), found.false)
     result = ProofRepair(
-        verdict if found.patch else with_intersections(spec, verdict),
+        verdict if found.patch else add_intersection_advice(spec, verdict),
         spec.source.text,
         candidates=tuple(dict.fromkeys(clause_texts(spec, found.unproved))),
         stuck=found.stuck,
@@ -92,7 +92,7 @@ def _parse_candidates(spec: ir.Spec, texts: Sequence[str]) -> tuple[tuple[ir.Exp
             lines.append(f"{INDENT}{line}\n")
     name = "Candidates" + "_" * max(len(p.name) for p in (spec, *spec.claims))
     with suppress(SpecError, StopIteration):
-        whole = for_every_size(reload(spec, "declared", f"{spec.source.text}\nlemma {name}\n{''.join(lines)}"))[0]
+        whole = spec_for_every_size(reload(spec, "declared", f"{spec.source.text}\nlemma {name}\n{''.join(lines)}"))[0]
         return _clauses_without_new_state(
             spec, whole, next(p.clauses for p in whole.properties if p.name == name)
         ), bool(transit_variables(whole))

@@ -17,7 +17,7 @@ from quorate.language import ir
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.load import reload
 from quorate.language.traverse import rewrite_bottom_up
-from quorate.prove.prove import for_every_size, planned
+from quorate.prove.prove import build_full_plan, spec_for_every_size
 from quorate.source import Source, SpecError
 from quorate.support.budget import Budget
 from quorate.support.frozen import frozen
@@ -64,7 +64,7 @@ class GuessFile:
             whole = self._load_with_entries(self.entries)
         except SpecError:
             whole = self._drop_unreadable(tick)
-        for name, why in planned(whole).refused.items() if self.names else ():
+        for name, why in build_full_plan(whole).refused.items() if self.names else ():
             self._drop_by_name(name, why)
         whole = self._load_with_entries(self.entries)
         searches, entries = ShortSearches(whole, seed, 1, lambda _: tick(), BRIEF_LISTING), self.entries
@@ -87,7 +87,7 @@ class GuessFile:
 
     def clauses(self, screened: ir.Spec) -> tuple[ir.Spec, tuple[ir.Expr, ...]]:
         """The spec of a proof with the guesses, and their formulas in it without the definitions of the file."""
-        whole = for_every_size(screened)[0]
+        whole = spec_for_every_size(screened)[0]
         analysis, known = Analysis(whole), {each.name for each in self.spec.definitions}
 
         def unfolded(x: ir.Expr) -> ir.Expr:

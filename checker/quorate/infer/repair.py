@@ -24,7 +24,7 @@ from quorate.infer.text.formulas import clause_text
 from quorate.infer.text.patch import Patch
 from quorate.infer.verifier import ObligationsChanged, ProofEffort, Verifier, WrongProtocol
 from quorate.language import ir
-from quorate.prove.prove import for_every_size
+from quorate.prove.prove import spec_for_every_size
 from quorate.search.engine import Unavailable
 from quorate.source import Diagnostic, SpecError
 from quorate.support.budget import STOPS, Stopwatch, cause_of
@@ -109,7 +109,7 @@ class _Session:
             self.verifier.hunt()
 
     def proof_spec(self) -> ir.Spec:
-        return for_every_size(self.spec, in_transit=self.verifier.options.in_transit)[0]
+        return spec_for_every_size(self.spec, in_transit=self.verifier.options.in_transit)[0]
 
     def clause_source(self) -> ClauseSource:
         """The source of clauses. It is made on demand, because a `proof` often lacks only a premise of the spec."""
@@ -133,7 +133,7 @@ class _Session:
         if self.spec.has_transit and self.proof_spec().has_abstract_network:
             with suppress(Unavailable):
                 if (
-                    clauses := self.new_clause_source(for_every_size(self.spec, in_transit=True)[0])
+                    clauses := self.new_clause_source(spec_for_every_size(self.spec, in_transit=True)[0])
                 ).stated_properties_hold:
                     self.verifier.use_declared_network()
                     self.clauses, self.known = clauses, []

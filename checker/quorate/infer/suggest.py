@@ -19,7 +19,7 @@ from quorate.infer.search.strengthening import AttemptLimits, StrengtheningSearc
 from quorate.infer.text.formulas import clause_texts
 from quorate.language import ir
 from quorate.prove.planning.obligations import Obligation
-from quorate.prove.prove import ProofProgress, planned
+from quorate.prove.prove import ProofProgress, build_full_plan
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.search.engine import Unavailable
 from quorate.source import SpecError
@@ -73,7 +73,7 @@ def _add_suggestions(
 ) -> Verdict:
     if not wanted or verdict.cut:
         return verdict
-    goals = Goals(planned(spec, in_transit=verdict.needs_declared_network))
+    goals = Goals(build_full_plan(spec, in_transit=verdict.needs_declared_network))
     done = ProofProgress(len(verdict.obligations), len(verdict.obligations))
     source = cache(lambda: ClauseSource(goals.plan.spec, options.seed, lambda _: progress(done)))
     failures = {o.name: o.failure for o in verdict.obligations if o.failure}

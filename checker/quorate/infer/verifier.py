@@ -20,9 +20,9 @@ from quorate.infer.violations import RunFinder
 from quorate.interpret.replay import span_place
 from quorate.language import ir
 from quorate.language.load import requested_invariants
-from quorate.prove.planning.known_start import needs_transit
+from quorate.prove.planning.known_start import needs_declared_network
 from quorate.prove.planning.obligations import ProofPlan
-from quorate.prove.prove import for_proof, inheritance, planned, prove
+from quorate.prove.prove import build_full_plan, prove, prove_abstract_specs, spec_with_proof_network
 from quorate.prove.solver.budget import Budget
 from quorate.prove.solver.cache import HintCache
 from quorate.prove.solver.discharge import ProofOptions
@@ -57,7 +57,9 @@ class Verifier:
 
     def __init__(self, spec: ir.Spec, options: RepairOptions, waiting: Callable[[], None]) -> None:
         self.spec, self.waiting = spec, waiting
-        in_transit = options.proof.in_transit or (spec.has_transit and needs_transit(for_proof(spec)))
+        in_transit = options.proof.in_transit or (
+            spec.has_transit and needs_declared_network(spec_with_proof_network(spec))
+        )
         self.options = replace(options.proof, total=limits.Budget(options.total), in_transit=in_transit, in_vain={})
         self._plain = replace(self.options, explore=0.0, budget=Budget(shrink=0.0, explore=0.0), failures=None)
         """The options for a proof whose failures are not shown."""
@@ -97,8 +99,10 @@ class Verifier:
     def plan(self, patch: Patch | None) -> ProofPlan:
         """The obligations as the prover has them."""
         spec = patch.spec if patch else self.spec
-        return planned(
-            spec, inheritance(spec, self._plain, lambda _: self.waiting()).proved, in_transit=self.options.in_transit
+        return build_full_plan(
+            spec,
+            prove_abstract_specs(spec, self._plain, lambda _: self.waiting()).proved,
+            in_transit=self.options.in_transit,
         )
 
     def failing_obligations(self, patch: Patch | None, effort: ProofEffort) -> list[ObligationResult]:

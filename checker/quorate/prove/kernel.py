@@ -28,15 +28,15 @@ from quorate.language.analyses.expressions import Analysis
 from quorate.language.canonical import canonical_form
 from quorate.language.control_paths import Path, control_paths_of
 from quorate.language.refinement.names import initial_property_name, name_in_refinement
-from quorate.prove.instance.queries import RunQuery, Says, Statement
-from quorate.prove.liveness.claim import claims
-from quorate.prove.liveness.orders import needing_an_end
-from quorate.prove.liveness.rule import Demand, demanded
+from quorate.prove.instance.queries import RunQuery, Statement, StatementKind
+from quorate.prove.liveness.claim import liveness_claims
+from quorate.prove.liveness.orders import finite_only_properties
+from quorate.prove.liveness.rule import RequiredObligation, required_obligations
 from quorate.prove.logic import terms as t
 from quorate.prove.planning.assumptions import Assumption, Basis
 from quorate.prove.planning.obligations import Obligation, ProofPlan
 from quorate.prove.planning.transitions import DEFINEDNESS
-from quorate.prove.solver.results import Discharged
+from quorate.prove.solver.results import DischargeResult
 from quorate.support.frozen import frozen
 
 
@@ -44,7 +44,7 @@ class InvalidProof(Exception):
     """The obligations do not add up to a proof. This is a bug in Quorate, so there is no verdict."""
 
 
-class Lack(Enum):
+class MissingWitness(Enum):
     """The part of a witness that was not found."""
 
     START = auto()
@@ -58,17 +58,17 @@ class Witnesses(Protocol):
     def has_start(self) -> bool:
         """Whether some constants and an initial state satisfy the assumptions of the spec."""
 
-    def lack_of_run(self, property_: ir.Liveness) -> Lack | None:
-        """None if the premise and the assumptions of the property become true in some run."""
+    def missing_run_witness(self, property_: ir.Liveness) -> MissingWitness | None:
+        """Return the missing witness, or None if the property's premise and assumptions become true in some run."""
 
 
 @frozen
-class Accepted:
+class AcceptedProof:
     """The properties that are `proved`. `complete`: these are all, and each obligation is proved.
 
     `safe`: each step is defined and stays within the ranges. A refinement inherits nothing without that.
     `finite_only`: the liveness properties that rest on a property whose proof needs an order to end, with its name.
-    `lacks`: the subjects whose side conditions are open.
+    `missing_witnesses`: the subjects whose side conditions are open.
     `until_undefined`: further properties of safety whose proofs use nothing that is open, although a step that changes
     what they read may be undefined. They hold in each state that defined steps reach.
     """
@@ -77,18 +77,19 @@ class Accepted:
     safe: bool = False
     complete: bool = False
     finite_only: Mapping[str, str] = field(default_factory=dict)
-    lacks: Mapping[str, Lack] = field(default_factory=dict)
+    missing_witnesses: Mapping[str, MissingWitness] = field(default_factory=dict)
     until_undefined: frozenset[str] = frozenset()
 
     @property
-    def inheritable(self) -> frozenset[str]:
+    def inheritable_properties(self) -> frozenset[str]:
+        """The proved properties that a refining spec may inherit: none unless each step is safe."""
         return self.proved if self.safe else frozenset()
 
 
-def accept(
-    plan: ProofPlan, results: Sequence[Discharged], abstract: Mapping[str, Accepted], witnesses: Witnesses
-) -> Accepted:
-    """The properties that the results prove. Raises InvalidProof.
+def accept_proof(
+    plan: ProofPlan, results: Sequence[DischargeResult], abstract: Mapping[str, AcceptedProof], witnesses: Witnesses
+) -> AcceptedProof:
+    """Check the plan, and return the properties that its results prove. Raises InvalidProof.
 
     `abstract` has the proof of the abstract spec for each refinement.
     """
@@ -97,31 +98,40 @@ def accept(
     conditions = {DEFINEDNESS} | ({o.about for o in plan.obligations} - properties)
     unattempted = {p.name for p in plan.spec.liveness} - {o.about for o in plan.obligations}
     answered = {r.obligation: r for r in results if r.status == "proved"}
-    needs = {o: _premises(o, answered[o]) for o in plan.obligations if o in answered}
+    needs = {o: _premise_subjects(o, answered[o]) for o in plan.obligations if o in answered}
     strong = {r.name: {r.strong.source} for r in plan.spec.rankings if r.strong is not None}
     liveness = {p.name: conditions | strong.get(p.name, set()) for p in plan.spec.liveness}
     for o, premises in needs.items():
         premises |= liveness.get(o.about, set())  # a helpful step must be enabled in the spec, not only as a formula
-    ending = {p: root for root in needing_an_end(plan.spec) for p in _failed([], needs, {root}) if p in liveness}
-    lacks = {} if witnesses.has_start() else dict.fromkeys((*properties, DEFINEDNESS), Lack.START)
-    lost, doubted = [o for o in plan.obligations if o not in needs], {*unattempted, *lacks, *ending}
-    failed = _failed(lost, needs, doubted)
+    finite_only = {
+        p: root
+        for root in finite_only_properties(plan.spec)
+        for p in _propagate_failures([], needs, {root})
+        if p in liveness
+    }
+    missing = {} if witnesses.has_start() else dict.fromkeys((*properties, DEFINEDNESS), MissingWitness.START)
+    unproved, unusable = [o for o in plan.obligations if o not in needs], {*unattempted, *missing, *finite_only}
+    failed = _propagate_failures(unproved, needs, unusable)
     is_whole = not plan.refused and not any(c.is_assertion for step in plan.transitions for c in step.checks)
-    further = failed - _failed(lost, needs, doubted, needs_defined_steps=not is_whole) - liveness.keys()
-    lacks |= {p.name: lack for p in plan.spec.liveness if p.name not in failed and (lack := witnesses.lack_of_run(p))}
-    failed |= lacks.keys()  # a vacuous property is true, so others may rest on it
-    return Accepted(
+    until_undefined = (
+        failed - _propagate_failures(unproved, needs, unusable, needs_defined_steps=not is_whole) - liveness.keys()
+    )
+    missing |= {
+        p.name: part for p in plan.spec.liveness if p.name not in failed and (part := witnesses.missing_run_witness(p))
+    }
+    failed |= missing.keys()  # a vacuous property is true, so others may rest on it
+    return AcceptedProof(
         frozenset(properties - failed),
         failed.isdisjoint(conditions),
         not failed,
-        ending,
-        lacks,
-        frozenset(further & properties),
+        finite_only,
+        missing,
+        frozenset(until_undefined & properties),
     )
 
 
-def _premises(o: Obligation, answer: Discharged) -> set[str]:
-    """The subjects of the obligations on which the proof of this one rests."""
+def _premise_subjects(o: Obligation, answer: DischargeResult) -> set[str]:
+    """Return the subjects of the obligations on which the proof of this one rests."""
     used = set(answer.used)
     facts = [f for f in o.facts if f.name in used] if used else []
     _require(bool(o.decided) or answer.script is not None, "no solver has answered it", o.name)
@@ -129,28 +139,28 @@ def _premises(o: Obligation, answer: Discharged) -> set[str]:
     return {*o.rests_on, *(f.source for f in facts if f.source)}
 
 
-def _failed(
-    lost: list[Obligation],
+def _propagate_failures(
+    unproved: list[Obligation],
     needs: Mapping[Obligation, set[str]],
-    doubted: AbstractSet[str],
+    already_failed: AbstractSet[str],
     *,
     needs_defined_steps: bool = True,
 ) -> set[str]:
-    """The subjects of the `lost` obligations, and of all that rest on one.
+    """Return the subjects of the `unproved` obligations, and of all obligations that rest on one.
 
     A goal rests on its step being defined. All rest on the initial states being defined: only then do the ranges hold.
     """
-    failed, undefined, left = set(doubted), set[_Moment](), list(needs)
+    failed, undefined, remaining = set(already_failed), set[_Moment](), list(needs)
 
-    def stands(o: Obligation) -> bool:
+    def is_supported(o: Obligation) -> bool:
         moments = (_State.INITIAL,) if o.decided == "frame" or not needs_defined_steps else (_State.INITIAL, _moment(o))
         return needs[o].isdisjoint(failed) and undefined.isdisjoint(moments)
 
     while True:
-        failed |= {o.about for o in lost}
-        undefined |= {_moment(o) for o in lost if o.about == DEFINEDNESS}
-        lost, left = [o for o in left if not stands(o)], list(filter(stands, left))
-        if not lost:
+        failed |= {o.about for o in unproved}
+        undefined |= {_moment(o) for o in unproved if o.about == DEFINEDNESS}
+        unproved, remaining = [o for o in remaining if not is_supported(o)], list(filter(is_supported, remaining))
+        if not unproved:
             return failed
 
 
@@ -168,10 +178,12 @@ _Clause: TypeAlias = tuple[str, int]
 
 
 def _moment(o: Obligation) -> _Moment:
+    """Return the states that the goal of the obligation is about."""
     return id(o.path) if o.path is not None else _State.INITIAL if o.initial else _State.ANY
 
 
 def _require(condition: bool, reason: str, subject: str) -> None:
+    """Raise InvalidProof with this reason unless the condition is true."""
     if not condition:
         raise InvalidProof(f"the kernel rejects `{subject}`: {reason}")
 
@@ -179,11 +191,11 @@ def _require(condition: bool, reason: str, subject: str) -> None:
 class _PlanCheck:
     """Checks that the obligations of a plan, if they are all true, prove the properties that are not refused."""
 
-    def __init__(self, plan: ProofPlan, abstract: Mapping[str, Accepted]) -> None:
+    def __init__(self, plan: ProofPlan, abstract: Mapping[str, AcceptedProof]) -> None:
         self.plan, self.spec, self.abstract, self.analysis = plan, plan.spec, abstract, Analysis(plan.spec)
         self.paths = (*(step.path for step in plan.transitions), *plan.left_out)
         self.checks = {id(step.path): {id(c.formula) for c in step.checks} for step in plan.transitions}
-        self.starts = {
+        self.initial_only = {
             initial_property_name(r.name) for r in self.spec.refinements
         }  # they are only about the initial states
         self.claims = {p.name for p in self.spec.provable_claims}
@@ -194,12 +206,15 @@ class _PlanCheck:
         }
         self.clauses = {(p.name, i): c for p in self.safety.values() for i, c in enumerate(p.clauses)}
         self.reads = {key: self.analysis.variables_read(clause) for key, clause in self.clauses.items()}
-        self.citable = {c for c in self.clauses if self.safety[c[0]].kind != "step" and c[0] not in self.starts}
-        self.about: dict[_Clause, list[Obligation]] = defaultdict(list)
+        self.citable_clauses = {
+            c for c in self.clauses if self.safety[c[0]].kind != "step" and c[0] not in self.initial_only
+        }
+        self.obligations_by_clause: dict[_Clause, list[Obligation]] = defaultdict(list)
         for o in plan.obligations:
-            self.about[o.about, o.clause].append(o)
+            self.obligations_by_clause[o.about, o.clause].append(o)
 
     def run(self) -> None:
+        """Run all checks of the plan. Raises InvalidProof."""
         names = Counter(p.name for p in (*self.spec.properties, *self.spec.liveness))
         for p in self.spec.provable_claims:
             _require(names[p.name] == 1, "two properties have this name", p.name)
@@ -208,7 +223,7 @@ class _PlanCheck:
             self.check_clause(self.safety[name], i, clause)
         self.check_liveness()
         for o in self.plan.obligations:
-            _require(self.has_reason(o), "it needs a solver", o.name)
+            _require(self.is_shortcut_justified(o), "it needs a solver", o.name)
             _require(not o.goal.free, "its goal has a free variable", o.name)
             for fact in () if o.decided else o.facts:
                 if fact.formula.free or not self.may_assume(o, fact):
@@ -231,13 +246,13 @@ class _PlanCheck:
     def check_clause(self, p: ir.Property, i: int, clause: ir.Expr) -> None:
         """Check that the clause is defined and true at each moment, or it is inherited."""
         steps: set[_Moment] = {id(path) for path in self.paths}
-        needed = steps if p.kind == "step" else {_State.INITIAL} | (set() if p.name in self.starts else steps)
+        needed = steps if p.kind == "step" else {_State.INITIAL} | (set() if p.name in self.initial_only else steps)
 
         def covers(*kinds: str) -> bool:
-            moments = {_moment(o) for o in self.about[p.name, i] if o.kind in kinds}
-            return needed <= moments or (_State.ANY in moments and (p.name, i) in self.citable)
+            moments = {_moment(o) for o in self.obligations_by_clause[p.name, i] if o.kind in kinds}
+            return needed <= moments or (_State.ANY in moments and (p.name, i) in self.citable_clauses)
 
-        is_inherited = any(o.kind == "inherited" for o in self.about[p.name, 0])
+        is_inherited = any(o.kind == "inherited" for o in self.obligations_by_clause[p.name, 0])
         _require(is_inherited or covers("initially", "kept", "step", "derived"), "a goal is missing", p.name)
         _require(self.analysis.is_total(clause) or covers("defined"), "nothing shows that it is defined", p.name)
         for path in self.plan.left_out:
@@ -246,19 +261,26 @@ class _PlanCheck:
     def check_liveness(self) -> None:
         """Check that each liveness property has no obligation, is refused, or has all that the proof rule demands."""
         for p in self.spec.liveness:
-            own = Counter(Demand(o.kind, canonical_form(o.path)) for o in self.plan.obligations if o.about == p.name)
-            if own and Demand("refused") not in own:
-                _require(demanded(self.spec, claims(self.spec)[p.name]) <= own, "a goal is missing", p.name)
-        attempted = (r for r in self.spec.rankings if self.about[r.name, 0])
+            planned = Counter(
+                RequiredObligation(o.kind, canonical_form(o.path)) for o in self.plan.obligations if o.about == p.name
+            )
+            if planned and RequiredObligation("refused") not in planned:
+                _require(
+                    required_obligations(self.spec, liveness_claims(self.spec)[p.name]) <= planned,
+                    "a goal is missing",
+                    p.name,
+                )
+        attempted = (r for r in self.spec.rankings if self.obligations_by_clause[r.name, 0])
         _require_acyclic({(r.name, 0): {(r.strong.source, 0)} for r in attempted if r.strong is not None})
 
     def is_frame(self, path: Path, clause: _Clause) -> bool:
+        """Whether the path writes nothing that the clause reads."""
         return path.writes.isdisjoint(self.reads[clause])
 
     # --- single obligations
 
-    def has_reason(self, o: Obligation) -> bool:
-        """Whether the obligation is true, if it is not to be given to a solver."""
+    def is_shortcut_justified(self, o: Obligation) -> bool:
+        """Whether an obligation that skips the solver is true for the reason that it gives."""
         match o.decided:
             case "":
                 return o.kind != "inherited"
@@ -266,17 +288,17 @@ class _PlanCheck:
                 return o.goal is t.TRUE and o.kind not in ("inherited", "refused")
             case "frame":
                 clause = o.about, o.clause
-                return o.path is not None and clause in self.citable and self.is_frame(o.path, clause)
+                return o.path is not None and clause in self.citable_clauses and self.is_frame(o.path, clause)
             case "refinement":
-                return o.kind == "inherited" and any(self.inherits(o, r) for r in self.spec.refinements)
+                return o.kind == "inherited" and any(self.is_inherited_through(o, r) for r in self.spec.refinements)
             case _:
                 assert_never(o.decided)
 
-    def inherits(self, o: Obligation, refinement: ir.Refinement) -> bool:
+    def is_inherited_through(self, o: Obligation, refinement: ir.Refinement) -> bool:
         """Whether the abstract spec proves the invariant, and the obligation rests on the whole refinement."""
         name = refinement.name
-        proved = self.abstract.get(name, Accepted()).inheritable.intersection(refinement.inherited)
-        return o.about in {name_in_refinement(name, each) for each in proved} and {
+        proved = self.abstract.get(name, AcceptedProof()).inheritable_properties.intersection(refinement.inherited)
+        return o.about in {name_in_refinement(name, invariant) for invariant in proved} and {
             name,
             initial_property_name(name),
         } <= {*o.rests_on}
@@ -290,17 +312,20 @@ class _PlanCheck:
             case Basis.GIVEN:
                 return fact.source not in self.safety
             case Basis.ASSUMED:
-                return any(each.kind == "defined" for each in self.about[clause])
+                return any(other.kind == "defined" for other in self.obligations_by_clause[clause])
             case Basis.COUNTING:
-                return any(each.kind == "counting" for each in self.about[clause]) and o.about not in self.assumed
+                return (
+                    any(other.kind == "counting" for other in self.obligations_by_clause[clause])
+                    and o.about not in self.assumed
+                )
             case Basis.RANGE:
                 return fact in self.plan.ranges and not o.initial
             case Basis.CHECKED:
                 return id(fact.formula) in checks and o.about in self.claims
             case Basis.CURRENT:
-                return clause in self.citable and not o.initial
+                return clause in self.citable_clauses and not o.initial
             case Basis.NEXT:
-                return clause in self.citable and o.kind in ("kept", "step")
+                return clause in self.citable_clauses and o.kind in ("kept", "step")
             case Basis.INDUCTION:
                 return clause == (o.about, o.clause) and o.unguided is not None
             case _:
@@ -312,16 +337,16 @@ class _PlanCheck:
         """Check that, at each moment, the clauses can be ordered so that each rests only on earlier ones."""
         graphs: dict[_Moment, dict[_Clause, set[_Clause]]] = defaultdict(lambda: defaultdict(set))
         for o in self.plan.obligations:
-            if o.about in self.safety and (needs := set(self.same_state(o))):
-                own = self.clauses_of((o.about,)) if o.kind == "inherited" else [(o.about, o.clause)]
-                for clause in own:
+            if o.about in self.safety and (needs := set(self.same_state_premises(o))):
+                concluded = self.clauses_of((o.about,)) if o.kind == "inherited" else [(o.about, o.clause)]
+                for clause in concluded:
                     graphs[_moment(o)][clause] |= needs
         always = graphs[_State.ANY]
         for graph in graphs.values():
             _require_acyclic({c: graph.get(c, set()) | always.get(c, set()) for c in (*graph, *always)})
 
-    def same_state(self, o: Obligation) -> Iterator[_Clause]:
-        """The clauses that an obligation assumes about the state of its goal."""
+    def same_state_premises(self, o: Obligation) -> Iterator[_Clause]:
+        """Yield the clauses that an obligation assumes about the state of its goal."""
         if o.kind == "inherited":
             yield from self.clauses_of(o.rests_on)
         if not o.decided:
@@ -332,11 +357,14 @@ class _PlanCheck:
         return [clause for clause in self.clauses if clause[0] in names]
 
 
-def accept_instance(spec: ir.Spec, worlds: int, k: int, taken: Sequence[Path], proved: Sequence[RunQuery]) -> Accepted:
-    """All safety properties of an instance, if the `proved` queries are a k-induction. Raises InvalidProof otherwise.
+def accept_instance_proof(
+    spec: ir.Spec, valuation_count: int, k: int, taken: Sequence[Path], proved: Sequence[RunQuery]
+) -> AcceptedProof:
+    """Accept all safety properties of an instance if the `proved` queries are a k-induction.
 
-    `worlds` counts the interpretations of its constants. The steps of the queries have the paths `taken`.
-    A query is about the first failure of a run: in one of its first states, or else at the end of k steps.
+    Raises InvalidProof otherwise. `valuation_count` counts the valuations of its constants. The steps of the queries
+    have the paths `taken`. A query is about the first failure of a run: in one of its first states, or else at the end
+    of k steps.
     """
     _require_all_paths(spec, taken)
     safety = [p for p in spec.properties if p.kind in ("invariant", "lemma", "step")]
@@ -344,28 +372,42 @@ def accept_instance(spec: ir.Spec, worlds: int, k: int, taken: Sequence[Path], p
     graph: dict[_Clause, set[_Clause]] = defaultdict(set)
     covered = set()
     for query in proved:
-        goal, is_base = query.goal, any(f.says in (Says.ENTERED, Says.SEEN) and not f.state for f in query.facts)
+        goal, is_base = (
+            query.goal,
+            any(f.kind in (StatementKind.ENTERED, StatementKind.SEEN) and not f.state for f in query.facts),
+        )
         for fact in query.facts:
-            is_earlier, is_last = 0 <= fact.state < goal.state, fact.state == goal.state and goal.says is Says.CLAUSE
-            if fact.says is not Says.CLAUSE:
-                allowed = is_earlier if fact.says in (Says.ENTERED, Says.RANGES) else is_last and fact.says is Says.SEEN
+            is_earlier, is_last = (
+                0 <= fact.state < goal.state,
+                fact.state == goal.state and goal.kind is StatementKind.CLAUSE,
+            )
+            if fact.kind is not StatementKind.CLAUSE:
+                allowed = (
+                    is_earlier
+                    if fact.kind in (StatementKind.ENTERED, StatementKind.RANGES)
+                    else is_last and fact.kind is StatementKind.SEEN
+                )
             elif is_last:
                 allowed = fact.clause in clauses and clauses[fact.clause] <= clauses.get(goal.clause, 0)
                 graph[goal.clause].add(fact.clause)
             else:
                 allowed = is_earlier and clauses.get(fact.clause) == 0
             _require(allowed, f"it may not assume {fact}", goal.clause[0] or DEFINEDNESS)
-        covered.add((query.world, goal, is_base))
+        covered.add((query.valuation, goal, is_base))
     _require_acyclic(graph)
-    _require(worlds > 0 and k > 0, "the induction is empty", spec.name)
-    goals = [(Statement(Says.DEFINED, 0), 1), *((Statement(Says.CLAUSE, 0, c), first) for c, first in clauses.items())]
-    for world, (goal, first) in product(range(worlds), goals):
-        needed = {(world, replace(goal, state=n), n < k) for n in range(first, k + 1)}
+    _require(valuation_count > 0 and k > 0, "the induction is empty", spec.name)
+    goals = [
+        (Statement(StatementKind.DEFINED, 0), 1),
+        *((Statement(StatementKind.CLAUSE, 0, c), first) for c, first in clauses.items()),
+    ]
+    for valuation, (goal, first) in product(range(valuation_count), goals):
+        needed = {(valuation, replace(goal, state=n), n < k) for n in range(first, k + 1)}
         _require(needed <= covered, "a goal is missing", goal.clause[0] or DEFINEDNESS)
-    return Accepted(frozenset(p.name for p in safety), safe=True, complete=True)
+    return AcceptedProof(frozenset(p.name for p in safety), safe=True, complete=True)
 
 
 def _require_all_paths(spec: ir.Spec, taken: Sequence[Path]) -> None:
+    """Raise InvalidProof unless each action has as many paths in `taken` as in the spec."""
     planned = Counter(path.action for path in {id(path): path for path in taken}.values())
     for action in spec.actions:
         _require(

@@ -9,63 +9,74 @@ from typing import cast
 from quorate.language import ir
 from quorate.prove.planning.assumptions import Assumption
 from quorate.prove.planning.obligations import Obligation
-from quorate.prove.planning.transitions import range_of
-from quorate.prove.prove import planned
+from quorate.prove.planning.transitions import range_subject
+from quorate.prove.prove import build_full_plan
 from quorate.prove.solver.cache import HintCache
 from quorate.prove.solver.discharge import Discharger, ProofOptions
-from quorate.prove.solver.results import Discharged
+from quorate.prove.solver.results import DischargeResult
 from quorate.support.budget import Cause, stop_for
 
-_SECONDS = 2.0  # of work for each obligation
+_SECONDS_PER_OBLIGATION = 2.0  # of work for each obligation
 
 
-class Preview:
-    """Raises what `prove` raises, and also for a limit or an interrupt. It calls `tick` several times a second."""
+class ProofPreview:
+    """Quick solver queries about a spec, with a short timeout. It calls `tick` several times a second.
+
+    Raises what `prove` raises, and also for a limit or an interrupt.
+    """
 
     def __init__(self, spec: ir.Spec, options: ProofOptions, tick: Callable[[], None]) -> None:
-        self._plan, self._tick = planned(spec, wanted=lambda _: False), tick
+        self._plan, self._tick = build_full_plan(spec, wanted=lambda _: False), tick
         brief = replace(options.budget, shrink=0.0, explore=0.0)
-        timeout = min(options.timeout, _SECONDS)
+        timeout = min(options.timeout, _SECONDS_PER_OBLIGATION)
         self._options = replace(options, timeout=timeout, budget=brief, failures=None, only=())
 
-    def open_ranges(self) -> list[str]:
-        """The variables that are not evidently within their ranges."""
-        ranges = (each for each in self._plan.obligations if each.kind == "range")
-        results = self._results(ranges, replace(self._options, uses_scopes=False))
-        open_ = {each.obligation.about for each in results if each.status != "proved"}
-        return [each.name for each in self._plan.spec.variables if range_of(each.name) in open_]
+    def find_unproved_ranges(self) -> list[str]:
+        """Return the variables that are not evidently within their ranges."""
+        ranges = (o for o in self._plan.obligations if o.kind == "range")
+        results = self._discharge(ranges, replace(self._options, uses_scopes=False))
+        unproved = {result.obligation.about for result in results if result.status != "proved"}
+        return [variable.name for variable in self._plan.spec.variables if range_subject(variable.name) in unproved]
 
-    def derivations(self) -> Mapping[str, Sequence[str]]:
-        """Invariants that follow from other properties in any state, each with these. No two need each other."""
-        facts, found = self._plan.invariants, dict[str, Sequence[str]]()
-        names = [each.name for each in self._plan.spec.properties if each.kind == "invariant"]
-        for name in reversed(self._seem_derivable(names)):
-            excluded = {name, *(other for other in found if name in _all_premises(other, found))}
-            others = tuple(each for each in facts if each.source not in excluded)
-            goals = [self._derived(each, others) for each in facts if each.source == name]
-            if others and goals and (used := self._used(goals)):
-                found[name] = [*dict.fromkeys(each.source for each in others if each.name in used)]
-        return {name: premises for name, premises in found.items() if premises}
+    def find_derivable_invariants(self) -> Mapping[str, Sequence[str]]:
+        """Return the invariants that follow from other properties in any state, each with these.
 
-    def _seem_derivable(self, names: Sequence[str]) -> list[str]:
+        No two of them need each other.
+        """
+        facts, derivations = self._plan.invariants, dict[str, Sequence[str]]()
+        names = [p.name for p in self._plan.spec.properties if p.kind == "invariant"]
+        for name in reversed(self._filter_likely_derivable(names)):
+            excluded = {name, *(other for other in derivations if name in _transitive_premises(other, derivations))}
+            others = tuple(fact for fact in facts if fact.source not in excluded)
+            goals = [self._derivation_obligation(fact, others) for fact in facts if fact.source == name]
+            if others and goals and (used := self._find_used_facts(goals)):
+                derivations[name] = [*dict.fromkeys(fact.source for fact in others if fact.name in used)]
+        return {name: premises for name, premises in derivations.items() if premises}
+
+    def _filter_likely_derivable(self, names: Sequence[str]) -> list[str]:
         """Return the invariants whose last clause follows from all other properties. One run shares its scopes."""
         facts = self._plan.invariants
-        last = {each.source: each for each in facts if each.source in names}
-        goals = [self._derived(x, tuple(each for each in facts if each.source != name)) for name, x in last.items()]
-        results = self._results((each for each in goals if each.hypotheses), self._options)
-        return [each.obligation.about for each in results if each.status == "proved"]
+        last = {fact.source: fact for fact in facts if fact.source in names}
+        goals = [
+            self._derivation_obligation(x, tuple(fact for fact in facts if fact.source != name))
+            for name, x in last.items()
+        ]
+        results = self._discharge((goal for goal in goals if goal.hypotheses), self._options)
+        return [result.obligation.about for result in results if result.status == "proved"]
 
-    def _derived(self, fact: Assumption, others: tuple[Assumption, ...]) -> Obligation:
+    def _derivation_obligation(self, fact: Assumption, others: tuple[Assumption, ...]) -> Obligation:
         plan = self._plan
         givens = (*plan.axioms, *plan.ranges)
         return Obligation(fact.name, "derived", plan.spec.span, fact.formula, givens, others, fact.source, fact.clause)
 
-    def _used(self, goals: Iterable[Obligation]) -> set[str] | None:
-        """The facts that prove all goals, or None."""
-        results = self._results(goals, self._options)
-        return {name for each in results for name in each.used} if all(x.status == "proved" for x in results) else None
+    def _find_used_facts(self, goals: Iterable[Obligation]) -> set[str] | None:
+        """Return the names of the facts that prove all goals, or None if a goal is not proved."""
+        results = self._discharge(goals, self._options)
+        return (
+            {name for result in results for name in result.used} if all(x.status == "proved" for x in results) else None
+        )
 
-    def _results(self, obligations: Iterable[Obligation], options: ProofOptions) -> tuple[Discharged, ...]:
+    def _discharge(self, obligations: Iterable[Obligation], options: ProofOptions) -> tuple[DischargeResult, ...]:
         discharger = Discharger(self._plan, options, HintCache(None))
         results = discharger.run(obligations, waiting=self._tick)
         if discharger.cut:
@@ -73,5 +84,7 @@ class Preview:
         return results
 
 
-def _all_premises(name: str, premises: Mapping[str, Sequence[str]]) -> set[str]:
-    return {each for own in premises.get(name, ()) for each in (own, *_all_premises(own, premises))}
+def _transitive_premises(name: str, premises: Mapping[str, Sequence[str]]) -> set[str]:
+    return {
+        premise for direct in premises.get(name, ()) for premise in (direct, *_transitive_premises(direct, premises))
+    }

@@ -350,10 +350,10 @@ def _ways(spec: ir.Spec) -> dict[CoverageGoal, set[tuple[str, str]]]:
 
 def _impossible(spec: ir.Spec, budget: Budget) -> tuple[CoverageGoal, ...]:
     """The paths whose conditions contradict each other; none if the prover does not support the spec."""
-    from quorate.prove.infeasible_paths import contradictory
+    from quorate.prove.infeasible_paths import find_contradictory_paths
 
     try:
-        never = contradictory(spec, budget)
+        never = find_contradictory_paths(spec, budget)
     except SpecError:
         return ()
     return tuple(goal for goal, ways in sorted(_ways(spec).items(), key=str) if ways <= never)
@@ -361,15 +361,15 @@ def _impossible(spec: ir.Spec, budget: Budget) -> tuple[CoverageGoal, ...]:
 
 def _explained(found: Scenarios, budget: Budget) -> Scenarios:
     """Add the paths that the invariants exclude."""
-    from quorate.prove.infeasible_paths import excluded
+    from quorate.prove.infeasible_paths import find_excluded_paths
 
     unreached = set(_unreached(found.suites))
     wanted = {goal: ways for goal, ways in _ways(found.spec).items() if goal in unreached}
     try:
-        answer = excluded(found.spec, set().union(*wanted.values()), budget) if wanted else None
+        answer = find_excluded_paths(found.spec, set().union(*wanted.values()), budget) if wanted else None
     except SpecError:
         return found
     if answer is None:
         return found
-    never = tuple(goal for goal, ways in wanted.items() if ways <= answer.ways)
+    never = tuple(goal for goal, ways in wanted.items() if ways <= answer.paths)
     return replace(found, excluded=never, proved=answer.proved)

@@ -11,13 +11,13 @@ from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.language import types as ty
 from quorate.prove.counting.first_order import SizeRemover, has_count
-from quorate.prove.counting.linear import as_term
+from quorate.prove.counting.linear import sum_to_term
 from quorate.prove.counting.thresholds import unknown_size
 from quorate.prove.logic import terms as t
-from quorate.prove.logic.structure import Structure
-from quorate.prove.logic.symbols import Counting, Sort
+from quorate.prove.logic.structure import FiniteStructure
+from quorate.prove.logic.symbols import CountingSymbol, Sort
 from quorate.prove.logic.terms import Name
-from quorate.prove.planning.obligations import plan
+from quorate.prove.planning.obligations import plan_obligations
 from quorate.prove.solver.grounding import FiniteScope
 from quorate.source import SpecError
 from quorate.verdict import Status
@@ -69,44 +69,44 @@ def _states(sets: int, faulty: int, size: int, world: int) -> Iterator[State]:
 
 def sizes_are_removed_exactly(case: Case) -> Finding | None:
     """Each comparison of sizes has the value of its translation, if a hidden sort has all its elements."""
-    planned, random = plan(case.spec), Random(case.text)
+    planned, random = plan_obligations(case.spec), Random(case.text)
     parts = (x for fact in (*planned.axioms, *planned.invariants) for x in t.subterms(fact.formula))
     for comparison in (x for x in parts if x.op in ("le", "eq") and has_count(x)):
         for formula in (comparison, t.not_(comparison)):
             sizes = SizeRemover(planned.vocabulary)
-            translated = sizes.without_sizes(formula)
+            translated = sizes.remove_sizes(formula)
             for nodes in (1, 2, 2, 3, 3, 4):
                 structure, env = _RandomSets(nodes, sizes, random), dict.fromkeys(formula.free, 0)
                 if (expected := structure.truth(formula, env)) != structure.truth(translated, env):
                     return Finding(
-                        "sizes", "", f"a comparison is {expected}, unlike its translation: {structure.chosen}"
+                        "sizes", "", f"a comparison is {expected}, unlike its translation: {structure.choice_value}"
                     )
     return None
 
 
-class _RandomSets(Structure):
+class _RandomSets(FiniteStructure):
     """Random sets and integers. The digits of a hidden element say in how many of its levels each node is."""
 
     def __init__(self, nodes: int, sizes: SizeRemover, random: Random) -> None:
         self.nodes, self.random = nodes, random
         self.thresholds = {each.key: each for each in sizes.thresholds}
         self.counts = {unknown_size(count).name: count for count in sizes.constant_sets}
-        hidden = {each.family: (len(each.steps) + 1) ** nodes for each in sizes.thresholds}
+        hidden = {each.hidden_sort: (len(each.steps) + 1) ** nodes for each in sizes.thresholds}
         self.scope = FiniteScope({ty.Sort("Node"): nodes, **hidden}, ())
-        self.chosen: dict[tuple[Name, tuple[int, ...]], int] = {}
+        self.choice_value: dict[tuple[Name, tuple[int, ...]], int] = {}
 
-    def known(self, name: Name, values: tuple[int, ...], sort: Sort) -> int:
+    def symbol_value(self, name: Name, values: tuple[int, ...], sort: Sort) -> int:
         match name:
-            case Counting("size"):
+            case CountingSymbol("size"):
                 return self.value(self.counts[name], {})
-            case Counting("level", key, int(level)):
+            case CountingSymbol("level", key, int(level)):
                 return int(self.digit(key, *values) > level)
-            case Counting("passes", key):
+            case CountingSymbol("passes", key):
                 threshold = self.thresholds[key]
                 total = sum(sum(threshold.steps[: self.digit(key, values[0], n)]) for n in range(self.nodes))
-                return int(total >= self.value(as_term(threshold.bound), {}))
+                return int(total >= self.value(sum_to_term(threshold.bound), {}))
             case _:
-                return self.chosen.setdefault((name, values), self.random.randint(0, 1))
+                return self.choice_value.setdefault((name, values), self.random.randint(0, 1))
 
     def digit(self, key: str, quorum: int, node: int) -> int:
         base = len(self.thresholds[key].steps) + 1

@@ -24,13 +24,13 @@ from quorate.language.traverse import walk_parts
 from quorate.native.engine import explore as compiled
 from quorate.prove.instance.bounded_check import ENGINE as BOUNDED
 from quorate.prove.instance.induction import prove_instance
-from quorate.prove.instance.unrolling import Seeding, Unrolling
-from quorate.prove.logic.structure import Decoder, Structure
-from quorate.prove.logic.symbols import Stored, Uninterpreted
-from quorate.prove.planning.obligations import plan, stated
-from quorate.prove.planning.transitions import placed
-from quorate.prove.prove import for_proof
-from quorate.prove.solver.finite_scope import FiniteCheck, FiniteModel, scope
+from quorate.prove.instance.unrolling import ConstantFixer, Unrolling
+from quorate.prove.logic.structure import Decoder, FiniteStructure
+from quorate.prove.logic.symbols import SpecVariable, Uninterpreted
+from quorate.prove.planning.obligations import invariants_and_lemmas, plan_obligations
+from quorate.prove.planning.transitions import locate_errors_at
+from quorate.prove.prove import spec_with_proof_network
+from quorate.prove.solver.finite_scope import FiniteCheck, FiniteModel, uniform_scope
 from quorate.search.answer import ERROR, End
 from quorate.search.check import check
 from quorate.search.interpreted.reference import explore as interpreted
@@ -155,7 +155,9 @@ def induction_agrees(case: Case) -> Finding | None:
     """Properties that are inductive on an instance hold there, and reported violations are real."""
     if case.worlds > WORLDS:
         return case.skip(MANY_WORLDS)
-    for left, found in _claims(case, lambda left: prove_instance(for_proof(left.spec), left.decl, 1, 1.0)):
+    for left, found in _claims(
+        case, lambda left: prove_instance(spec_with_proof_network(left.spec), left.decl, 1, 1.0)
+    ):
         explored = left.written
         if not explored.complete:
             case.skip(f"violations are not compared: {INCOMPLETE}")
@@ -177,7 +179,7 @@ def steps_agree(case: Case) -> Finding | None:
         return case.skip(MANY_WORLDS)
     if any(isinstance(part, ir.InTransit) for part in walk_parts((case.spec.properties, case.decl.constraints))):
         return case.skip("a formula reads the messages in a bag or a queue, which proofs do not have")
-    spec = prepare_for_instance(for_proof(case.spec), case.decl)
+    spec = prepare_for_instance(spec_with_proof_network(case.spec), case.decl)
     if any(transit_variables_read(spec, action) for action in spec.actions):
         return case.skip("a step reads the messages in a bag or a queue, which proofs do not have")
     interpreter, random = Interpreter(instantiate(spec, case.decl)), Random(case.text)
@@ -198,32 +200,32 @@ def steps_agree(case: Case) -> Finding | None:
 
 def _is_step(interpreter: Interpreter, *states: State) -> bool:
     """Whether a step between two states satisfies the formulas. Raises SpecError for unsupported constructs."""
-    with placed(interpreter.spec.span):
+    with locate_errors_at(interpreter.spec.span):
         unrolling = Unrolling(interpreter, states[0][-1], 1.0)
         for number, state in enumerate(states):
-            unrolling.extend()
-            seeding = Seeding(unrolling.e, unrolling.domains, unrolling.check.grounder)
+            unrolling.add_state()
+            seeding = ConstantFixer(unrolling.e, unrolling.domains, unrolling.check.grounder)
             for v, value in zip(interpreter.spec.variables, state[:-1], strict=True):
-                seeding.fix(v.type, Uninterpreted(Stored(v.name, number)), (), value)
-        return unrolling.check.model([unrolling.literal(unrolling.step(1))]) is not None
+                seeding.fix_symbols(v.type, Uninterpreted(SpecVariable(v.name, number)), (), value)
+        return unrolling.check.find_model([unrolling.ground_formula(unrolling.step_formula(1))]) is not None
 
 
 def meanings_agree(case: Case) -> Finding | None:
     """A clause has the same value for the prover and the interpreter, even in unreachable states."""
-    planned = plan(for_proof(case.spec))
-    solver = FiniteCheck(replace(scope(planned, 2), integers=range(-8, 9)), 1.0)
-    literals = [solver.grounder.literal(fact.formula) for fact in planned.invariants]
-    given = [solver.grounder.literal(fact.formula) for fact in (*planned.axioms, *planned.ranges)]
+    planned = plan_obligations(spec_with_proof_network(case.spec))
+    solver = FiniteCheck(replace(uniform_scope(planned, 2), integers=range(-8, 9)), 1.0)
+    literals = [solver.grounder.ground_closed_formula(fact.formula) for fact in planned.invariants]
+    given = [solver.grounder.ground_closed_formula(fact.formula) for fact in (*planned.axioms, *planned.ranges)]
     for wanted in (literal for each in literals for literal in (each, -each)):
         answer = solver.solve([*given, wanted])
         if answer["answer"] != "sat":
             case.skip("no small state gives a clause one of its values")
             continue
-        structure = Structure(FiniteModel(solver.scope, frozenset(answer["model"])), solver.grounder)
+        structure = FiniteStructure(FiniteModel(solver.scope, frozenset(answer["model"])), solver.grounder)
         decoder = Decoder(planned.spec, planned.evaluator, structure)
-        instance = decoder.instance()
-        interpreter, state = Interpreter(instance), decoder.state(instance, planned.state)
-        clauses = [clause for p in stated(planned.spec) for clause in p.clauses]
+        instance = decoder.decode_instance()
+        interpreter, state = Interpreter(instance), decoder.decode_state(instance, planned.state)
+        clauses = [clause for p in invariants_and_lemmas(planned.spec) for clause in p.clauses]
         for fact, clause in zip(planned.invariants, clauses, strict=True):
             try:
                 expected, found = interpreter.holds([clause], state), structure.truth(fact.formula, {})

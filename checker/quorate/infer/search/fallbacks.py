@@ -12,7 +12,7 @@ from quorate.infer.search.strengthening import StrengtheningSearch
 from quorate.infer.text.patch import Premises
 from quorate.prove.planning.obligations import Obligation
 from quorate.prove.planning.transitions import ObligationKind
-from quorate.prove.solver.premise_selection import states_existence
+from quorate.prove.solver.premise_selection import has_existential
 from quorate.support.frozen import frozen
 from quorate.verdict import ObligationResult, Status
 
@@ -117,7 +117,7 @@ class Fallbacks:
         """
         search, hard = self.search, self._goals(failing, names)
         used = (p for goal in hard for p in search.support(goal) if isinstance(p, Conjecture))
-        if any(states_existence(search.goals.formula(clause)) for clause in used):
+        if any(has_existential(search.goals.formula(clause)) for clause in used):
             search.restore(hard[0])
 
     def reject_costliest(self, failing: Sequence[ObligationResult], names: Sequence[str]) -> None:

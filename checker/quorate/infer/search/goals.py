@@ -11,11 +11,11 @@ from quorate.infer.clauses.conjectures import Conjecture
 from quorate.language import ir
 from quorate.language.traverse import walk_parts
 from quorate.prove.counting.first_order import has_count
-from quorate.prove.counting.sums import as_integers
+from quorate.prove.counting.sums import totals_as_integers
 from quorate.prove.failures.from_lists import circular_premises
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.environment import Environment, SymbolicState
-from quorate.prove.logic.symbols import Stored, Uninterpreted
+from quorate.prove.logic.symbols import SpecVariable, Uninterpreted
 from quorate.prove.logic.terms import Name, Term
 from quorate.prove.logic.values import NotInLogic
 from quorate.prove.planning.obligations import Obligation, ProofPlan
@@ -50,7 +50,7 @@ class InductionGoal:
 
 def _counters(formula: Term) -> frozenset[Name]:
     """The stored integers that a formula reads outside of sizes and sums, except for lengths."""
-    parts = (x for x in t.subterms(as_integers(formula)) if x.sort == t.INT)
+    parts = (x for x in t.subterms(totals_as_integers(formula)) if x.sort == t.INT)
     return frozenset(x.name for x in parts if isinstance(x.name, Uninterpreted) and "length" not in x.name.path)
 
 
@@ -67,7 +67,7 @@ class Goals:
         self.clause_goals = cache(lambda clause: tuple(self._build_clause_goals(clause)))
         self.obligation_goal = cache(self._build_obligation_goal)
         self.formula, self._counters = cache(self._formula), cache(_counters)
-        self._constants = {Uninterpreted(Stored(constant.name)) for constant in plan.spec.constants}
+        self._constants = {Uninterpreted(SpecVariable(constant.name)) for constant in plan.spec.constants}
 
     def _formula(self, premise: Premise) -> Term:
         """The formula of a premise, about the state before a step."""

@@ -27,7 +27,7 @@ class SatSolver:
 
     def is_satisfiable(self, assumptions: Sequence[int], limit: int = _PROPAGATIONS) -> bool | None:
         """Whether the literals can be true together; None if that is not decided within the limit."""
-        self._circuit.define(assumptions)
+        self._circuit.add_defining_clauses(assumptions)
         self._solver.append_formula(self._circuit.clauses[self._given :])
         self._given = len(self._circuit.clauses)
         self._solver.prop_budget(limit)

@@ -13,13 +13,13 @@ from quorate.interpret.instance import Instance
 from quorate.interpret.interpreter import State
 from quorate.language import types as ty
 from quorate.prove.logic.environment import SymbolicState
-from quorate.prove.logic.structure import Decoder, Structure
+from quorate.prove.logic.structure import Decoder, FiniteStructure
 from quorate.prove.logic.symbols import Sort, Uninterpreted
 from quorate.prove.logic.terms import Term, subterms
 from quorate.prove.logic.values import NotInLogic
 from quorate.prove.solver.finite_scope import FiniteModel
 from quorate.prove.solver.grounding import FiniteScope
-from quorate.prove.solver.slots import grounder_of, with_slots
+from quorate.prove.solver.slots import make_grounder, with_slots
 from quorate.source import SpecError
 from quorate.support.work import TooCostly
 
@@ -34,7 +34,7 @@ class ScopeSolver:
 
     def __init__(self, goals: Goals, scope: FiniteScope, working: Callable[[InductionGoal], None]) -> None:
         self.goals, self.scope, self.working = goals, scope, working
-        self.grounder = grounder_of(scope if scope.slots else with_slots(scope, goals.plan.spec))
+        self.grounder = make_grounder(scope if scope.slots else with_slots(scope, goals.plan.spec))
         self._sat = SatSolver(self.grounder.circuit)
         self._grounded: dict[InductionGoal, list[int]] = {}
 
@@ -81,10 +81,10 @@ class ScopeSolver:
     def decode_state(self, model: FiniteModel, values: SymbolicState) -> tuple[Instance, State] | None:
         """The state with these values in a counterexample; None if they are not values of their types."""
         plan = self.goals.plan
-        decoder = Decoder(plan.spec, plan.evaluator, Structure(model, self.grounder))
+        decoder = Decoder(plan.spec, plan.evaluator, FiniteStructure(model, self.grounder))
         try:
-            instance = decoder.instance()
-            state = decoder.state(instance, {name: values(name) for name in plan.state})
+            instance = decoder.decode_instance()
+            state = decoder.decode_state(instance, {name: values(name) for name in plan.state})
         except (SpecError, NotInLogic, EvaluationError, LookupError, ValueError):
             return None
         tests = (instance.valuations[0].domains.range_checker(v.type) for v in plan.spec.variables)
@@ -105,7 +105,7 @@ class ScopeSolver:
         earlier: Counter[Sort] = Counter()
         for term in dict.fromkeys(subterms(goal.formula)):
             if isinstance(term.name, Uninterpreted) and not term.args and isinstance(term.sort, ty.Sort | ty.Quorum):
-                values = self.grounder.scalar(term, {})
+                values = self.grounder.ground_scalar(term, {})
                 yield from (-literal for element, literal in values.items() if element > earlier[term.sort])
                 earlier[term.sort] += 1
 
@@ -116,6 +116,6 @@ class ScopeSolver:
         """Each slice keeps the subformulas that it has finished. Slices grow, so that one of them finishes all."""
         grounder, seconds = self.grounder, 0.0
         while True:
-            with suppress(TooCostly), grounder.limited(seconds := seconds + _SLICE_SECONDS):
-                return grounder.literal(formula)
+            with suppress(TooCostly), grounder.limit_work(seconds := seconds + _SLICE_SECONDS):
+                return grounder.ground_closed_formula(formula)
             self.working(goal)

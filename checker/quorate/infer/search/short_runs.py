@@ -17,10 +17,10 @@ from quorate.infer.search.sizes import ScopeSizes
 from quorate.interpret.instance import Instance
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.environment import SymbolicState
-from quorate.prove.logic.symbols import Stored
+from quorate.prove.logic.symbols import SpecVariable
 from quorate.prove.logic.terms import Term
 from quorate.prove.logic.values import NotInLogic, SymbolicValue
-from quorate.prove.planning.transitions import transition
+from quorate.prove.planning.transitions import translate_transition
 from quorate.prove.solver.finite_scope import FiniteModel
 from quorate.source import SpecError
 
@@ -34,8 +34,8 @@ class ShortRuns:
 
     def __init__(self, goals: Goals, working: Callable[[InductionGoal], None]) -> None:
         self.goals, self.plan = goals, goals.plan
-        symbol, variables = self.plan.evaluator.signature.symbol, self.plan.spec.variables
-        later = ({v.name: symbol(v.type, Stored(v.name, i + 1)) for v in variables} for i in range(_STEPS))
+        symbol, variables = self.plan.evaluator.signature.unknown_value, self.plan.spec.variables
+        later = ({v.name: symbol(v.type, SpecVariable(v.name, i + 1)) for v in variables} for i in range(_STEPS))
         self.states: list[_State] = [self.plan.start, *later]
         steps = (self._step(i, *pair) for i, pair in enumerate(pairwise(self.states), start=1))
         self.facts = (*(fact.formula for fact in (*self.plan.axioms, *self.plan.initial)), *steps)
@@ -65,7 +65,7 @@ class ShortRuns:
         ways = [becomes(before.__getitem__)]
         for each in self.plan.transitions:
             with suppress(NotInLogic, SpecError):  # the proof leaves such a step out, too
-                step = transition(e, each.path, before, number)
+                step = translate_transition(e, each.path, before, number)
                 conditions = (*(f.formula for f in step.guards), *(c.formula for c in step.checks))
                 ways.append(t.and_(*conditions, becomes(step.after.state)))
         return t.or_(*ways)

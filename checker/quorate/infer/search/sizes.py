@@ -17,8 +17,14 @@ from quorate.prove.logic.symbols import Sort, instance_sorts
 from quorate.prove.logic.terms import Term
 from quorate.prove.planning.assumptions import Assumption
 from quorate.prove.planning.obligations import ProofPlan
-from quorate.prove.solver.finite_scope import COUNTED_SIZES, FiniteCheck, contradiction, scope, with_integers
-from quorate.prove.solver.grounding import FiniteScope, instances
+from quorate.prove.solver.finite_scope import (
+    COUNTED_SIZES,
+    FiniteCheck,
+    add_integers_to_scope,
+    are_facts_contradictory,
+    uniform_scope,
+)
+from quorate.prove.solver.grounding import FiniteScope, estimate_ground_size
 from quorate.prove.solver.slots import with_slots
 from quorate.verdict import InductionFailure
 from quorate.verdict.values import BagValue, MapValue, RecordValue, SeqValue, SetValue
@@ -50,13 +56,17 @@ class ScopeSizes:
 
     def _cheap_scopes(self, formulas: Sequence[Term], *sizes: tuple[int, int]) -> Iterator[FiniteScope]:
         scopes = starmap(self._scope, sizes)
-        return (each for each in scopes if sum(instances(formula, each) for formula in formulas) <= _MAX_INSTANCES)
+        return (
+            each
+            for each in scopes
+            if sum(estimate_ground_size(formula, each) for formula in formulas) <= _MAX_INSTANCES
+        )
 
     def scope_for_failure(self, failure: InductionFailure) -> FiniteScope:
         """The scope with the sizes and the integers of a counterexample."""
-        spec, two, sizes = self.plan.spec, scope(self.plan, 2), dict(failure.sizes)
+        spec, two, sizes = self.plan.spec, uniform_scope(self.plan, 2), dict(failure.sizes)
         own: dict[Sort, int] = {sort: int(sizes[sort.name]) for sort in instance_sorts(spec)}
-        found = scope(self.plan, 2 + max((size - two.sizes[sort] for sort, size in own.items()), default=0))
+        found = uniform_scope(self.plan, 2 + max((size - two.sizes[sort] for sort, size in own.items()), default=0))
         names = size_constants(spec)
         numbers = (x for name, x in failure.trace.constants if name in names and isinstance(x, int))
         found = _with_integers_up_to(self.plan, replace(found, sizes={**found.sizes, **own}), max(numbers, default=0))
@@ -64,11 +74,11 @@ class ScopeSizes:
         values = (trace.constants, trace.states[:1], *(step.arguments for step in trace.steps))
         sets = (value for value in trace.states[0] if isinstance(value, SetValue))
         largest = max((len(each.items) for each in sets), default=0)
-        return _with_record_slots(with_integers(found, _integers_in(values)), spec, max(_RECORD_SLOTS, largest))
+        return _with_record_slots(add_integers_to_scope(found, _integers_in(values)), spec, max(_RECORD_SLOTS, largest))
 
     def _scope(self, sorts: int, orders: int) -> FiniteScope:
-        spec, found = self.plan.spec, scope(self.plan, sorts)
-        longer = scope(self.plan, orders).sizes
+        spec, found = self.plan.spec, uniform_scope(self.plan, sorts)
+        longer = uniform_scope(self.plan, orders).sizes
         ordered: dict[Sort, int] = {sort: size for sort, size in longer.items() if isinstance(sort, ty.Order)}
         nodes = ordered.keys() & node_types(spec)
         if not spec.sorts and nodes < ordered.keys():  # ordered nodes then take the place of the sorts
@@ -99,7 +109,7 @@ def _integers_in(value: object) -> Iterator[int]:
 def _with_integers_up_to(plan: ProofPlan, small: FiniteScope, number: int) -> FiniteScope:
     """The scope with all integers up to a number. One that leaves some out would miscount the sets of `1..N`."""
     is_missing = number in _NUMBERS and not set(small.integers).issuperset(range(number + 1))
-    return replace(scope(plan, number - 1), sizes=small.sizes) if is_missing else small
+    return replace(uniform_scope(plan, number - 1), sizes=small.sizes) if is_missing else small
 
 
 def _least_number(plan: ProofPlan) -> int:
@@ -107,10 +117,12 @@ def _least_number(plan: ProofPlan) -> int:
     numbers = [x for name in sorted(size_constants(plan.spec)) if isinstance(x := plan.evaluator.constants[name], Term)]
     if not numbers:
         return 0
-    with closing(FiniteCheck(_with_integers_up_to(plan, scope(plan, 2), _NUMBERS[-1]), 1.0, grounding=1.0)) as check:
+    with closing(
+        FiniteCheck(_with_integers_up_to(plan, uniform_scope(plan, 2), _NUMBERS[-1]), 1.0, grounding=1.0)
+    ) as check:
         for bound in (_NUMBERS[0] - 1, *_NUMBERS):
             small = Assumption("small", t.and_(*(t.le(x, t.integer(bound)) for x in numbers)))
-            if not contradiction(check, (*plan.axioms, small)):
+            if not are_facts_contradictory(check, (*plan.axioms, small)):
                 return bound if bound in _NUMBERS else 0
     return 0
 
@@ -122,11 +134,11 @@ def _counts_only_in_queues(spec: ir.Spec) -> bool:
 
 def _singleton_sorts(plan: ProofPlan) -> dict[Sort, int]:
     """The sorts that must have one element. With two, the assumptions would make each goal true."""
-    two, sorts = scope(plan, 2), [ty.Sort(each.name) for each in plan.spec.sorts]
+    two, sorts = uniform_scope(plan, 2), [ty.Sort(each.name) for each in plan.spec.sorts]
     if any(p.kind == "assume" for p in plan.spec.properties):
         for chosen in islice((each for n in range(len(sorts) + 1) for each in combinations(sorts, n)), _TRIES):
             sizes: dict[Sort, int] = dict.fromkeys(chosen, 1)
             with closing(FiniteCheck(replace(two, sizes={**two.sizes, **sizes}), 1.0)) as check:
-                if not contradiction(check, plan.axioms):
+                if not are_facts_contradictory(check, plan.axioms):
                     return sizes
     return {}

@@ -23,7 +23,7 @@ from quorate.infer.search.pools import Pools
 from quorate.infer.search.scopes import ScopeSolver
 from quorate.infer.search.short_runs import ShortRuns
 from quorate.infer.search.supports import GoalInScope, Supports
-from quorate.prove.failures.counterexample import confirmed
+from quorate.prove.failures.counterexample import confirm_counterexample
 from quorate.prove.logic.environment import SymbolicState
 from quorate.prove.planning.obligations import Obligation
 from quorate.prove.solver.finite_scope import FiniteModel
@@ -86,7 +86,9 @@ class StrengtheningSearch:
                     self.working(goal)
                     premises = [] if o.named else self.needed_clauses()
                     model = None if o in found else solver.decide(goal, premises, len(premises))
-                    if isinstance(model, FiniteModel) and (not surely or confirmed(plan, o, model, solver.grounder)):
+                    if isinstance(model, FiniteModel) and (
+                        not surely or confirm_counterexample(plan, o, model, solver.grounder)
+                    ):
                         found.append(o)
         return found
 

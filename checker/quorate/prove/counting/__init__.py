@@ -1,7 +1,7 @@
 """Proofs about the sizes of sets, without sizes in the solver's queries.
 
-`first_order` replaces each comparison of sizes by a formula about hidden quorums, and `plan.with_counting` gives a plan
-the facts about these quorums that follow by arithmetic. Finite scopes need neither, because they count.
+`first_order.py` replaces each comparison of sizes by a formula about hidden quorums, and `plan.add_counting_facts`
+gives a plan the facts about these quorums that follow by arithmetic. Finite scopes need neither, because they count.
 
 This follows Berkovits, Lazić, Losa, Padon and Shoham (2019): the protocol is proved in first-order logic from facts
 about the intersections of quorums, and these facts are proved by arithmetic over the regions of a Venn diagram, as for

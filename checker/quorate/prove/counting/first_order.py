@@ -11,32 +11,56 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from itertools import accumulate, combinations, count
 
-from quorate.prove.counting.linear import ONE, Sum, as_term, combined, linear, literal, operands, replaced, surplus
-from quorate.prove.counting.regions import binding_parts, finite_sort, is_finite, member, projected, size_of
-from quorate.prove.counting.thresholds import MOST_SETS, Levels, Threshold, is_inside, levels, unknown_size
+from quorate.prove.counting.linear import (
+    ONE,
+    LinearSum,
+    arithmetic_operands,
+    inequality_slack,
+    linear_combination,
+    literal_value,
+    replace_operand,
+    sum_to_term,
+    to_linear_sum,
+)
+from quorate.prove.counting.regions import (
+    eliminate_fixed_variables,
+    finite_sort,
+    is_finite,
+    membership_formula,
+    outermost_binding_terms,
+    sort_size_term,
+)
+from quorate.prove.counting.thresholds import (
+    MAX_SETS,
+    LevelClaim,
+    Threshold,
+    is_evident_subset,
+    to_level_claim,
+    unknown_size,
+)
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.choices import with_axioms
-from quorate.prove.logic.symbols import BuiltIn, Element, LogicVariable, Sort, Stored, Uninterpreted, Vocabulary
+from quorate.prove.logic.symbols import BuiltIn, Element, LogicVariable, Sort, SpecVariable, Uninterpreted, Vocabulary
 from quorate.prove.logic.terms import Name, Term
 from quorate.support.frozen import frozen
 
-MOST_WITNESSES = 5
+MAX_WITNESSES = 5
 
 _NOT_FINITE = (
     "cannot count or sum over quorums, or over an order that has no end in a proof of liveness, "
-    f"except to compare a size with a literal below {MOST_WITNESSES}"
+    f"except to compare a size with a literal below {MAX_WITNESSES}"
 )
 
 
-def first_order(formula: Term, vocabulary: Vocabulary) -> Term:
+def eliminate_sizes(formula: Term, vocabulary: Vocabulary) -> Term:
     """The formula without counts."""
-    return SizeRemover(vocabulary).without_sizes(formula) if has_count(formula) else formula
+    return SizeRemover(vocabulary).remove_sizes(formula) if has_count(formula) else formula
 
 
 def unknown_totals(formula: Term, vocabulary: Vocabulary) -> list[Term]:
-    """The sums and sizes of which `first_order` keeps nothing but an unknown integer."""
+    """The sums and sizes of which `eliminate_sizes` keeps nothing but an unknown integer."""
     sizes = SizeRemover(vocabulary)
-    sizes.without_sizes(with_axioms(formula))
+    sizes.remove_sizes(with_axioms(formula))
     return sizes.unknowns
 
 
@@ -54,7 +78,7 @@ def has_count(f: Term) -> bool:
 
 
 @frozen
-class _Place:
+class _FormulaContext:
     """The position of a subformula. `sign`: 1 if it is asserted, -1 if it is denied, 0 if both.
 
     `open`: the variables around it that a solver has to instantiate.
@@ -63,13 +87,13 @@ class _Place:
     sign: int
     open: frozenset[Name]
 
-    def signed(self, factor: int) -> _Place:
+    def multiply_sign(self, factor: int) -> _FormulaContext:
         return replace(self, sign=self.sign * factor)
 
-    def below(self, variables: Sequence[Term], universal: bool) -> _Place:
+    def enter_quantifier(self, variables: Sequence[Term], universal: bool) -> _FormulaContext:
         return replace(self, open=self.open | {v.name for v in variables}) if universal or self.open else self
 
-    def either(self, first: Term, second: Term) -> Term:
+    def combine_equivalent(self, first: Term, second: Term) -> Term:
         """A formula that gives a solver the use of two equivalent ones."""
         return first if self.sign == 0 else t.and_(first, second) if self.sign > 0 else t.or_(first, second)
 
@@ -91,37 +115,37 @@ class SizeRemover:
         self.obstacle = ""
         self.numbers = count(1)
 
-    def without_sizes(self, formula: Term) -> Term:
+    def remove_sizes(self, formula: Term) -> Term:
         self.numbers = count(1)
-        return self.walk(t.renamed(formula, "u"), _Place(1, frozenset()))
+        return self.translate(t.renumber_bound_variables(formula, "u"), _FormulaContext(1, frozenset()))
 
-    def fresh(self, sort: Sort) -> Term:
+    def fresh_variable(self, sort: Sort) -> Term:
         return t.var(LogicVariable("a", next(self.numbers)), sort)
 
-    def walk(self, f: Term, place: _Place) -> Term:
+    def translate(self, f: Term, place: _FormulaContext) -> Term:
         if not has_count(f):
             return f
         match f.op:
             case "iff":
                 a, b = f.args
-                return self.walk(t.and_(t.implies(a, b), t.implies(b, a)), place)
+                return self.translate(t.and_(t.implies(a, b), t.implies(b, a)), place)
             case "not":
-                place = place.signed(-1)
+                place = place.multiply_sign(-1)
             case "and" | "or":
                 pass
             case "forall" | "exists":
-                place = place.below(f.bound, place.sign != (1 if f.op == "exists" else -1))
-            case "le" | "eq" if any(x.op == "count" or x.op == "ite" for a in f.args for x in operands(a)):
-                return self.comparison(f, place)
+                place = place.enter_quantifier(f.bound, place.sign != (1 if f.op == "exists" else -1))
+            case "le" | "eq" if any(x.op == "count" or x.op == "ite" for a in f.args for x in arithmetic_operands(a)):
+                return self.translate_comparison(f, place)
             case "count" | "sum":
-                return self.unknown(f)
+                return self.replace_with_unknown(f)
             case _:
-                place = place.signed(0)
-        return t.rebuild(f, tuple(self.walk(a, place) for a in f.args))
+                place = place.multiply_sign(0)
+        return t.rebuild(f, tuple(self.translate(a, place) for a in f.args))
 
-    def unknown(self, size: Term) -> Term:
+    def replace_with_unknown(self, size: Term) -> Term:
         if self.counts_a_sort(size) and self.is_constant(size):
-            self.constant_sets[t.renamed(size)] = self.sorts[size.bound[0].sort] = None
+            self.constant_sets[t.renumber_bound_variables(size)] = self.sorts[size.bound[0].sort] = None
         else:
             self.unknowns.append(size)
             if not self.counts_a_sort(size) and not is_finite(size, self.vocabulary):
@@ -133,114 +157,132 @@ class SizeRemover:
 
     def is_constant(self, x: Term) -> bool:
         """Whether the term has the same value in all states."""
-        return not x.free and all(self.is_fixed(y) for y in t.subterms(x) if y.op == "app")
+        return not x.free and all(self.is_constant_symbol(y) for y in t.subterms(x) if y.op == "app")
 
-    def is_fixed(self, application: Term) -> bool:
+    def is_constant_symbol(self, application: Term) -> bool:
         match application.name:
-            case Uninterpreted(Stored(name)):
+            case Uninterpreted(SpecVariable(name)):
                 return name in self.vocabulary.constants
             case symbol:
                 return isinstance(symbol, BuiltIn | Element)
 
     # --- comparisons
 
-    def comparison(self, f: Term, place: _Place) -> Term:
+    def translate_comparison(self, f: Term, place: _FormulaContext) -> Term:
         a, b = f.args
-        for x in (*operands(a), *operands(b)):
+        for x in (*arithmetic_operands(a), *arithmetic_operands(b)):
             if x.op == "ite":
-                then, otherwise = (t.rebuild(f, (replaced(a, x, y), replaced(b, x, y))) for y in x.args[1:])
-                return self.walk(t.ite(x.args[0], then, otherwise), place)
+                then, otherwise = (
+                    t.rebuild(f, (replace_operand(a, x, y), replace_operand(b, x, y))) for y in x.args[1:]
+                )
+                return self.translate(t.ite(x.args[0], then, otherwise), place)
         if f.op == "eq":
-            return self.walk(t.and_(t.le(a, b), t.le(b, a)), place)
-        total = self.canonical(surplus(a, b))
+            return self.translate(t.and_(t.le(a, b), t.le(b, a)), place)
+        total = self.canonicalize_sum(inequality_slack(a, b))
         sizes = [x for x in total if x.op == "count"]
         varying = [x for x in sizes if not self.is_constant(x)]
-        found = self.exactly(total, self.weighed(sizes, varying), place, hidden=bool(varying)) if sizes else None
+        found = (
+            self.translate_exactly(total, self.weight_giving_sizes(sizes, varying), place, hidden=bool(varying))
+            if sizes
+            else None
+        )
         if found is not None and (varying or not self.counts_a_sort(sizes[0])):
             return found
-        for x in (x for x in (*operands(a), *operands(b)) if x.op == "count"):
-            if (fewer := projected(x, self.vocabulary)) is not x:
-                return self.walk(t.le(replaced(a, x, fewer), replaced(b, x, fewer)), place)
-        by_arithmetic = t.le(t.integer(0), as_term((self.walk(x, place), k) for x, k in total.items()))
-        return by_arithmetic if found is None else place.either(found, by_arithmetic)
+        for x in (x for x in (*arithmetic_operands(a), *arithmetic_operands(b)) if x.op == "count"):
+            if (fewer := eliminate_fixed_variables(x, self.vocabulary)) is not x:
+                return self.translate(t.le(replace_operand(a, x, fewer), replace_operand(b, x, fewer)), place)
+        by_arithmetic = t.le(t.integer(0), sum_to_term((self.translate(x, place), k) for x, k in total.items()))
+        return by_arithmetic if found is None else place.combine_equivalent(found, by_arithmetic)
 
-    def canonical(self, total: Sum) -> Sum:
+    def canonicalize_sum(self, total: LinearSum) -> LinearSum:
         """The sum with one form for the size of a constant set and of its complement, and literals for enums."""
         firsts: dict[Term, Term] = {}
 
-        def form(x: Term) -> Sum:
+        def form(x: Term) -> LinearSum:
             if isinstance(x.name, BuiltIn) and x.name.kind == "size":
-                return self.whole(x.name.sort)
+                return self.sort_size(x.name.sort)
             if x.op != "count" or not self.is_constant(x):
-                return linear(x)
+                return to_linear_sum(x)
             if (sort := finite_sort(x.bound, self.vocabulary)) and x.args[0].op in ("not", "true"):
-                return combined((1, self.whole(sort)), (-1, form(t.count(x.bound, t.not_(x.args[0])))))
-            return {firsts.setdefault(t.renamed(x), x): 1}
+                return linear_combination((1, self.sort_size(sort)), (-1, form(t.count(x.bound, t.not_(x.args[0])))))
+            return {firsts.setdefault(t.renumber_bound_variables(x), x): 1}
 
-        return combined(*((factor, form(x)) for x, factor in total.items()))
+        return linear_combination(*((factor, form(x)) for x, factor in total.items()))
 
-    def whole(self, sort: Sort) -> Sum:
-        size = size_of(sort, self.vocabulary)
+    def sort_size(self, sort: Sort) -> LinearSum:
+        size = sort_size_term(sort, self.vocabulary)
         return {ONE: size.number} if size.op == "int" else {size: 1}
 
-    def weighed(self, sizes: Sequence[Term], varying: Sequence[Term]) -> Sequence[Term]:
+    def weight_giving_sizes(self, sizes: Sequence[Term], varying: Sequence[Term]) -> Sequence[Term]:
         """The sizes that give elements a weight. The others, of constant sets, are a part of the bound."""
 
         def contains(large: Term, small: Term) -> bool:
-            return _sorts(large) == _sorts(small) and is_inside(small.args[0], member(large, *small.bound))
+            return _bound_sorts(large) == _bound_sorts(small) and is_evident_subset(
+                small.args[0], membership_formula(large, *small.bound)
+            )
 
         return [x for x in sizes if x in varying or not varying or any(contains(x, y) for y in varying)]
 
-    def exactly(self, total: Sum, sizes: Sequence[Term], place: _Place, hidden: bool) -> Term | None:
+    def translate_exactly(
+        self, total: LinearSum, sizes: Sequence[Term], place: _FormulaContext, hidden: bool
+    ) -> Term | None:
         """The formula stating that the total is at least zero, if there is one. `hidden`: it may use quorums."""
-        if len(sizes) > MOST_SETS or len({_sorts(x) for x in sizes}) > 1:
+        if len(sizes) > MAX_SETS or len({_bound_sorts(x) for x in sizes}) > 1:
             return None
         bound = {x: -factor for x, factor in total.items() if x not in sizes}
         if not all(map(self.is_constant, bound)):  # only `differences` and `sums` have facts about such a comparison
             return None
-        variables = tuple(self.fresh(v.sort) for v in sizes[0].bound)
-        whole = self.whole(variables[0].sort) if len(variables) == 1 else {t.count(variables, t.TRUE): 1}
-        claim = levels(combined(*((total[x], {member(x, *variables): 1}) for x in sizes)), bound, whole)
+        variables = tuple(self.fresh_variable(v.sort) for v in sizes[0].bound)
+        whole = self.sort_size(variables[0].sort) if len(variables) == 1 else {t.count(variables, t.TRUE): 1}
+        claim = to_level_claim(
+            linear_combination(*((total[x], {membership_formula(x, *variables): 1}) for x in sizes)), bound, whole
+        )
         sort = finite_sort(variables, self.vocabulary)
         if sort:
             self.sorts[sort] = None
-        inner = place.signed(0).below(variables, True)
-        claim = replace(claim, sets=tuple(self.walk(s, inner) for s in claim.sets))
+        inner = place.multiply_sign(0).enter_quantifier(variables, True)
+        claim = replace(claim, sets=tuple(self.translate(s, inner) for s in claim.sets))
         opposite = claim.negated(whole)
-        few = [(k, c) for c in (claim, opposite) if (k := literal(c.bound)) is not None and k <= MOST_WITNESSES]
+        few = [(k, c) for c in (claim, opposite) if (k := literal_value(c.bound)) is not None and k <= MAX_WITNESSES]
         if few:
             needed, smaller = min(few, key=lambda each: each[0])
-            found = self.witnessed(smaller, needed, variables)
+            found = self.distinct_witnesses_formula(smaller, needed, variables)
             return found if smaller is claim else t.not_(found)
-        if not sort or not hidden or not all(self.counts_a_sort(x) for y in claim.bound for x in binding_parts(y)):
+        if (
+            not sort
+            or not hidden
+            or not all(self.counts_a_sort(x) for y in claim.bound for x in outermost_binding_terms(y))
+        ):
             return None
         if not claim.sets:
-            return self.walk(t.le(as_term(claim.bound.items()), t.integer(0)), place)
+            return self.translate(t.le(sum_to_term(claim.bound.items()), t.integer(0)), place)
         if (sum(total[x] for x in sizes), claim.bound.get(ONE, 0)) > (0, opposite.bound.get(ONE, 0)):
-            return self.enough(claim, opposite, variables[0], place)
-        return t.not_(self.enough(opposite, claim, variables[0], place.signed(-1)))
+            return self.translate_threshold_claim(claim, opposite, variables[0], place)
+        return t.not_(self.translate_threshold_claim(opposite, claim, variables[0], place.multiply_sign(-1)))
 
-    def enough(self, claim: Levels, opposite: Levels, element: Term, place: _Place) -> Term:
+    def translate_threshold_claim(
+        self, claim: LevelClaim, opposite: LevelClaim, element: Term, place: _FormulaContext
+    ) -> Term:
         """The formula for a claim that sets are large. Its quorums are the same whether a spec asserts or denies it."""
-        found = self.with_quorum(claim, element)
+        found = self.contains_quorum_formula(claim, element)
         if place.sign < 0 and all(s.free.isdisjoint(place.open) for s in claim.sets):
-            return place.either(found, t.not_(self.with_quorum(opposite, element)))
+            return place.combine_equivalent(found, t.not_(self.contains_quorum_formula(opposite, element)))
         return found
 
-    def with_quorum(self, claim: Levels, element: Term) -> Term:
-        threshold = Threshold.of(element.sort, claim)
+    def contains_quorum_formula(self, claim: LevelClaim, element: Term) -> Term:
+        threshold = Threshold.from_claim(element.sort, claim)
         self.thresholds[threshold] = None
-        for x in (x for summand in claim.bound for x in binding_parts(summand)):
-            self.unknown(x)
-        quorum = self.fresh(threshold.family)
-        inside = t.and_(*map(t.implies, threshold.sets(quorum, element), claim.sets))
-        return t.exists((quorum,), t.and_(threshold.passes(quorum), t.forall((element,), inside)))
+        for x in (x for summand in claim.bound for x in outermost_binding_terms(summand)):
+            self.replace_with_unknown(x)
+        quorum = self.fresh_variable(threshold.hidden_sort)
+        inside = t.and_(*map(t.implies, threshold.level_memberships(quorum, element), claim.sets))
+        return t.exists((quorum,), t.and_(threshold.passes_formula(quorum), t.forall((element,), inside)))
 
-    def witnessed(self, claim: Levels, needed: int, variables: Sequence[Term]) -> Term:
+    def distinct_witnesses_formula(self, claim: LevelClaim, needed: int, variables: Sequence[Term]) -> Term:
         """The formula stating that there are different elements whose weights add up to `needed`."""
         cases = []
-        for chosen in _enough(list(accumulate(claim.steps)), needed):
-            rows = [[self.fresh(v.sort) for v in variables] for _ in chosen]
+        for chosen in _minimal_weight_combinations(list(accumulate(claim.steps)), needed):
+            rows = [[self.fresh_variable(v.sort) for v in variables] for _ in chosen]
             values = [{v.name: x for v, x in zip(variables, row, strict=True)} for row in rows]
             inside = map(t.substitute, (claim.sets[level] for level in chosen), values)
             different = (t.not_(t.and_(*map(t.eq, a, b))) for a, b in combinations(rows, 2))
@@ -248,16 +290,16 @@ class SizeRemover:
         return t.or_(*cases)
 
 
-def _sorts(size: Term) -> tuple[Sort, ...]:
+def _bound_sorts(size: Term) -> tuple[Sort, ...]:
     return tuple(v.sort for v in size.bound)
 
 
-def _enough(weights: Sequence[int], needed: int) -> Iterator[tuple[int, ...]]:
+def _minimal_weight_combinations(weights: Sequence[int], needed: int) -> Iterator[tuple[int, ...]]:
     """The ways to reach a total with these ascending weights, as descending positions. None has a weight too many."""
     if needed <= 0:
         yield ()
         return
     for i, weight in enumerate(weights):
-        yield from ((i, *rest) for rest in _enough(weights[: i + 1], needed - weight))
+        yield from ((i, *rest) for rest in _minimal_weight_combinations(weights[: i + 1], needed - weight))
         if weight >= needed:
             return

@@ -14,74 +14,81 @@ from itertools import pairwise, product
 from math import gcd
 
 from quorate.language import types as ty
-from quorate.prove.counting.linear import ONE, Sum, as_term, combined
-from quorate.prove.counting.regions import Venn, atoms
+from quorate.prove.counting.linear import ONE, LinearSum, linear_combination, sum_to_term
+from quorate.prove.counting.regions import Venn, boolean_atoms
 from quorate.prove.logic import terms as t
-from quorate.prove.logic.symbols import Counting, LogicVariable, Sort
+from quorate.prove.logic.symbols import CountingSymbol, LogicVariable, Sort
 from quorate.prove.logic.terms import Term
-from quorate.prove.solver.smtlib_names import identity, sort_name
+from quorate.prove.solver.smtlib_names import sort_name, unique_term_text
 from quorate.support.digests import digest
 from quorate.support.frozen import frozen
 
 COUNTING = "counting fact"
 """The subject of the obligations that prove facts about sizes, and the source of these facts."""
 
-MOST_SETS = 8
-_MOST_ATOMS = 16
+MAX_SETS = 8
+_MAX_ATOMS = 16
 
 
 @frozen
-class Levels:
-    """The claim that the sizes of `sets`, each multiplied by its step, add up to at least `bound`.
+class LevelClaim:
+    """The claim that the sizes of the sets, each multiplied by its step, add up to at least `bound`.
 
     The sets are formulas about the same variables, and each contains the next one.
     """
 
     sets: tuple[Term, ...]
     steps: tuple[int, ...]
-    bound: Sum
+    bound: LinearSum
 
-    def negated(self, size: Sum) -> Levels:
+    def negated(self, size: LinearSum) -> LevelClaim:
         """The opposite claim, which is about the complements. `size` is the number of all elements."""
-        bound = combined((sum(self.steps), size), (-1, self.bound), (1, {ONE: 1}))
-        return _reduced([t.not_(s) for s in reversed(self.sets)], self.steps[::-1], bound)
+        bound = linear_combination((sum(self.steps), size), (-1, self.bound), (1, {ONE: 1}))
+        return _divide_by_gcd([t.not_(s) for s in reversed(self.sets)], self.steps[::-1], bound)
 
 
-def levels(factors: Mapping[Term, int], bound: Sum, size: Sum) -> Levels:
+def to_level_claim(factors: Mapping[Term, int], bound: LinearSum, size: LinearSum) -> LevelClaim:
     """The claim that the sizes of some sets, multiplied by their factors, add up to at least `bound`."""
     sets = list(factors)
-    weights = {row: sum(factors[s] for s, inside in zip(sets, row, strict=True) if inside) for row in _rows(sets)}
+    weights = {
+        row: sum(factors[s] for s, inside in zip(sets, row, strict=True) if inside)
+        for row in _possible_membership_rows(sets)
+    }
     ascending = sorted(set(weights.values()))
-    found = [_union(sets, {row: weight >= least for row, weight in weights.items()}) for least in ascending[1:]]
-    return _reduced(found, [b - a for a, b in pairwise(ascending)], combined((1, bound), (-ascending[0], size)))
+    found = [
+        _formula_for_rows(sets, {row: weight >= least for row, weight in weights.items()}) for least in ascending[1:]
+    ]
+    return _divide_by_gcd(
+        found, [b - a for a, b in pairwise(ascending)], linear_combination((1, bound), (-ascending[0], size))
+    )
 
 
-def is_inside(small: Term, large: Term) -> bool:
+def is_evident_subset(small: Term, large: Term) -> bool:
     """Whether the form of two sets shows that the first is a subset of the second."""
-    return (True, False) not in _rows([small, large])
+    return (True, False) not in _possible_membership_rows([small, large])
 
 
-def _reduced(sets: Sequence[Term], steps: Sequence[int], bound: Sum) -> Levels:
+def _divide_by_gcd(sets: Sequence[Term], steps: Sequence[int], bound: LinearSum) -> LevelClaim:
     """The claim without a common divisor. The left side is an integer, so the literal part can be rounded up."""
     divisor = gcd(*steps, *(factor for x, factor in bound.items() if x != ONE)) or 1
-    rounded = combined((1, {x: -(-factor // divisor) for x, factor in bound.items()}))
-    return Levels(tuple(sets), tuple(step // divisor for step in steps), rounded)
+    rounded = linear_combination((1, {x: -(-factor // divisor) for x, factor in bound.items()}))
+    return LevelClaim(tuple(sets), tuple(step // divisor for step in steps), rounded)
 
 
-def _rows(sets: Sequence[Term]) -> list[tuple[bool, ...]]:
+def _possible_membership_rows(sets: Sequence[Term]) -> list[tuple[bool, ...]]:
     """The ways in which an element can be inside or outside of each set. It may include impossible ones."""
     rows = list(product((True, False), repeat=len(sets)))
-    if len(atoms(sets)) > _MOST_ATOMS:
+    if len(boolean_atoms(sets)) > _MAX_ATOMS:
         return rows
     diagram = Venn(sets)
-    return [row for row in rows if diagram.regions(_region(sets, dict(enumerate(row))))]
+    return [row for row in rows if diagram.regions_satisfying(_region_formula(sets, dict(enumerate(row))))]
 
 
-def _region(sets: Sequence[Term], sides: Mapping[int, bool]) -> Term:
+def _region_formula(sets: Sequence[Term], sides: Mapping[int, bool]) -> Term:
     return t.and_(*(sets[i] if inside else t.not_(sets[i]) for i, inside in sides.items()))
 
 
-def _union(sets: Sequence[Term], wanted: Mapping[tuple[bool, ...], bool]) -> Term:
+def _formula_for_rows(sets: Sequence[Term], wanted: Mapping[tuple[bool, ...], bool]) -> Term:
     """A short formula that is true for exactly the wanted rows."""
     found = []
     for row in (row for row, is_wanted in wanted.items() if is_wanted):
@@ -90,7 +97,7 @@ def _union(sets: Sequence[Term], wanted: Mapping[tuple[bool, ...], bool]) -> Ter
             fewer = {k: inside for k, inside in sides.items() if k != i}
             if all(wanted[other] for other in wanted if all(other[k] == inside for k, inside in fewer.items())):
                 sides = fewer
-        found.append(_region(sets, sides))
+        found.append(_region_formula(sets, sides))
     return t.or_(*found)
 
 
@@ -106,44 +113,46 @@ class Threshold:
     bound: tuple[tuple[Term, int], ...]
 
     @staticmethod
-    def of(sort: Sort, claim: Levels) -> Threshold:
-        bound = [(t.renamed(x), factor) for x, factor in claim.bound.items()]
-        return Threshold(sort, claim.steps, tuple(sorted(bound, key=lambda item: identity(item[0]))))
+    def from_claim(sort: Sort, claim: LevelClaim) -> Threshold:
+        bound = [(t.renumber_bound_variables(x), factor) for x, factor in claim.bound.items()]
+        return Threshold(sort, claim.steps, tuple(sorted(bound, key=lambda item: unique_term_text(item[0]))))
 
     @cached_property
     def key(self) -> str:
-        return digest(sort_name(self.sort), str(self.steps), identity(as_term(self.bound)))
+        return digest(sort_name(self.sort), str(self.steps), unique_term_text(sum_to_term(self.bound)))
 
     @property
-    def family(self) -> ty.Quorum:
+    def hidden_sort(self) -> ty.Quorum:
         """The hidden sort. No name in a spec has a space."""
         return ty.Quorum(f"counted {self.key}")
 
-    def passes(self, quorum: Term) -> Term:
-        return t.app(Counting("passes", self.key), (quorum,), t.BOOL)
+    def passes_formula(self, quorum: Term) -> Term:
+        return t.app(CountingSymbol("passes", self.key), (quorum,), t.BOOL)
 
-    def sets(self, quorum: Term, element: Term) -> list[Term]:
+    def level_memberships(self, quorum: Term, element: Term) -> list[Term]:
         """For each level of the quorum, the formula stating that the element is in it."""
-        return [t.app(Counting("level", self.key, i), (quorum, element), t.BOOL) for i in range(len(self.steps))]
+        return [t.app(CountingSymbol("level", self.key, i), (quorum, element), t.BOOL) for i in range(len(self.steps))]
 
-    def meaning(self, quorum: Term, element: Term) -> Term:
-        """The meaning of `passes`, in terms of sizes."""
-        sets = self.sets(quorum, element)
-        total = as_term((t.count((element,), s), step) for s, step in zip(sets, self.steps, strict=True))
+    def passes_in_sizes(self, quorum: Term, element: Term) -> Term:
+        """The meaning of `passes_formula`, in terms of sizes."""
+        sets = self.level_memberships(quorum, element)
+        total = sum_to_term((t.count((element,), s), step) for s, step in zip(sets, self.steps, strict=True))
         strays = (t.count((element,), t.and_(inner, t.not_(outer))) for outer, inner in pairwise(sets))
-        return t.and_(t.le(as_term(self.bound), total), *(t.eq(count, t.integer(0)) for count in strays))
+        return t.and_(t.le(sum_to_term(self.bound), total), *(t.eq(count, t.integer(0)) for count in strays))
 
 
 @lru_cache(maxsize=4096)
 def unknown_size(count: Term) -> Term:
     """An unknown integer in place of a count, as a function of its free variables."""
-    free = parameters(count)
-    form = t.renamed(count, free={x.name: t.var(LogicVariable("p", i), x.sort) for i, x in enumerate(free)})
-    return t.app(Counting("size", digest(identity(form))), free, t.INT)
+    free = free_variables(count)
+    form = t.renumber_bound_variables(
+        count, free={x.name: t.var(LogicVariable("p", i), x.sort) for i, x in enumerate(free)}
+    )
+    return t.app(CountingSymbol("size", digest(unique_term_text(form))), free, t.INT)
 
 
-def parameters(x: Term) -> tuple[Term, ...]:
+def free_variables(x: Term) -> tuple[Term, ...]:
     """The free variables of a term, from left to right."""
     if x.op == "var":
         return (x,)
-    return tuple(dict.fromkeys(v for a in x.args if a.free & x.free for v in parameters(a) if v.name in x.free))
+    return tuple(dict.fromkeys(v for a in x.args if a.free & x.free for v in free_variables(a) if v.name in x.free))

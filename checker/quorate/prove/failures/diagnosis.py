@@ -11,75 +11,85 @@ from collections.abc import Sequence
 
 from quorate.prove.counting.first_order import has_count
 from quorate.prove.failures.advice import Adviser
-from quorate.prove.logic.choices import axioms, firsts, with_axioms
+from quorate.prove.logic.choices import choice_axioms, choose_applications, with_axioms
 from quorate.prove.planning.assumptions import Assumption
 from quorate.prove.planning.obligations import ProofPlan
-from quorate.prove.solver.budget import steps
+from quorate.prove.solver.budget import seconds_to_steps
 from quorate.prove.solver.phases import Query
 from quorate.prove.solver.queries import ObligationWork, QuerySession
-from quorate.prove.solver.results import Discharged
+from quorate.prove.solver.results import DischargeResult
 from quorate.verdict import Diagnosis
 
 _SECONDS = 0.3  # seconds for the attempt
-_MANY = 500  # instances of one premise; most proofs need a few dozen
-_SHARE = 4  # a premise runs away if it has a quarter of the instances of the busiest one
+_MIN_RUNAWAY_INSTANCES = 500  # instances of one premise; most proofs need a few dozen
+_RUNAWAY_RATIO = 4  # a premise runs away if it has a quarter of the instances of the busiest one
 
 
-def undecided(plan: ProofPlan, work: ObligationWork, session: QuerySession, timeout: float) -> Discharged:
+def diagnose_obligation(
+    plan: ProofPlan, work: ObligationWork, session: QuerySession, timeout: float
+) -> DischargeResult:
     """The result for an obligation that `timeout` seconds of work did not decide, with its likely cause."""
     o = work.obligation
-    if work.misguided:
+    if work.fails_with_hints:
         reason = "the hints of its `proof` hide too much"
-        why = Diagnosis(timeout, work.core is not None, "hints", (), (), Adviser(plan.spec, o, ()).for_hints())
+        why = Diagnosis(timeout, work.core is not None, "hints", (), (), Adviser(plan.spec, o, ()).advise_on_hints())
     elif work.is_satisfiable:
         reason = "it does not follow from its premises"
         advice = "more work cannot help: look for a violation in a larger instance, or add a lemma"
         why = Diagnosis(timeout, work.core is not None, "premises", (), (), advice)
     else:
-        when = "within" if work.spent >= steps(timeout) else "and the attempts ended before the limit of"
+        when = (
+            "within" if work.steps_spent >= seconds_to_steps(timeout) else "and the attempts ended before the limit of"
+        )
         reason = f"no strategy decided it {when} {timeout:g} s of work"
-        why = _from_instances(plan, work, session, timeout)
-    return Discharged(o, "unknown", seconds=work.seconds, tried=tuple(work.tried), reason=reason, diagnosis=why)
+        why = _diagnose_from_instance_counts(plan, work, session, timeout)
+    return DischargeResult(o, "unknown", seconds=work.seconds, tried=tuple(work.tried), reason=reason, diagnosis=why)
 
 
-def _from_instances(plan: ProofPlan, work: ObligationWork, session: QuerySession, timeout: float) -> Diagnosis:
+def _diagnose_from_instance_counts(
+    plan: ProofPlan, work: ObligationWork, session: QuerySession, timeout: float
+) -> Diagnosis:
     o = work.obligation
     query = Query("marks", "all" if o.named or work.core is None else "core", _SECONDS, session.seed)
-    facts = session.writer.premises(work, query.premises)
-    script = session.writer.script(o, facts, query)
-    answer = session.ask(script, query, steps(_SECONDS), statistics=True)
+    facts = session.writer.select_premises(work, query.premises)
+    script = session.writer.write_script(o, facts, query)
+    answer = session.ask_solver(script, query, seconds_to_steps(_SECONDS), statistics=True)
     counts: Counter[str] = Counter()
     for (label, text), count in zip(script.assertions, answer.get("instances", ()), strict=False):
         if "(forall " in text and label != "marks":
             counts[label] += count
-    needed = _needed(work, facts)
-    exhausted = answer.get("steps", steps(_SECONDS)) < steps(_SECONDS)
+    needed = _likely_needed_premises(work, facts)
+    exhausted = answer.get("steps", seconds_to_steps(_SECONDS)) < seconds_to_steps(_SECONDS)
     idle = tuple(dict.fromkeys(f.name for f in needed if counts.get(f.name) == 0))
-    runaway = () if exhausted else _runaway(counts)
+    runaway = () if exhausted else _runaway_premises(counts)
     adviser = Adviser(plan.spec, o, needed)
     if answer["answer"] == "unsat":
         advice = f"`--solver-limit {2 * max(timeout, 1):g}`: a further attempt found a proof"
     elif exhausted:
-        advice = adviser.for_too_few(idle)
+        advice = adviser.advise_on_too_few_instances(idle)
         if any(has_count(with_axioms(f)) for f in (o.goal, *(f.formula for f in needed))):
             advice += "; `quorate explain Q0902` lists the few facts that a proof knows about sizes"
     else:
-        advice = adviser.for_too_many([name for name, _ in runaway])
-    if answer["answer"] != "unsat" and any(firsts(axioms(f)) for f in (o.goal, *(f.formula for f in needed))):
+        advice = adviser.advise_on_too_many_instances([name for name, _ in runaway])
+    if answer["answer"] != "unsat" and any(
+        choose_applications(choice_axioms(f)) for f in (o.goal, *(f.formula for f in needed))
+    ):
         advice += "; a proof does not know the order of `choose`, so write `min` if the order matters"
     return Diagnosis(timeout, work.core is not None, "instances" if exhausted else "work", idle, runaway, advice)
 
 
-def _needed(work: ObligationWork, facts: Sequence[Assumption]) -> list[Assumption]:
+def _likely_needed_premises(work: ObligationWork, facts: Sequence[Assumption]) -> list[Assumption]:
     """The clauses of properties that the proof probably needs: those that it names, or those of a finite scope."""
     o = work.obligation
     small = {f.name for i, f in enumerate(o.facts) if i in work.minimal_core}
     return [f for f in o.hypotheses if f in facts and (o.named or f.name in small or f.source == o.about)]
 
 
-def _runaway(counts: Counter[str]) -> tuple[tuple[str, int], ...]:
+def _runaway_premises(counts: Counter[str]) -> tuple[tuple[str, int], ...]:
     """The premises with the most instances. The axioms of orders only count if no other has many: they follow those."""
-    others = [(name, count) for name, count in counts.most_common() if name != "axioms" and count >= _MANY]
+    others = [
+        (name, count) for name, count in counts.most_common() if name != "axioms" and count >= _MIN_RUNAWAY_INSTANCES
+    ]
     if not others:
-        return (("axioms", counts["axioms"]),) if counts["axioms"] >= _MANY else ()
-    return tuple((name, count) for name, count in others[:3] if count * _SHARE >= others[0][1])
+        return (("axioms", counts["axioms"]),) if counts["axioms"] >= _MIN_RUNAWAY_INSTANCES else ()
+    return tuple((name, count) for name, count in others[:3] if count * _RUNAWAY_RATIO >= others[0][1])

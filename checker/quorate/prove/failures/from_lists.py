@@ -6,19 +6,23 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import replace
 
 from quorate.prove.planning.obligations import Obligation, ProofPlan
-from quorate.prove.solver.results import Discharged
+from quorate.prove.solver.results import DischargeResult
 
 
-def reconsidered(
-    plan: ProofPlan, results: Sequence[Discharged], discharge: Callable[[list[Obligation]], Sequence[Discharged]]
-) -> tuple[Discharged, ...]:
+def retry_with_all_properties(
+    plan: ProofPlan,
+    results: Sequence[DischargeResult],
+    discharge: Callable[[list[Obligation]], Sequence[DischargeResult]],
+) -> tuple[DischargeResult, ...]:
     """The results, with a second look at each counterexample that a property outside of its `from` excludes.
 
     The obligation stays refuted. It gets the names that `from` lacks, or a counterexample that none excludes.
     """
     suspects = [r for r in results if r.failure is not None and r.failure.excluded_by and not r.failure.reachable]
     again = discharge([_with_all_properties(plan, r.obligation) for r in suspects]) if suspects else ()
-    better = {first.obligation: _merged(first, second) for first, second in zip(suspects, again, strict=True)}
+    better = {
+        first.obligation: _merge_retry_result(first, second) for first, second in zip(suspects, again, strict=True)
+    }
     return tuple(better.get(r.obligation, r) for r in results)
 
 
@@ -40,7 +44,7 @@ def _with_all_properties(plan: ProofPlan, o: Obligation) -> Obligation:
     return replace(o, name=f"{o.name}, with all properties", hypotheses=(*o.hypotheses, *others), named=False)
 
 
-def _merged(first: Discharged, second: Discharged) -> Discharged:
+def _merge_retry_result(first: DischargeResult, second: DischargeResult) -> DischargeResult:
     assert first.failure is not None
     if second.failure is not None:
         return replace(first, failure=second.failure)

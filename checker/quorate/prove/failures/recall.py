@@ -15,8 +15,8 @@ from typing import Protocol
 
 from quorate.prove.planning.obligations import Obligation, ProofPlan
 from quorate.prove.solver.budget import Budget
-from quorate.prove.solver.cache import CachedProofs, seal
-from quorate.prove.solver.results import Discharged, result
+from quorate.prove.solver.cache import CachedProofs, proof_digest
+from quorate.prove.solver.results import DischargeResult, to_obligation_result
 from quorate.support.digests import digest
 from quorate.verdict import ObligationResult
 
@@ -33,7 +33,8 @@ class FailureStore(Protocol):
 class EarlierFailures:
     """The stored failures of the obligations of one plan. Without a store, there are none.
 
-    The last four options can change whether and how an obligation fails. `in_part`: only some obligations are tried.
+    The last four options can change whether and how an obligation fails. `is_partial_proof`: only some obligations are
+    tried.
     """
 
     plan: ProofPlan
@@ -42,48 +43,50 @@ class EarlierFailures:
     timeout: float
     seed: int
     budget: Budget
-    in_part: bool
+    is_partial_proof: bool
 
-    def find(self, o: Obligation) -> Discharged | None:
+    def find_failure(self, o: Obligation) -> DischargeResult | None:
         """The counterexample to the obligation, or the result of an attempt with at least as much work."""
-        for r in filter(None, map(self.store.failure, self._keys(o))) if self.store else ():
+        for r in filter(None, map(self.store.failure, self._lookup_keys(o))) if self.store else ():
             if r.failure is not None:
-                return Discharged(o, "refuted", tried=r.tried, failure=r.failure, recalled=True)
+                return DischargeResult(o, "refuted", tried=r.tried, failure=r.failure, recalled=True)
             if r.diagnosis is not None and r.diagnosis.work >= self.timeout:
-                return Discharged(o, "unknown", tried=r.tried, reason=r.message, diagnosis=r.diagnosis, recalled=True)
+                return DischargeResult(
+                    o, "unknown", tried=r.tried, reason=r.message, diagnosis=r.diagnosis, recalled=True
+                )
         return None
 
-    def keep(self, found: Discharged) -> None:
+    def store_failure(self, found: DischargeResult) -> None:
         """Store a failure that was not cut short."""
         if self.store is not None:
             o = found.obligation
-            key = self._undecided(o, self.in_part) if found.failure is None else self._refuted(o)
-            self.store.keep_failure(key, result(found))
+            key = self._undecided_key(o, self.is_partial_proof) if found.failure is None else self._refuted_key(o)
+            self.store.keep_failure(key, to_obligation_result(found))
 
-    def _keys(self, o: Obligation) -> Iterator[str]:
-        yield self._refuted(o)
-        yield self._undecided(o, in_part=False)
-        if self.in_part:  # not the other way round: a whole proof learns from its other obligations
-            yield self._undecided(o, in_part=True)
+    def _lookup_keys(self, o: Obligation) -> Iterator[str]:
+        yield self._refuted_key(o)
+        yield self._undecided_key(o, in_part=False)
+        if self.is_partial_proof:  # not the other way round: a whole proof learns from its other obligations
+            yield self._undecided_key(o, in_part=True)
 
-    def _refuted(self, o: Obligation) -> str:
-        return seal("refuted", self._query(o), self._files, repr(self.budget))
+    def _refuted_key(self, o: Obligation) -> str:
+        return proof_digest("refuted", self._query_digest(o), self._files_digest, repr(self.budget))
 
-    def _undecided(self, o: Obligation, in_part: bool) -> str:
-        return seal("undecided", self._query(o), str(in_part))
+    def _undecided_key(self, o: Obligation, in_part: bool) -> str:
+        return proof_digest("undecided", self._query_digest(o), str(in_part))
 
-    def _query(self, o: Obligation) -> str:
+    def _query_digest(self, o: Obligation) -> str:
         labels = "\n".join([o.name, str(o.named), *(fact.name for fact in o.facts)])
-        return digest(self.proofs.key(o), self._vocabulary, str(self.seed), labels)
+        return digest(self.proofs.obligation_key(o), self._vocabulary_text, str(self.seed), labels)
 
     @cached_property
-    def _files(self) -> str:
+    def _files_digest(self) -> str:
         spec = self.plan.spec
         sources = (spec.source, *spec.bases, *spec.source.invariants)
         return digest(*(part for source in sources for part in (source.name, source.text)))
 
     @cached_property
-    def _vocabulary(self) -> str:
+    def _vocabulary_text(self) -> str:
         """What the axioms of orders and enums depend on."""
         words = self.plan.vocabulary
         return repr([sorted(map(repr, each)) for each in (words.orders.items(), words.enums.items(), words.stepped)])

@@ -9,44 +9,46 @@ from dataclasses import replace
 from quorate.prove.planning.obligations import ProofPlan
 from quorate.prove.solver.budget import Budget
 from quorate.prove.solver.finite_scope import (
-    Core,
     FiniteCheck,
     FiniteModel,
     FiniteResult,
     FiniteUnknown,
-    counted_scopes,
-    further_scopes,
-    scope,
-    without_slots,
+    UnsatCore,
+    growing_scopes_for_counting,
+    scopes_with_more_slots,
+    smaller_and_larger_scopes,
+    uniform_scope,
 )
 from quorate.prove.solver.grounding import FiniteScope
 from quorate.prove.solver.model_integers import scopes_from_model
 from quorate.prove.solver.profile import Profile
 from quorate.prove.solver.queries import ObligationWork
-from quorate.prove.solver.results import Discharged
+from quorate.prove.solver.results import DischargeResult
 from quorate.prove.solver.slots import with_slots
 
-_MOST = 10.0  # seconds of work for one query
-_LEAST_GROUNDING = 1.0  # for its formulas, most of which later queries share
-_BRIEF = 0.3  # for one whose core is not needed: most structures are found at once, but their absence can take long
-_AFTER_UNKNOWN = 2.0  # for one about an obligation that a smaller scope did not decide
-_COUNTED = 0.5  # for one with many elements of a sort that is counted
+_MAX_QUERY_SECONDS = 10.0  # seconds of work for one query
+_MIN_GROUNDING_SECONDS = 1.0  # for its formulas, most of which later queries share
+_BRIEF_QUERY_SECONDS = (
+    0.3  # for one whose core is not needed: most structures are found at once, but their absence can take long
+)
+_SECONDS_AFTER_UNKNOWN = 2.0  # for one about an obligation that a smaller scope did not decide
+_COUNTED_SCOPE_SECONDS = 0.5  # for one with many elements of a sort that is counted
 
 
 class Refuter:
     """The finite scopes of one plan, and the work that is left for explaining counterexamples."""
 
     def __init__(self, plan: ProofPlan, timeout: float, budget: Budget, profile: Profile) -> None:
-        self.plan, self.seconds = plan, min(_MOST, timeout)
-        self.grounding = max(_LEAST_GROUNDING, timeout)
-        scopes = {n: with_slots(scope(plan, n), plan.spec) for n in (2, 3)}
+        self.plan, self.seconds = plan, min(_MAX_QUERY_SECONDS, timeout)
+        self.grounding = max(_MIN_GROUNDING_SECONDS, timeout)
+        scopes = {n: with_slots(uniform_scope(plan, n), plan.spec) for n in (2, 3)}
         self.checks = {n: FiniteCheck(each, self.seconds, profile, self.grounding) for n, each in scopes.items()}
-        self.budget, self.least_explore = (
+        self.budget, self.min_explore_seconds = (
             replace(budget, shrink=min(budget.shrink, self.grounding)),
             budget.explore / 10,
         )
 
-    def structure(self, work: ObligationWork, size: int) -> FiniteModel | None:
+    def find_falsifying_model(self, work: ObligationWork, size: int) -> FiniteModel | None:
         """A structure in which the obligation is false without its hints. If it holds, record the facts that it needs.
 
         The premises of a `from` need no core, so the smallest scope gets little work.
@@ -55,54 +57,54 @@ class Refuter:
             return None
         work.scopes.add(size)
         o, check = work.obligation, self.checks[size]
-        limit = _BRIEF if o.named and size == 2 else _limit(work)
-        outcome = check.decide(o.facts, o.goal, smallest=size > 2 and work.left > 0, work=limit)
+        limit = _BRIEF_QUERY_SECONDS if o.named and size == 2 else _work_limit_seconds(work)
+        outcome = check.decide(o.facts, o.goal, smallest=size > 2 and work.steps_left > 0, work=limit)
         work.seconds += outcome.seconds
         work.resists_scopes |= isinstance(outcome, FiniteUnknown)
-        if isinstance(outcome, Core):
+        if isinstance(outcome, UnsatCore):
             work.core = frozenset(o.facts[i].name for i in outcome.facts).union(work.core or ())
-            work.minimal_core = frozenset(outcome.few)
+            work.minimal_core = frozenset(outcome.minimized)
         if isinstance(outcome, FiniteModel) and o.unguided is not None:
             outcome = check.decide(o.unguided.facts, o.unguided.goal, smallest=False)
             work.seconds += outcome.seconds
-            work.misguided, work.core = True, frozenset() if isinstance(outcome, Core) else None
+            work.fails_with_hints, work.core = True, frozenset() if isinstance(outcome, UnsatCore) else None
         return outcome if isinstance(outcome, FiniteModel) else None
 
-    def elsewhere(self, work: ObligationWork) -> Iterator[Discharged | None]:
+    def search_other_scopes(self, work: ObligationWork) -> Iterator[DischargeResult | None]:
         """The result of each further scope, for an obligation that holds with two and with three elements."""
         o = work.obligation.unguided or work.obligation
         formulas = [*(f.formula for f in o.facts), o.goal]
-        for other in (*without_slots(self.checks.values()), *further_scopes(self.plan, formulas)):
-            yield self._within(other, work, _limit(work))[1]
-        for other in counted_scopes(self.plan, o.facts, o.goal):
-            outcome, found = self._within(other, work, _COUNTED)
+        for other in (*scopes_with_more_slots(self.checks.values()), *smaller_and_larger_scopes(self.plan, formulas)):
+            yield self._search_scope(other, work, _work_limit_seconds(work))[1]
+        for other in growing_scopes_for_counting(self.plan, o.facts, o.goal):
+            outcome, found = self._search_scope(other, work, _COUNTED_SCOPE_SECONDS)
             yield found
             if isinstance(outcome, FiniteUnknown):
                 break
         for other in scopes_from_model(self.plan, o.facts, o.goal):
-            yield self._within(other, work, _COUNTED)[1]
+            yield self._search_scope(other, work, _COUNTED_SCOPE_SECONDS)[1]
 
-    def _within(
+    def _search_scope(
         self, other: FiniteScope, work: ObligationWork, limit: float | None
-    ) -> tuple[FiniteResult, Discharged | None]:
+    ) -> tuple[FiniteResult, DischargeResult | None]:
         o = work.obligation.unguided or work.obligation
         with closing(FiniteCheck(other, self.seconds, grounding=self.grounding)) as check:
             outcome = check.decide(o.facts, o.goal, smallest=False, work=limit)
             work.seconds += outcome.seconds
-            return outcome, self.refuted(work, outcome, check) if isinstance(outcome, FiniteModel) else None
+            return outcome, self.refute_with_model(work, outcome, check) if isinstance(outcome, FiniteModel) else None
 
-    def refuted(self, work: ObligationWork, model: FiniteModel, check: FiniteCheck) -> Discharged | None:
+    def refute_with_model(self, work: ObligationWork, model: FiniteModel, check: FiniteCheck) -> DischargeResult | None:
         """The refuted obligation with its counterexample, if the structure represents one."""
-        from quorate.prove.failures.counterexample import failure  # most proofs do not need it
+        from quorate.prove.failures.counterexample import build_induction_failure  # most proofs do not need it
 
         o = work.obligation
-        broken = failure(self.plan, o.unguided or o, model, check, self.budget)
+        broken = build_induction_failure(self.plan, o.unguided or o, model, check, self.budget)
         if broken is None:
             return None
         if broken.reachable is None and o.kind in ("kept", "step", "derived"):  # later searches rarely end either
-            self.budget = replace(self.budget, explore=max(self.budget.explore / 2, self.least_explore))
-        return Discharged(o, "refuted", seconds=work.seconds, failure=broken, tried=tuple(work.tried))
+            self.budget = replace(self.budget, explore=max(self.budget.explore / 2, self.min_explore_seconds))
+        return DischargeResult(o, "refuted", seconds=work.seconds, failure=broken, tried=tuple(work.tried))
 
 
-def _limit(work: ObligationWork) -> float | None:
-    return _AFTER_UNKNOWN if work.resists_scopes else None
+def _work_limit_seconds(work: ObligationWork) -> float | None:
+    return _SECONDS_AFTER_UNKNOWN if work.resists_scopes else None

@@ -24,13 +24,13 @@ from quorate.language.passes.history import HistoryErrors
 from quorate.language.passes.peeks import transit_variables_read
 from quorate.language.passes.pipelines import prepare_for_instance
 from quorate.language.traverse import subterms, walk_with_callees
-from quorate.prove.instance.queries import RunQuery, Says, Statement
+from quorate.prove.instance.queries import RunQuery, Statement, StatementKind
 from quorate.prove.instance.unrolling import Unrolling
-from quorate.prove.instance.validation import is_sampled, together, validate_run
-from quorate.prove.kernel import Accepted, accept_instance
+from quorate.prove.instance.validation import is_sampled, merge_validations, validate_run
+from quorate.prove.kernel import AcceptedProof, accept_instance_proof
 from quorate.prove.logic import terms as t
-from quorate.prove.planning.obligations import stated
-from quorate.prove.planning.transitions import DEFINEDNESS_IN_VERDICTS, clause_name, placed
+from quorate.prove.planning.obligations import invariants_and_lemmas
+from quorate.prove.planning.transitions import DEFINEDNESS_IN_VERDICTS, clause_name, locate_errors_at
 from quorate.prove.prove import ProofProgress, with_validation
 from quorate.prove.validation.simulation import validate_network
 from quorate.prove.validation.situations import ClauseKey
@@ -95,42 +95,42 @@ def prove_instance(
         decl = replace(decl, limits=tuple(limit for limit in decl.limits if limit[0] != "messages"))
     check_ghost_start(spec, decl)
     interpreter = Interpreter(instantiate(prepare_for_instance(spec, decl, HistoryErrors.ALL), decl))
-    question = problem(interpreter, Options())
+    search_problem = problem(interpreter, Options())
     violations: dict[str, PropertyResult] = {}
     found: dict[str, ObligationResult] = {}
     cut: Cut = ""
-    worlds, accepted, proved, tests = (
+    valuation_count, accepted, proved, tests = (
         len(interpreter.instance.valuations),
-        Accepted(),
+        AcceptedProof(),
         list[RunQuery](),
         list[Validation](),
     )
     try:
-        with placed(spec.span):
-            for world in range(worlds):
-                with closing(Unrolling(interpreter, world, seconds)) as unrolling:
-                    _add(found, induction := _Induction(question, unrolling, k, violations), progress)
+        with locate_errors_at(spec.span):
+            for valuation in range(valuation_count):
+                with closing(Unrolling(interpreter, valuation, seconds)) as unrolling:
+                    _check_valuation(found, induction := _Induction(search_problem, unrolling, k, violations), progress)
                     proved += induction.proved
                     if is_sampled(unrolling) and _all_hold(found):
                         tests.append(validate_run(unrolling))
         if _all_hold(found):
             if spec.has_abstract_network:
                 validate_network(reload_with_warnings(spec, "declared").written, spec)
-            accepted = accept_instance(interpreter.spec, worlds, k, unrolling.paths, proved)
+            accepted = accept_instance_proof(interpreter.spec, valuation_count, k, unrolling.paths, proved)
     except STOPS as stop:
         cut = cause_of(stop)
-        for item in _items(interpreter.spec):
+        for item in _induction_claims(interpreter.spec):
             if item.name not in found or found[item.name].status is Status.HOLDS:
-                found[item.name] = _result(item, Status.UNKNOWN, message=cut_text(cut))
-    verdict = _verdict(interpreter, decl, k, tuple(found.values()), violations, accepted)
-    verdict = with_validation(verdict, together(tests)) if accepted.complete else verdict
+                found[item.name] = _claim_result(item, Status.UNKNOWN, message=cut_text(cut))
+    verdict = _build_verdict(interpreter, decl, k, tuple(found.values()), violations, accepted)
+    verdict = with_validation(verdict, merge_validations(tests)) if accepted.complete else verdict
     verdict = with_unchecked_liveness(verdict, interpreter.spec)
     reason = f"{cut_text(cut)}: {verdict.reason}" if cut else verdict.reason
-    notes = (*verdict.notes, *bound_notes(spec, decl, verdict), *_left_to_a_search(decl, verdict))
+    notes = (*verdict.notes, *bound_notes(spec, decl, verdict), *_undecided_by_proof_notes(decl, verdict))
     return replace(verdict, seconds=clock.seconds, cut=cut, reason=reason, notes=notes)
 
 
-def _left_to_a_search(decl: ir.InstanceDecl, verdict: Verdict) -> Iterator[str]:
+def _undecided_by_proof_notes(decl: ir.InstanceDecl, verdict: Verdict) -> Iterator[str]:
     """A note about what the instance names and a proof does not decide."""
     stated = {p.name for p in verdict.properties}
     names = [name for name in decl.only or () if name not in stated and (name != "Deadlock" or decl.names_deadlock)]
@@ -153,26 +153,28 @@ def _refuse_messages_in_transit(spec: ir.Spec, decl: ir.InstanceDecl) -> None:
             raise SpecError([Diagnostic("Q0902", message, formula.span, hint)])
 
 
-def _add(found: dict[str, ObligationResult], induction: _Induction, progress: Callable[[ProofProgress], None]) -> None:
+def _check_valuation(
+    found: dict[str, ObligationResult], induction: _Induction, progress: Callable[[ProofProgress], None]
+) -> None:
     """Check one more interpretation of the constants, for the items that hold in all earlier ones."""
-    items = list(_items(induction.interpreter.spec))
+    items = list(_induction_claims(induction.interpreter.spec))
     for i, item in enumerate(items):
         progress(ProofProgress(i, len(items)))
         if item.name not in found or found[item.name].status is Status.HOLDS:
-            found[item.name] = induction.result(item)
+            found[item.name] = induction.check_claim(item)
 
 
 def _all_hold(found: Mapping[str, ObligationResult]) -> bool:
     return all(result.status is Status.HOLDS for result in found.values())
 
 
-def _invariants(spec: ir.Spec) -> list[ClauseKey]:
-    return [(p.name, i) for p in stated(spec) for i in range(len(p.clauses))]
+def _invariant_clause_keys(spec: ir.Spec) -> list[ClauseKey]:
+    return [(p.name, i) for p in invariants_and_lemmas(spec) for i in range(len(p.clauses))]
 
 
-def _items(spec: ir.Spec) -> Iterator[InductionClaim]:
+def _induction_claims(spec: ir.Spec) -> Iterator[InductionClaim]:
     """All items to prove. A property with a `proof` may use its premises in the same state."""
-    premises = {p.name: tuple(c for c in _invariants(spec) if c[0] in p.premises) for p in spec.proofs}
+    premises = {p.name: tuple(c for c in _invariant_clause_keys(spec) if c[0] in p.premises) for p in spec.proofs}
     yield InductionClaim("steps are defined", DEFINEDNESS_IN_VERDICTS, "defined", None)
     for p in spec.properties:
         if p.kind in ("invariant", "lemma", "step"):
@@ -182,23 +184,23 @@ def _items(spec: ir.Spec) -> Iterator[InductionClaim]:
 
 
 class _Induction:
-    """The symbolic states 0 to `k` of one world, and the queries about them that the solver has `proved`."""
+    """The symbolic states 0 to `k` of one valuation, and the queries about them that the solver has `proved`."""
 
     def __init__(self, question: Problem, unrolling: Unrolling, k: int, violations: dict[str, PropertyResult]) -> None:
         interpreter = question.interpreter
-        self.question, self.interpreter, self.k, self.violations = question, interpreter, k, violations
+        self.problem, self.interpreter, self.k, self.violations = question, interpreter, k, violations
         self.exact = not interpreter.spec.has_abstract_network  # with an abstract network, a run may be spurious
         self.unrolling, self.proved = unrolling, list[RunQuery]()
-        self.invariants = [c for p in stated(interpreter.spec) for c in p.clauses]
+        self.invariants = [c for p in invariants_and_lemmas(interpreter.spec) for c in p.clauses]
         for _ in range(k + 1):
-            unrolling.extend()
+            unrolling.add_state()
 
-    def result(self, item: InductionClaim) -> ObligationResult:
+    def check_claim(self, item: InductionClaim) -> ObligationResult:
         """The result of the base case and the induction step."""
         clock = Stopwatch()
         status, failure, message = Status.HOLDS, None, ""
         try:
-            failure = self.base(item) or self.induction(item)
+            failure = self.check_base_case(item) or self.check_induction_step(item)
             status = Status.VIOLATED if failure is not None else Status.HOLDS
         except TimeoutError as error:
             status, message = Status.UNKNOWN, f"not decided: {error}"
@@ -207,50 +209,64 @@ class _Induction:
         except NotARun:
             status, message = Status.UNKNOWN, "the counterexample could not be replayed"
         how = f"{self.k}-induction" if status is Status.HOLDS else ""
-        return replace(_result(item, status, message), how=how, seconds=clock.seconds, failure=failure)
+        return replace(_claim_result(item, status, message), how=how, seconds=clock.seconds, failure=failure)
 
-    def base(self, item: InductionClaim) -> InductionFailure | None:
+    def check_base_case(self, item: InductionClaim) -> InductionFailure | None:
         """A run from an initial state that violates the item within the first k states."""
         first = 1 if item.kind in ("step", "defined") else 0
         for last in range(first, self.k + first):
-            failure = self.broken(item, self.query(item, 0, last), real=self.exact)
+            failure = self.find_counterexample(item, self.build_query(item, 0, last), real=self.exact)
             if failure is not None:
                 return failure
         return None
 
-    def induction(self, item: InductionClaim) -> InductionFailure | None:
-        assumed = [Statement(Says.CLAUSE, n, c) for n in range(self.k) for c in _invariants(self.interpreter.spec)]
-        assumed += [Statement(Says.RANGES, n) for n in range(self.k)]
-        return self.broken(item, self.query(item, 1, self.k, *assumed), real=False, is_induction=True)
+    def check_induction_step(self, item: InductionClaim) -> InductionFailure | None:
+        assumed = [
+            Statement(StatementKind.CLAUSE, n, c)
+            for n in range(self.k)
+            for c in _invariant_clause_keys(self.interpreter.spec)
+        ]
+        assumed += [Statement(StatementKind.RANGES, n) for n in range(self.k)]
+        return self.find_counterexample(
+            item, self.build_query(item, 1, self.k, *assumed), real=False, is_induction=True
+        )
 
-    def query(self, item: InductionClaim, first: int, last: int, *assumed: Statement) -> RunQuery:
+    def build_query(self, item: InductionClaim, first: int, last: int, *assumed: Statement) -> RunQuery:
         """The query for the item at the end of a run that has entered the states from `first` on."""
-        facts = (*assumed, *(Statement(Says.ENTERED, n) for n in range(first, last)))
+        facts = (*assumed, *(Statement(StatementKind.ENTERED, n) for n in range(first, last)))
         if item.clause is None:
-            return RunQuery(self.unrolling.world, facts, Statement(Says.DEFINED, last))
-        facts += (Statement(Says.SEEN, last), *(Statement(Says.CLAUSE, last, c) for c in item.premises))
-        return RunQuery(self.unrolling.world, facts, Statement(Says.CLAUSE, last, (item.property, item.position)))
+            return RunQuery(self.unrolling.valuation, facts, Statement(StatementKind.DEFINED, last))
+        facts += (
+            Statement(StatementKind.SEEN, last),
+            *(Statement(StatementKind.CLAUSE, last, c) for c in item.premises),
+        )
+        return RunQuery(
+            self.unrolling.valuation, facts, Statement(StatementKind.CLAUSE, last, (item.property, item.position))
+        )
 
-    def broken(
+    def find_counterexample(
         self, item: InductionClaim, query: RunQuery, *, real: bool, is_induction: bool = False
     ) -> InductionFailure | None:
         u, last = self.unrolling, query.goal.state
-        model = u.check.model([u.literal(t.and_(*map(u.formula, query.facts))), -u.literal(u.formula(query.goal))])
+        model = u.check.find_model(
+            [
+                u.ground_formula(t.and_(*map(u.statement_formula, query.facts))),
+                -u.ground_formula(u.statement_formula(query.goal)),
+            ]
+        )
         if model is None:
             self.proved.append(query)
             return None
-        states = u.run(model, last - 1 if item.clause is None else last)
+        states = u.decode_run(model, last - 1 if item.clause is None else last)
         if is_induction and not self.satisfies_invariants(states[: self.k]):
             raise NotARun("a state of the counterexample to induction violates an invariant")
         about = [item.clause] if item.clause else ()
         trace = trace_from_states(self.interpreter, states, about, from_anywhere=not real, may_leave=True)
-        error, clause = self.why(item, states)
+        error, clause = self.explain_failure(item, states)
         if real:
             clauses = () if clause is None else (clause,)
             found = PropertyResult(item.property, item.kind, Status.VIOLATED, item.place, trace, clauses)
-            found = (
-                add_key_steps(found, self.interpreter, states) if error is None else undefined(self.question, states)
-            )
+            found = add_key_steps(found, self.interpreter, states) if error is None else undefined(self.problem, states)
             self.violations.setdefault(found.name, found)
         sizes = self.interpreter.instance.sizes
         return InductionFailure(trace, sizes, (), clause, real or None, trace if real else None)
@@ -261,7 +277,9 @@ class _Induction:
         except EvaluationError:
             return False
 
-    def why(self, item: InductionClaim, states: tuple[State, ...]) -> tuple[EvaluationError | None, Clause | None]:
+    def explain_failure(
+        self, item: InductionClaim, states: tuple[State, ...]
+    ) -> tuple[EvaluationError | None, Clause | None]:
         """The undefined operation at the end of a run, if any, and an explanation of it or of the false clause."""
         old = states[-2] if item.kind == "step" else None
         if item.clause is None:
@@ -275,7 +293,7 @@ class _Induction:
         return error, None if error is None else Clause(error.message, (), span_place(error.span))
 
 
-def _result(item: InductionClaim, status: Status, message: str) -> ObligationResult:
+def _claim_result(item: InductionClaim, status: Status, message: str) -> ObligationResult:
     where = None if item.clause is None else span_place(item.clause.span)
     return ObligationResult(
         name=item.name,
@@ -288,13 +306,13 @@ def _result(item: InductionClaim, status: Status, message: str) -> ObligationRes
     )
 
 
-def _verdict(
+def _build_verdict(
     interpreter: Interpreter,
     decl: ir.InstanceDecl,
     k: int,
     results: tuple[ObligationResult, ...],
     violations: Mapping[str, PropertyResult],
-    accepted: Accepted,
+    accepted: AcceptedProof,
 ) -> Verdict:
     broken = ", ".join(r.name for r in results if r.status is Status.VIOLATED)
     undecided = ", ".join(r.name for r in results if r.status is Status.UNKNOWN)

@@ -7,7 +7,7 @@ from enum import Enum, auto
 from quorate.support.frozen import frozen
 
 
-class Says(Enum):
+class StatementKind(Enum):
     """What a formula states about a state."""
 
     ENTERED = auto()
@@ -26,7 +26,7 @@ class Says(Enum):
 class Statement:
     """The label of a formula. `clause` is the name of a property and a position in it."""
 
-    says: Says
+    kind: StatementKind
     state: int
     clause: tuple[str, int] = ("", 0)
 
@@ -35,6 +35,6 @@ class Statement:
 class RunQuery:
     """The claim that the goal follows from the facts, for one interpretation of the constants."""
 
-    world: int
+    valuation: int
     facts: tuple[Statement, ...]
     goal: Statement

@@ -16,7 +16,7 @@ Candidate = tuple[str, str]
 _Bound = Sequence[tuple[str, ty.Type]]
 
 
-class Candidates:
+class CandidateGenerator:
     """The candidates for one clause. The front end must check them, because some are not valid."""
 
     def __init__(self, spec: ir.Spec, clause: ir.LeadsTo) -> None:
@@ -26,66 +26,74 @@ class Candidates:
         taken = {*dict(self.named), *(v.name for v in spec.variables), *(d.name for d in spec.definitions)}
         self.fresh = [name for name in (*"xyz", *(f"x{n}" for n in range(len(taken) + 9))) if name not in taken]
 
-    def all(self) -> Iterator[Candidate]:
+    def generate_all(self) -> Iterator[Candidate]:
         """All candidates, the simple ones first."""
         for variable in self.variables:
-            yield from self.of_value(variable.name, variable.type, ())
+            yield from self.candidates_from_value(variable.name, variable.type, ())
         for message in self.spec.messages:
-            yield from self.unsent(message)
+            yield from self.candidates_from_unsent(message)
         for action in self.spec.actions:
             if action.fairness is not None and action.role is None:
-                yield from self.enabled(action)
+                yield from self.candidates_from_guards(action)
 
-    def sets(self, bound: _Bound, *conditions: str) -> Iterator[Candidate]:
+    def combine_with_domains(self, bound: _Bound, *conditions: str) -> Iterator[Candidate]:
         """The conditions with each choice of finite domains. Without a name, the set has at most one element."""
-        for binders in itertools.product(*([f"{name} in {d}" for d in self.domains(type_)] for name, type_ in bound)):
+        for binders in itertools.product(
+            *([f"{name} in {d}" for d in self.finite_domains(type_)] for name, type_ in bound)
+        ):
             yield from ((", ".join(binders) or f"{self.fresh[0]} in {{true}}", each) for each in conditions)
 
-    def domains(self, type_: ty.Type) -> Iterator[str]:
+    def finite_domains(self, type_: ty.Type) -> Iterator[str]:
         subsets = [ty.Set(type_), *(ty.Quorum(q.name) for q in self.spec.quorums if q.of == type_)]
         yield from (f"{{{name}}}" for name, other in self.named if other == type_)
         yield from (name for name, other in self.named if other in subsets)
         if isinstance(type_, ty.Sort | ty.Enum) or any(ty.show(type_) == a.role for a in self.spec.actions):
             yield ty.show(type_)
 
-    def terms(self, type_: ty.Type) -> Iterator[str]:
+    def terms_of_type(self, type_: ty.Type) -> Iterator[str]:
         """The values of a type that need no bound name."""
         yield from (name for name, other in self.named if other == type_)
         for variable in self.variables:
             match variable.type:
                 case ty.Map(key, value) if value in (type_, ty.Option(type_)):
-                    yield from (_entry(variable.name, name) for name, other in self.named if other == key)
+                    yield from (_entry_text(variable.name, name) for name, other in self.named if other == key)
                 case other if other == type_:
                     yield variable.name
 
-    def of_value(self, value: str, type_: ty.Type, bound: _Bound) -> Iterator[Candidate]:
+    def candidates_from_value(self, value: str, type_: ty.Type, bound: _Bound) -> Iterator[Candidate]:
         new = self.fresh[len(bound)]
         match type_:
             case ty.Map(key, item) if len(bound) < 2:
-                yield from self.of_value(f"{value}[{new}]" if bound else _entry(value, new), item, (*bound, (new, key)))
+                yield from self.candidates_from_value(
+                    f"{value}[{new}]" if bound else _entry_text(value, new), item, (*bound, (new, key))
+                )
             case ty.Bool():
-                yield from self.sets(bound, value, f"not {value}")
+                yield from self.combine_with_domains(bound, value, f"not {value}")
             case ty.Option():
-                yield from self.sets(bound, f"{value} == none", f"{value} != none")
+                yield from self.combine_with_domains(bound, f"{value} == none", f"{value} != none")
             case ty.Enum(name):
                 for member in next(enum.values for enum in self.spec.enums if enum.name == name):
-                    yield from self.sets(bound, f"{value} == {member}", f"{value} != {member}")
+                    yield from self.combine_with_domains(bound, f"{value} == {member}", f"{value} != {member}")
             case ty.Set(item):
-                yield from self.sets((*bound, (new, item)), f"{new} in {value}", f"{new} not in {value}")
+                yield from self.combine_with_domains(
+                    (*bound, (new, item)), f"{new} in {value}", f"{new} not in {value}"
+                )
             case ty.Order(name):
-                for binders, between in self.sets(bound, *(f"{value} <= {new} <= {end}" for end in self.terms(type_))):
+                for binders, between in self.combine_with_domains(
+                    bound, *(f"{value} <= {new} <= {end}" for end in self.terms_of_type(type_))
+                ):
                     yield (f"{binders}, " if bound else "") + f"{new} in {name}", between
 
-    def unsent(self, message: ir.MessageDecl) -> Iterator[Candidate]:
+    def candidates_from_unsent(self, message: ir.MessageDecl) -> Iterator[Candidate]:
         ends = [*zip(self.fresh, message.layout[len(message.fields) :], strict=False)]
         route = "".join(f" {word} {name}" for name, (word, _) in ends)
-        for fields in itertools.product(*([*self.terms(type_), "_"] for _, type_ in message.fields)):
+        for fields in itertools.product(*([*self.terms_of_type(type_), "_"] for _, type_ in message.fields)):
             pattern = f"({', '.join(fields)})" if fields else ""
-            yield from self.sets(
+            yield from self.combine_with_domains(
                 [(name, type_) for name, (_, type_) in ends], f"not sent {message.name}{pattern}{route}"
             )
 
-    def enabled(self, action: ir.ActionDecl) -> Iterator[Candidate]:
+    def candidates_from_guards(self, action: ir.ActionDecl) -> Iterator[Candidate]:
         """The parameters for which the first guard is true, the first two, and so on."""
         names = dict(zip((binder.name for binder in action.parameters), self.fresh, strict=False))
         bound = [*zip(self.fresh, (binder.type for binder in action.parameters), strict=False)]
@@ -93,17 +101,17 @@ class Candidates:
         for statement in action.body:
             if isinstance(statement, ir.Require):
                 guard = re.sub(
-                    r"(?<![.\w])\w+", lambda word: names.get(word[0], word[0]), one_line(statement.condition)
+                    r"(?<![.\w])\w+", lambda word: names.get(word[0], word[0]), source_on_one_line(statement.condition)
                 )
                 guards.append(f"({guard})" if re.search(r":|=>|\bor\b", guard) else guard)
-                yield from self.sets(bound, " and ".join(guards))
+                yield from self.combine_with_domains(bound, " and ".join(guards))
 
 
-def _entry(variable: str, key: str) -> str:
+def _entry_text(variable: str, key: str) -> str:
     """An entry of a map, or the field of a node."""
     return f"{key}.{variable.partition('.')[2]}" if "." in variable else f"{variable}[{key}]"
 
 
-def one_line(part: ir.Expr | ir.RankingSet) -> str:
+def source_on_one_line(part: ir.Expr | ir.RankingSet) -> str:
     """The source text without comments and line breaks."""
     return " ".join(re.sub("#.*", "", span_text(part.span)).split())

@@ -7,7 +7,7 @@ from quorate.support.frozen import frozen
 
 
 @frozen
-class Claim:
+class LivenessClaim:
     """A liveness property with its only clause and its proof."""
 
     liveness: ir.Liveness
@@ -24,7 +24,7 @@ class Claim:
         return None if isinstance(condition, ir.Const) and condition.value else condition
 
 
-def claims(spec: ir.Spec) -> dict[str, Claim]:
+def liveness_claims(spec: ir.Spec) -> dict[str, LivenessClaim]:
     """The liveness properties that have a proof."""
     rankings = {ranking.name: ranking for ranking in spec.rankings}
-    return {p.name: Claim(p, rankings[p.name]) for p in spec.liveness if p.name in rankings}
+    return {p.name: LivenessClaim(p, rankings[p.name]) for p in spec.liveness if p.name in rankings}

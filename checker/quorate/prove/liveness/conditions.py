@@ -7,32 +7,32 @@ from collections.abc import Iterator, Mapping
 from quorate.language import ir
 from quorate.language.analyses.endless import unbounded_orders
 from quorate.language.analyses.finiteness import Finiteness
-from quorate.prove.liveness.claim import Claim
-from quorate.prove.liveness.orders import missing_maxima, missing_sizes, unknown_counts
-from quorate.prove.liveness.unsupported import unsupported
+from quorate.prove.liveness.claim import LivenessClaim
+from quorate.prove.liveness.orders import missing_maximum_reasons, order_count_reasons, order_size_reasons
+from quorate.prove.liveness.unsupported import unsupported_reason
 from quorate.prove.planning.obligations import ProofPlan
 
 
-def obstacle(plan: ProofPlan, property_: ir.Liveness, known: Mapping[str, Claim]) -> str:
+def find_proof_obstacle(plan: ProofPlan, property_: ir.Liveness, known: Mapping[str, LivenessClaim]) -> str:
     """The reason why the property cannot be proved, as a sentence without a full stop; empty if there is none."""
-    return unsupported(plan.spec, property_) or next(_obstacles(plan, property_, known), "")
+    return unsupported_reason(plan.spec, property_) or next(_obstacles(plan, property_, known), "")
 
 
-def _obstacles(plan: ProofPlan, property_: ir.Liveness, known: Mapping[str, Claim]) -> Iterator[str]:
+def _obstacles(plan: ProofPlan, property_: ir.Liveness, known: Mapping[str, LivenessClaim]) -> Iterator[str]:
     claim = known.get(property_.name)
     if claim is None:
         yield "it has no `proof` with `decreases`"
         return
     finiteness = Finiteness(plan.spec, unbounded_orders(plan.spec))
-    yield from _infinite_sets(finiteness, claim.ranking)
-    yield from missing_maxima(finiteness, property_, claim.ranking)
-    yield from missing_sizes(finiteness, property_, claim.ranking)
-    yield from unknown_counts(plan, finiteness.unbounded_names)
+    yield from _infinite_set_reasons(finiteness, claim.ranking)
+    yield from missing_maximum_reasons(finiteness, property_, claim.ranking)
+    yield from order_size_reasons(finiteness, property_, claim.ranking)
+    yield from order_count_reasons(plan, finiteness.unbounded_names)
     if claim.ranking.strong is not None:
-        yield from _source(claim, claim.ranking.strong, known)
+        yield from _strong_source_obstacles(claim, claim.ranking.strong, known)
 
 
-def _infinite_sets(finiteness: Finiteness, ranking: ir.Ranking) -> Iterator[str]:
+def _infinite_set_reasons(finiteness: Finiteness, ranking: ir.Ranking) -> Iterator[str]:
     """The reasons why a set of the ranking may be infinite. Obligations show that integers have bounds."""
     for each in (*ranking.sets, *(ir.RankingSet((hint.least,), None, hint.span) for hint in ranking.least)):
         for binder in each.binders:
@@ -46,7 +46,9 @@ def _infinite_sets(finiteness: Finiteness, ranking: ir.Ranking) -> Iterator[str]
             )
 
 
-def _source(claim: Claim, strong: ir.StrongStep, known: Mapping[str, Claim]) -> Iterator[str]:
+def _strong_source_obstacles(
+    claim: LivenessClaim, strong: ir.StrongStep, known: Mapping[str, LivenessClaim]
+) -> Iterator[str]:
     """The reasons why the other property does not show that the strongly fair step is enabled again and again."""
     source = known.get(strong.source)
     if source is None:

@@ -19,7 +19,7 @@ from quorate.interpret.witness import bindings
 from quorate.language import ir
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.control_paths import control_paths_of
-from quorate.prove.liveness.claim import Claim
+from quorate.prove.liveness.claim import LivenessClaim
 from quorate.prove.liveness.ends import ending_orders
 from quorate.prove.planning.known_start import is_start_known
 from quorate.prove.planning.obligations import Obligation
@@ -38,104 +38,119 @@ Refutation = tuple[State | None, Clause]
 class RankingInState:
     """The ranking of one property in concrete states. `names` has the values of the names that the property binds."""
 
-    claim: Claim
+    claim: LivenessClaim
     interpreter: Interpreter
     names: Env
 
-    def refutes(self, o: Obligation, state: State) -> Refutation | None:
+    def find_refutation(self, o: Obligation, state: State) -> Refutation | None:
         """The step or state that violates the obligation; None if it is not a counterexample."""
         if o.kind == "start":
-            return self.starts_false(state)
-        if not (self.true(self.claim.clause.goal, state) if o.kind == "stable" else self.is_open(state)):
+            return self.refute_start(state)
+        if not (self.is_true(self.claim.clause.goal, state) if o.kind == "stable" else self.is_goal_pending(state)):
             return None
         if o.kind == "helpful":
-            stuck = self.is_assumed(state) and not self.helpful(state)
+            stuck = self.satisfies_assumptions(state) and not self.helpful_steps(state)
             what = "no fair step is enabled that always makes the ranking smaller"
-            return (None, self.clause(what, self.claim.ranking.span)) if stuck else None
+            return (None, self.make_explanation(what, self.claim.ranking.span)) if stuck else None
         for taken in self.interpreter.steps(state):
             if isinstance(taken, EnabledStep) and self.interpreter.spec.actions[taken.action].qualified == o.action:
-                found = self.violated(o, state, taken.state)
+                found = self.explain_step_violation(o, state, taken.state)
                 if found is not None:
                     return taken.state, found
         return None
 
-    def violated(self, o: Obligation, before: State, after: State) -> Clause | None:
+    def explain_step_violation(self, o: Obligation, before: State, after: State) -> Clause | None:
         """Why a step violates the obligation."""
-        if self.true(self.claim.clause.goal, after):
+        if self.is_true(self.claim.clause.goal, after):
             return None
         if o.kind == "stable":
-            goal, assumed = self.claim.clause.goal, self.is_assumed(before) and self.is_assumed(after)
-            return self.clause(f"not ({span_text(goal.span)})", goal.span) if assumed else None
+            goal, assumed = (
+                self.claim.clause.goal,
+                self.satisfies_assumptions(before) and self.satisfies_assumptions(after),
+            )
+            return self.make_explanation(f"not ({span_text(goal.span)})", goal.span) if assumed else None
         if o.kind == "pending":
             condition = self.claim.condition
-            stopped = condition is not None and not self.true(condition, after)
-            return self.clause(f"not ({span_text(condition.span)})", condition.span) if condition and stopped else None
-        if not (self.is_assumed(before) and self.is_assumed(after)):
+            stopped = condition is not None and not self.is_true(condition, after)
+            return (
+                self.make_explanation(f"not ({span_text(condition.span)})", condition.span)
+                if condition and stopped
+                else None
+            )
+        if not (self.satisfies_assumptions(before) and self.satisfies_assumptions(after)):
             return None
         if o.kind == "ranking":
-            return self.grows(before, after)
-        if o.kind == "stays" and not self.shrinks(before, after) and self.helpful(before) - self.helpful(after):
-            return self.clause(
+            return self.explain_growth(before, after)
+        if (
+            o.kind == "stays"
+            and not self.loses_element(before, after)
+            and self.helpful_steps(before) - self.helpful_steps(after)
+        ):
+            return self.make_explanation(
                 "a helpful step is no longer helpful, and the ranking is not smaller", self.claim.ranking.span
             )
         return None
 
-    def starts_false(self, state: State) -> Refutation | None:
+    def refute_start(self, state: State) -> Refutation | None:
         condition, clause = self.claim.ranking.condition, self.claim.clause
-        if condition is None or self.true(clause.goal, state) or self.true(condition, state):
+        if condition is None or self.is_true(clause.goal, state) or self.is_true(condition, state):
             return None
         if clause.premise is None and not (
             is_start_known(self.interpreter.spec) and self.interpreter.is_initial(state)
         ):
             return None
-        if not all(self.true(formula, state) for formula in (clause.initially, clause.premise) if formula is not None):
+        if not all(
+            self.is_true(formula, state) for formula in (clause.initially, clause.premise) if formula is not None
+        ):
             return None
-        return None, self.clause(f"not ({span_text(condition.span)})", condition.span)
+        return None, self.make_explanation(f"not ({span_text(condition.span)})", condition.span)
 
     # --- states
 
-    def true(self, expr: ir.Expr, state: State) -> bool:
+    def is_true(self, expr: ir.Expr, state: State) -> bool:
         return bool(self.interpreter.evaluate(expr, state, self.names))
 
-    def is_open(self, state: State) -> bool:
+    def is_goal_pending(self, state: State) -> bool:
         """Whether the goal is not reached yet."""
         condition = self.claim.condition
-        return (condition is None or self.true(condition, state)) and not self.true(self.claim.clause.goal, state)
+        return (condition is None or self.is_true(condition, state)) and not self.is_true(self.claim.clause.goal, state)
 
-    def is_assumed(self, state: State) -> bool:
-        return all(self.true(formula, state) for formula in self.claim.liveness.assumed)
+    def satisfies_assumptions(self, state: State) -> bool:
+        return all(self.is_true(formula, state) for formula in self.claim.liveness.assumed)
 
-    def elements(self, each: ir.RankingSet, state: State) -> set[tuple[Value, ...]]:
+    def set_elements(self, each: ir.RankingSet, state: State) -> set[tuple[Value, ...]]:
         return {
             tuple(names[b.uid] for b in each.binders)
             for names in bindings(self.interpreter, each.binders, state, dict(self.names))
             if each.where is None or self.interpreter.evaluate(each.where, state, names)
         }
 
-    def shrinks(self, before: State, after: State) -> bool:
-        return any(self.elements(each, before) - self.elements(each, after) for each in self.claim.ranking.sets)
+    def loses_element(self, before: State, after: State) -> bool:
+        return any(self.set_elements(each, before) - self.set_elements(each, after) for each in self.claim.ranking.sets)
 
-    def grows(self, before: State, after: State) -> Clause | None:
+    def explain_growth(self, before: State, after: State) -> Clause | None:
         """The set that grows although no earlier one shrinks, with an element that enters it."""
         for each in self.claim.ranking.sets:
-            old, new = self.elements(each, before), self.elements(each, after)
+            old, new = self.set_elements(each, before), self.set_elements(each, after)
             if new - old:
-                return self.clause(f"{span_text(each.span)} grows", each.span, each.binders, min(new - old, key=repr))
+                return self.make_explanation(
+                    f"{span_text(each.span)} grows", each.span, each.binders, min(new - old, key=repr)
+                )
             if old - new:
                 return None
         return None
 
-    def helpful(self, state: State) -> set[_Group]:
+    def helpful_steps(self, state: State) -> set[_Group]:
         """The fair steps that are enabled, and that make progress with every outcome.
 
         As in the obligations, a step that writes what the ranking reads must make the ranking smaller. Others may also
         reach the goal. An outcome past the end of an order counts as progress, but a real end acts like a guard.
         """
         helps: dict[_Group, bool] = {}
-        for taken in self.fair_steps.steps(state):
+        for taken in self.fair_interpreter.steps(state):
             if isinstance(taken, FailedStep) or (isinstance(taken, CutStep) and taken.bound in self.real_ends):
                 continue
-            action = self.fair_steps.spec.actions[taken.action]
+            action = self.fair_interpreter.spec.actions[taken.action]
             if len(taken.choices) < len(action.parameters):
                 raise ValueError("the domain of a parameter ends at the bound of an order")
             if not self.is_fair(taken, state):
@@ -146,8 +161,9 @@ class RankingInState:
         return {group for group, always in helps.items() if always}
 
     def makes_progress(self, action: ir.ActionDecl, before: State, after: State) -> bool:
-        return self.shrinks(before, after) or (
-            self.ranked.isdisjoint(writes(self.fair_steps.spec, action)) and self.true(self.claim.clause.goal, after)
+        return self.loses_element(before, after) or (
+            self.ranking_variables.isdisjoint(written_variables(self.fair_interpreter.spec, action))
+            and self.is_true(self.claim.clause.goal, after)
         )
 
     @cached_property
@@ -155,14 +171,14 @@ class RankingInState:
         return frozenset(map(EndOf, ending_orders(self.interpreter.spec)))
 
     @cached_property
-    def ranked(self) -> frozenset[str]:
+    def ranking_variables(self) -> frozenset[str]:
         """The variables that the ranking reads."""
         analysis, sets = Analysis(self.interpreter.spec), self.claim.ranking.sets
         found = [each.where for each in sets] + [binder.domain for each in sets for binder in each.binders]
         return frozenset[str]().union(*(analysis.variables_read(expr) for expr in found if expr is not None))
 
     @cached_property
-    def fair_steps(self) -> Interpreter:
+    def fair_interpreter(self) -> Interpreter:
         """The interpreter with only the fair steps that the proof can use."""
         instance, excluded = self.interpreter.instance, self.claim.liveness.excluded
         fair = tuple(a for a in instance.spec.actions if a.is_fair_alone and a.qualified not in excluded)
@@ -170,12 +186,14 @@ class RankingInState:
 
     def is_fair(self, taken: EnabledStep | CutStep, state: State) -> bool:
         """Whether the condition of the step's fairness is true."""
-        fairness = self.fair_steps.spec.actions[taken.action].fairness
+        fairness = self.fair_interpreter.spec.actions[taken.action].fairness
         where = None if fairness is None else fairness.where
         names = {binder.uid: value for binder, value in taken.choices}
         return where is None or bool(self.interpreter.evaluate(where, state, names))
 
-    def clause(self, what: str, at: Span, binders: Sequence[ir.Binder] = (), values: Sequence[Value] = ()) -> Clause:
+    def make_explanation(
+        self, what: str, at: Span, binders: Sequence[ir.Binder] = (), values: Sequence[Value] = ()
+    ) -> Clause:
         """What fails, with the values of the names."""
         domains = self.interpreter.instance.valuations[0].domains
         names = {b: self.names[b.uid] for b in self.claim.clause.binders} | dict(zip(binders, values, strict=True))
@@ -183,6 +201,6 @@ class RankingInState:
         return Clause(what, shown, span_place(at))
 
 
-def writes(spec: ir.Spec, action: ir.ActionDecl) -> frozenset[str]:
+def written_variables(spec: ir.Spec, action: ir.ActionDecl) -> frozenset[str]:
     """The variables that an action can write, without ghost state."""
     return frozenset[str]().union(*(path.writes for path in control_paths_of(spec, replace(action, ghost_updates=()))))

@@ -1,7 +1,7 @@
 """Whether a spec can observe the end of an order. If not, a run of an instance is also a run without that end.
 
-The witness of a proof is finite, so only then does it show that the proof about an endless order is not vacuous. These
-forms are allowed:
+The witness of a proof is finite, so only then does it show that the proof about an unbounded order is not vacuous.
+These forms are allowed:
 
 * *Bounded* formulas, in which only evidently finitely many elements matter (`open_terms`). More elements do not change
   them. A formula that must be true may also claim that an element exists.
@@ -39,7 +39,7 @@ _PRESERVED = {"<": True, ">": True, "!=": True, "<=": False, ">=": False, "==": 
 """For each comparison, the truth value that stays if later elements take the place of the last one."""
 
 
-def conditions_of(spec: ir.Spec, clause: ir.LeadsTo) -> list[ir.Expr]:
+def clause_conditions(spec: ir.Spec, clause: ir.LeadsTo) -> list[ir.Expr]:
     """The formulas under which the clause demands its goal. A plain `eventually` has its `where` in the goal."""
     found = [each for each in (clause.initially, clause.premise) if each is not None]
     if clause.binders and clause.premise is None:
@@ -48,13 +48,13 @@ def conditions_of(spec: ir.Spec, clause: ir.LeadsTo) -> list[ir.Expr]:
     return found
 
 
-def premise_of(spec: ir.Spec, clause: ir.LeadsTo, spared: AbstractSet[str] = frozenset()) -> ir.Expr:
+def premise_of(spec: ir.Spec, clause: ir.LeadsTo, spared_orders: AbstractSet[str] = frozenset()) -> ir.Expr:
     """The formula that is true in a state from which the clause demands its goal for some of its names.
 
-    No name is the last element of a `spared` order.
+    No name is the last element of one of the `spared_orders`.
     """
-    parts = conditions_of(spec, clause)
-    for name in (b for b in clause.binders if isinstance(b.type, ty.Order) and b.type.name in spared):
+    parts = clause_conditions(spec, clause)
+    for name in (b for b in clause.binders if isinstance(b.type, ty.Order) and b.type.name in spared_orders):
         later = ir.Binder("later", name.type, None, name.span)
         parts.append(build.quantified("exists", (later,), build.compare(build.use(name), "<", build.use(later))))
     formula = build.all_of(parts) if parts else build.boolean(True, clause.span)
@@ -63,48 +63,52 @@ def premise_of(spec: ir.Spec, clause: ir.LeadsTo, spared: AbstractSet[str] = fro
 
 def ending_orders(spec: ir.Spec) -> frozenset[str]:
     """The orders whose end disables a step in proofs of liveness."""
-    return node_orders(spec).union(Ends(spec).observed)
+    return node_orders(spec).union(OrderEndAnalysis(spec).observed_orders)
 
 
-class Ends:
-    """How the steps, the assumptions and the premises of the proved liveness properties use the endless orders."""
+class OrderEndAnalysis:
+    """How the steps, the assumptions and the premises of the proved liveness properties use the unbounded orders."""
 
     def __init__(self, spec: ir.Spec) -> None:
-        self.spec, self.endless = spec, unbounded_orders(spec) if spec.rankings else frozenset[str]()
+        self.spec, self.unbounded = spec, unbounded_orders(spec) if spec.rankings else frozenset[str]()
 
     @cached_property
-    def observed(self) -> dict[str, Span]:
+    def observed_orders(self) -> dict[str, Span]:
         """The orders whose end can be observed, each with a place that can."""
-        found = [each for action in self.spec.actions for each in self._in_step(action, self.spec)]
-        for formula, wanted, tables in self._conditions():
-            if (whole := [*self._unbounded(formula, wanted)]) and not self._is_uniform(formula, wanted, tables):
+        found = [each for action in self.spec.actions for each in self._observations_in_step(action, self.spec)]
+        for formula, wanted, tables in self._witness_conditions():
+            if (whole := [*self._unbounded_uses(formula, wanted)]) and not self._is_uniform(formula, wanted, tables):
                 found += whole
         return dict(reversed(found))
 
     @cached_property
-    def spared(self) -> frozenset[str]:
+    def spared_orders(self) -> frozenset[str]:
         """The orders whose last element a witness must leave unused."""
-        whole = (order for formula, wanted, _ in self._conditions() for order, _ in self._unbounded(formula, wanted))
-        return frozenset((*whole, *self.observed))
+        whole = (
+            order
+            for formula, wanted, _ in self._witness_conditions()
+            for order, _ in self._unbounded_uses(formula, wanted)
+        )
+        return frozenset((*whole, *self.observed_orders))
 
     def is_observed_in(self, action: ir.ActionDecl, spec: ir.Spec) -> bool:
         """Whether an action of this or of a derived spec can observe an end."""
-        return bool(self.observed) and any(self._in_step(action, spec))
+        return bool(self.observed_orders) and any(self._observations_in_step(action, spec))
 
     @cached_property
     def _finiteness(self) -> Finiteness:
-        return Finiteness(self.spec, self.endless)
+        return Finiteness(self.spec, self.unbounded)
 
-    def _in_step(self, action: ir.ActionDecl, spec: ir.Spec) -> Iterator[tuple[str, Span]]:
-        if not self.endless:
+    def _observations_in_step(self, action: ir.ActionDecl, spec: ir.Spec) -> Iterator[tuple[str, Span]]:
+        if not self.unbounded:
             return
         for formula, wanted in step_formulas_with_polarity(spec, action):
-            yield from self._unbounded(self._finiteness.analysis.inline_calls(formula), wanted)
+            yield from self._unbounded_uses(self._finiteness.analysis.inline_calls(formula), wanted)
 
-    def _conditions(self) -> Iterator[tuple[ir.Expr, Polarity, AbstractSet[str]]]:
+    def _witness_conditions(self) -> Iterator[tuple[ir.Expr, Polarity, AbstractSet[str]]]:
         """The expressions outside of steps that a witness evaluates, each with the tables that it can choose."""
         spec = self.spec
-        if not self.endless:
+        if not self.unbounded:
             return
         constants, inlined = {c.name for c in spec.constants}, self._finiteness.analysis.inline_calls
         chosen = constants | {v.name for v in spec.variables if v.initial is None}
@@ -115,11 +119,11 @@ class Ends:
             ([each for p in proved for each in (*p.assumed, premise_of(spec, p.clauses[0]))], constants),
         ]
         for group, names in groups:
-            yield from ((_by_entries(part), True, names) for x in group for part in conjuncts(inlined(x)))
+            yield from ((_split_map_equation(part), True, names) for x in group for part in conjuncts(inlined(x)))
         values = (v.initial for v in spec.variables if v.initial is not None and v.kind != "ghost")
         yield from ((inlined(value), None, constants) for value in values)
 
-    def _unbounded(self, expr: ir.Expr, wanted: Polarity) -> Iterator[tuple[str, Span]]:
+    def _unbounded_uses(self, expr: ir.Expr, wanted: Polarity) -> Iterator[tuple[str, Span]]:
         """The places in the expression at which infinitely many elements of an order may matter."""
         for x, truth in subterms_with_polarity(expr, wanted):
             yield from ((order, x.span) for order in open_orders(self._finiteness, x, truth))
@@ -134,7 +138,7 @@ class Ends:
         names, claimed = {*order}, {b.uid for x, truth in parts if needs_only_one_witness(x, truth) for b in binders(x)}
 
         def is_table(x: ir.Expr) -> bool:
-            return is_table(x.operand) if isinstance(x, ir.At | ir.FieldOf) else _is_read(x, tables)
+            return is_table(x.operand) if isinstance(x, ir.At | ir.FieldOf) else _is_read_of(x, tables)
 
         def is_name(x: ir.Expr) -> bool:
             return is_name(x.operand) if isinstance(x, ir.Lift) else isinstance(x, ir.Local) and x.uid in names
@@ -166,15 +170,15 @@ class Ends:
         return all(allows(*part) for part in parts)
 
 
-def _by_entries(formula: ir.Expr) -> ir.Expr:
+def _split_map_equation(formula: ir.Expr) -> ir.Expr:
     """An equation `table == [k in K -> value]` as one for each key. Other formulas stay as they are."""
     match formula:
         case ir.Binary("==", ir.Read() | ir.At() as table, ir.MapOf(key, value)):
             entry = ir.At(table, build.use(key), type=value.type, span=formula.span)
-            return build.quantified("forall", (key,), _by_entries(build.compare(entry, "==", value)))
+            return build.quantified("forall", (key,), _split_map_equation(build.compare(entry, "==", value)))
         case _:
             return formula
 
 
-def _is_read(x: ir.Expr, names: AbstractSet[str]) -> bool:
+def _is_read_of(x: ir.Expr, names: AbstractSet[str]) -> bool:
     return isinstance(x, ir.Read) and x.name in names

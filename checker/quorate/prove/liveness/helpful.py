@@ -12,10 +12,10 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.order_bounds import passed_orders
 from quorate.language.control_paths import Bound, Check, Choose, Define, Guard, Item, Path
-from quorate.prove.liveness.ranking import FiniteSets
-from quorate.prove.liveness.simplify import simplified
+from quorate.prove.liveness.ranking import RankingSetFormulas
+from quorate.prove.liveness.simplify import simplify_quantifiers
 from quorate.prove.logic import terms as t
-from quorate.prove.logic.definedness import has_value, inside
+from quorate.prove.logic.definedness import has_value_condition, within_orders_condition
 from quorate.prove.logic.environment import Environment
 from quorate.prove.logic.evaluate import SymbolicEvaluator
 from quorate.prove.logic.terms import Term
@@ -35,7 +35,7 @@ class FairAction:
     paths: tuple[Path, ...]
 
     @property
-    def chooses(self) -> bool:
+    def has_choices(self) -> bool:
         """Whether the step has several outcomes for the same parameters."""
         return any(isinstance(item, Choose) for path in self.paths for item in path.items)
 
@@ -52,7 +52,7 @@ class HelpfulSteps:
     progress: ProgressFormula
     ending: frozenset[ty.Order]
 
-    def reads(self, step: FairAction) -> frozenset[str]:
+    def read_variables(self, step: FairAction) -> frozenset[str]:
         """The variables on which it depends whether the step is enabled, and what it does."""
         found = [b.domain for b in step.action.parameters] + [step.fairness.where]
         for path in step.paths:
@@ -65,44 +65,52 @@ class HelpfulSteps:
                         found += [binder.domain, where]
         return frozenset[str]().union(*(self.e.analysis.variables_read(expr) for expr in found if expr is not None))
 
-    def condition(self, step: FairAction, env: Environment) -> Term:
+    def helpful_formula(self, step: FairAction, env: Environment) -> Term:
         """The formula stating that the step is enabled for the parameters in `env`, and makes progress."""
-        allowed = [FiniteSets(self.e).member(binder, env) for binder in step.action.parameters]
+        allowed = [RankingSetFormulas(self.e).in_domain_formula(binder, env) for binder in step.action.parameters]
         domains = (binder.domain for binder in step.action.parameters if binder.domain is not None)
-        allowed += (inside(domain, env, self.e) for domain in domains if self.passes_an_end(domain))
+        allowed += (
+            within_orders_condition(domain, env, self.e) for domain in domains if self.may_pass_real_end(domain)
+        )
         if step.fairness.where is not None:
-            allowed += [has_value(step.fairness.where, env, self.e), self.e.truth(step.fairness.where, env)]
-        if not step.chooses:  # the step follows exactly one path
-            ways = [_Outcomes(self, every=False).of(path, env, self.progress) for path in step.paths]
-            return simplified(t.and_(*allowed, t.or_(*ways)))
-        possible = t.or_(*(_Outcomes(self, every=False).of(path, env, _always) for path in step.paths))
-        return simplified(t.and_(*allowed, possible, self.all_help(step.paths, env)))
+            allowed += [has_value_condition(step.fairness.where, env, self.e), self.e.truth(step.fairness.where, env)]
+        if not step.has_choices:  # the step follows exactly one path
+            ways = [
+                _OutcomeTranslator(self, every=False).translate_path(path, env, self.progress) for path in step.paths
+            ]
+            return simplify_quantifiers(t.and_(*allowed, t.or_(*ways)))
+        possible = t.or_(
+            *(_OutcomeTranslator(self, every=False).translate_path(path, env, _trivial_progress) for path in step.paths)
+        )
+        return simplify_quantifiers(t.and_(*allowed, possible, self.all_outcomes_progress_formula(step.paths, env)))
 
-    def enabled(self, step: FairAction, env: Environment) -> Term:
+    def enabled_formula(self, step: FairAction, env: Environment) -> Term:
         """The formula stating that the step is enabled for the parameters in `env`."""
-        return replace(self, progress=_always).condition(step, env)
+        return replace(self, progress=_trivial_progress).helpful_formula(step, env)
 
-    def all_help(self, ways: Sequence[Path], env: Environment) -> Term:
+    def all_outcomes_progress_formula(self, ways: Sequence[Path], env: Environment) -> Term:
         """The formula stating that every outcome makes progress."""
-        outcomes = [_Outcomes(self, every=True) for _ in ways]
-        formula = t.and_(*(each.of(path, env, self.progress) for each, path in zip(outcomes, ways, strict=True)))
+        outcomes = [_OutcomeTranslator(self, every=True) for _ in ways]
+        formula = t.and_(
+            *(each.translate_path(path, env, self.progress) for each, path in zip(outcomes, ways, strict=True))
+        )
         if len(ways) > 1 or outcomes[0].bounded:
             return formula
-        results = [simplified(result) for result in outcomes[0].results]
+        results = [simplify_quantifiers(result) for result in outcomes[0].results]
         independent = all(result.free.isdisjoint(outcomes[0].chosen) for result in results)
         return t.and_(*results) if independent else formula  # the path can be taken, so its conditions can be left out
 
-    def passes_an_end(self, expr: ir.Expr) -> bool:
+    def may_pass_real_end(self, expr: ir.Expr) -> bool:
         """Whether the expression can need an element after the last one of an order that ends."""
         return not self.ending.isdisjoint(passed_orders(self.e.analysis.spec, expr))
 
 
-def _always(path: Path, before: Environment, after: Environment) -> Term:
+def _trivial_progress(path: Path, before: Environment, after: Environment) -> Term:
     return t.TRUE
 
 
 @dataclass
-class _Outcomes:
+class _OutcomeTranslator:
     """Translates a path to a formula about its outcomes: all of them if `every` is set, otherwise at least one.
 
     `chosen` has the names of the variables for choices, and `results` the formulas at the end of the path. `bounded`:
@@ -119,58 +127,64 @@ class _Outcomes:
     def e(self) -> SymbolicEvaluator:
         return self.steps.e
 
-    def of(self, path: Path, env: Environment, progress: ProgressFormula) -> Term:
-        return self.after(path.items, env, lambda inner: self.end(path, inner, progress))
+    def translate_path(self, path: Path, env: Environment, progress: ProgressFormula) -> Term:
+        return self.translate_items(path.items, env, lambda inner: self.translate_updates(path, inner, progress))
 
-    def after(self, items: Sequence[Item], env: Environment, end: Callable[[Environment], Term]) -> Term:
+    def translate_items(self, items: Sequence[Item], env: Environment, end: Callable[[Environment], Term]) -> Term:
         """The formula for the rest of the path."""
         if not items:
             return end(env)
         first, *rest = items
 
         def onward(inner: Environment) -> Term:
-            return self.after(rest, inner, end)
+            return self.translate_items(rest, inner, end)
 
         match first:
             case Guard(condition) | Bound(condition):
-                return self.within(condition, env, lambda: self.under(self.e.truth(condition, env), onward(env)))
+                return self.guard_with_order_ends(
+                    condition, env, lambda: self.guard_with(self.e.truth(condition, env), onward(env))
+                )
             case Check(_, value):
-                return self.within(value, env, lambda: onward(env))
+                return self.guard_with_order_ends(value, env, lambda: onward(env))
             case Define(binder, value):
-                return self.within(value, env, lambda: onward(env.bind(binder.uid, self.e.value(value, env))))
+                return self.guard_with_order_ends(
+                    value, env, lambda: onward(env.bind(binder.uid, self.e.value(value, env)))
+                )
             case Choose():
-                return self.choice(first, env, onward)
+                return self.translate_choice(first, env, onward)
 
-    def choice(self, item: Choose, env: Environment, onward: Callable[[Environment], Term]) -> Term:
+    def translate_choice(self, item: Choose, env: Environment, onward: Callable[[Environment], Term]) -> Term:
         binder, where = item.binder, item.where
 
         def one(inner: Environment) -> Term:
             if where is None:
                 return onward(inner)
-            return self.within(where, inner, lambda: self.under(self.e.truth(where, inner), onward(inner)))
+            return self.guard_with_order_ends(
+                where, inner, lambda: self.guard_with(self.e.truth(where, inner), onward(inner))
+            )
 
         def all_ways() -> Term:
             found = []
-            for variables, member, inner in self.e.shapes(binder, env):
+            for variables, member, inner in self.e.binder_shapes(binder, env):
                 self.chosen |= {v.name for v in variables}
-                body = self.under(member, one(inner))
+                body = self.guard_with(member, one(inner))
                 found.append(t.forall(variables, body) if self.every else t.exists(variables, body))
             return t.and_(*found) if self.every else t.or_(*found)
 
-        return all_ways() if binder.domain is None else self.within(binder.domain, env, all_ways)
+        return all_ways() if binder.domain is None else self.guard_with_order_ends(binder.domain, env, all_ways)
 
-    def under(self, condition: Term, rest: Term) -> Term:
+    def guard_with(self, condition: Term, rest: Term) -> Term:
         return t.implies(condition, rest) if self.every else t.and_(condition, rest)
 
-    def within(self, expr: ir.Expr, env: Environment, rest: Callable[[], Term]) -> Term:
+    def guard_with_order_ends(self, expr: ir.Expr, env: Environment, rest: Callable[[], Term]) -> Term:
         """The formula for the rest. It is true past the end of an order, but a real end acts like a guard."""
-        exists = inside(expr, env, self.e)
+        exists = within_orders_condition(expr, env, self.e)
         if exists.op == "true":
             return rest()
         self.bounded = True
-        return self.under(exists, rest()) if self.steps.passes_an_end(expr) else t.implies(exists, rest())
+        return self.guard_with(exists, rest()) if self.steps.may_pass_real_end(expr) else t.implies(exists, rest())
 
-    def end(self, path: Path, env: Environment, progress: ProgressFormula) -> Term:
+    def translate_updates(self, path: Path, env: Environment, progress: ProgressFormula) -> Term:
         """The formula for the updates, which take place in parallel."""
         written: dict[str, SymbolicValue] = {u.variable: self.e.value(u.value, env) for u in path.updates}
 
@@ -180,8 +194,8 @@ class _Outcomes:
         result = progress(path, env, replace(env, state=state))
         self.results.append(result)
         for update in reversed(path.updates):
-            result = self._bounded(update.value, env, result)
+            result = self._guard_update(update.value, env, result)
         return result
 
-    def _bounded(self, value: ir.Expr, env: Environment, rest: Term) -> Term:
-        return self.within(value, env, lambda: rest)
+    def _guard_update(self, value: ir.Expr, env: Environment, rest: Term) -> Term:
+        return self.guard_with_order_ends(value, env, lambda: rest)

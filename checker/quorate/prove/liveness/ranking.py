@@ -10,7 +10,7 @@ from functools import partial
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import conjuncts
-from quorate.prove.liveness.simplify import simplified
+from quorate.prove.liveness.simplify import simplify_quantifiers
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.environment import Environment
 from quorate.prove.logic.evaluate import SymbolicEvaluator
@@ -27,22 +27,24 @@ class _Condition:
 
 
 @frozen
-class FiniteSets:
+class RankingSetFormulas:
     """Formulas about sets of tuples. `writes` are the variables that a step changes: only these can differ after it."""
 
     e: SymbolicEvaluator
 
-    def reads(self, each: ir.RankingSet) -> frozenset[str]:
+    def read_variables(self, each: ir.RankingSet) -> frozenset[str]:
         """The variables on which the set depends."""
-        return frozenset[str]().union(*(condition.reads for condition in self._conditions(each)))
+        return frozenset[str]().union(*(condition.reads for condition in self._membership_conditions(each)))
 
     def contains(self, each: ir.RankingSet, env: Environment) -> Term:
         """The formula stating that the set contains the elements that `env` binds."""
-        return t.and_(*(condition.holds(env) for condition in self._conditions(each)))
+        return t.and_(*(condition.holds(env) for condition in self._membership_conditions(each)))
 
-    def loses(self, each: ir.RankingSet, before: Environment, after: Environment, writes: AbstractSet[str]) -> Term:
+    def loses_element_formula(
+        self, each: ir.RankingSet, before: Environment, after: Environment, writes: AbstractSet[str]
+    ) -> Term:
         """The formula stating that an element of the set in one state is not in it in another."""
-        conditions = self._conditions(each)
+        conditions = self._membership_conditions(each)
         changed = [condition for condition in conditions if not condition.reads.isdisjoint(writes)]
 
         def lost(inner: Environment) -> Term:
@@ -50,23 +52,23 @@ class FiniteSets:
             still = t.and_(*(condition.holds(later) for condition in changed))
             return t.and_(*(condition.holds(inner) for condition in conditions), t.not_(still))
 
-        binders = map(unrestricted, each.binders)
-        return simplified(self.e.over("exists", binders, before, lost)) if changed else t.FALSE
+        binders = map(unrestricted_binder, each.binders)
+        return simplify_quantifiers(self.e.quantify_over("exists", binders, before, lost)) if changed else t.FALSE
 
-    def _conditions(self, each: ir.RankingSet) -> list[_Condition]:
+    def _membership_conditions(self, each: ir.RankingSet) -> list[_Condition]:
         reads = self.e.analysis.variables_read
         found = [
-            _Condition(frozenset() if b.domain is None else reads(b.domain), partial(self.member, b))
+            _Condition(frozenset() if b.domain is None else reads(b.domain), partial(self.in_domain_formula, b))
             for b in each.binders
         ]
         parts = () if each.where is None else conjuncts(each.where)
         return [*found, *(_Condition(reads(part), partial(self.e.truth, part)) for part in parts)]
 
-    def member(self, binder: ir.Binder, env: Environment) -> Term:
+    def in_domain_formula(self, binder: ir.Binder, env: Environment) -> Term:
         """The formula stating that the value of a name is in its domain."""
         return self.e.member(binder, env.locals[binder.uid], env)
 
 
-def unrestricted(binder: ir.Binder) -> ir.Binder:
+def unrestricted_binder(binder: ir.Binder) -> ir.Binder:
     """The name with any value of its type."""
     return replace(binder, type=ty.erase_ranges(binder.type), domain=None)

@@ -10,50 +10,54 @@ from quorate.language import types as ty
 from quorate.language.analyses.endless import unbounded_orders
 from quorate.language.analyses.finiteness import Finiteness
 from quorate.language.traverse import walk_parts
-from quorate.prove.kernel import Accepted, Lack
-from quorate.prove.liveness.claim import Claim, claims
-from quorate.prove.liveness.conditions import obstacle
-from quorate.prove.liveness.ends import Ends
-from quorate.prove.liveness.orders import needing_an_end
-from quorate.prove.liveness.unsupported import unsupported
+from quorate.prove.kernel import AcceptedProof, MissingWitness
+from quorate.prove.liveness.claim import LivenessClaim, liveness_claims
+from quorate.prove.liveness.conditions import find_proof_obstacle
+from quorate.prove.liveness.ends import OrderEndAnalysis
+from quorate.prove.liveness.orders import finite_only_properties
+from quorate.prove.liveness.unsupported import unsupported_reason
 from quorate.prove.planning.obligations import ProofPlan
-from quorate.prove.solver.results import Discharged
+from quorate.prove.solver.results import DischargeResult
 from quorate.search.liveness.assumptions import assumptions, fair_actions
 from quorate.verdict import PropertyResult, Status
 from quorate.verdict.check import UNSUPPORTED
 
-_ENABLING = ("helpful", "stays", "strong")
+_KINDS_NEEDING_ENABLED_STEP = ("helpful", "stays", "strong")
 
 
-def liveness_results(plan: ProofPlan, results: Sequence[Discharged], accepted: Accepted) -> Iterator[PropertyResult]:
+def liveness_results(
+    plan: ProofPlan, results: Sequence[DischargeResult], accepted: AcceptedProof
+) -> Iterator[PropertyResult]:
     """The result of each liveness property."""
-    known, proved = claims(plan.spec), accepted.proved
+    known, proved = liveness_claims(plan.spec), accepted.proved
     for p in plan.spec.liveness:
         status = Status.HOLDS if p.name in proved else Status.UNKNOWN
-        message = "" if p.name in proved else _why(plan, p, known, results)
+        message = "" if p.name in proved else _explain_unproved(plan, p, known, results)
         if root := accepted.finite_only.get(p.name):
-            message = f"it depends on {root}, {needing_an_end(plan.spec)[root]}"
-        if is_vacuous := accepted.lacks.get(p.name) in (Lack.RUN, Lack.FAIR_RUN):
-            message = _vacuous(plan.spec, p, accepted.lacks[p.name])
-        code = UNSUPPORTED if unsupported(plan.spec, p) else ""
+            message = f"it depends on {root}, {finite_only_properties(plan.spec)[root]}"
+        if is_vacuous := accepted.missing_witnesses.get(p.name) in (MissingWitness.RUN, MissingWitness.FAIR_RUN):
+            message = _vacuity_message(plan.spec, p, accepted.missing_witnesses[p.name])
+        code = UNSUPPORTED if unsupported_reason(plan.spec, p) else ""
         yield PropertyResult(p.name, p.kind, status, place_of(p.span), message=message, code=code, vacuous=is_vacuous)
 
 
-def _vacuous(spec: ir.Spec, p: ir.Liveness, lack: Lack) -> str:
-    if lack is Lack.FAIR_RUN:
+def _vacuity_message(spec: ir.Spec, p: ir.Liveness, missing_witness: MissingWitness) -> str:
+    if missing_witness is MissingWitness.FAIR_RUN:
         return "it may be vacuous: no fair run satisfies its assumptions in the instances tried"
     clause = p.clauses[0]
     has_premise = clause.binders or clause.initially or not isinstance(clause.premise, ir.Const | None)
     parts = ["its premise"] * bool(has_premise) + ["`assuming`"] * bool(p.assumed) or ["the assumptions"]
     missing = f"it may be vacuous: no run was found that satisfies {' and '.join(parts)}"
-    if orders := " or ".join(sorted(Ends(spec).spared)):
+    if orders := " or ".join(sorted(OrderEndAnalysis(spec).spared_orders)):
         return f"{missing}, unless {orders} has an end; bound only the elements that runs use"
     return f"{missing}; declare a small instance that has such a run"
 
 
-def _why(plan: ProofPlan, p: ir.Liveness, known: Mapping[str, Claim], results: Sequence[Discharged]) -> str:
+def _explain_unproved(
+    plan: ProofPlan, p: ir.Liveness, known: Mapping[str, LivenessClaim], results: Sequence[DischargeResult]
+) -> str:
     """The reason why a property is not proved."""
-    if reason := obstacle(plan, p, known):
+    if reason := find_proof_obstacle(plan, p, known):
         return reason
     failed = next((r for r in results if r.obligation.about == p.name and r.status != "proved"), None)
     if failed is None:
@@ -61,35 +65,39 @@ def _why(plan: ProofPlan, p: ir.Liveness, known: Mapping[str, Claim], results: S
     what = "was not decided" if failed.status == "unknown" else "has a counterexample"
     if failed.obligation.kind == "helpful" and not all(a.is_fair_alone for a in fair_actions(plan.spec, p)):
         what += ", but proofs do not use `fair any`"
-    for order, span in Ends(plan.spec).observed.items() if failed.obligation.kind in _ENABLING else ():
+    for order, span in (
+        OrderEndAnalysis(plan.spec).observed_orders.items()
+        if failed.obligation.kind in _KINDS_NEEDING_ENABLED_STEP
+        else ()
+    ):
         what += f"; the proof must hold if {order} has an end, since line {span.line} can observe that"
     return f"the obligation `{failed.obligation.name.removeprefix(f'{p.name}: ')}` {what}"
 
 
 def liveness_notes(plan: ProofPlan, found: Iterable[PropertyResult]) -> Iterator[str]:
-    """The assumptions of the proofs: fair steps, endless orders, and finitely many elements."""
-    known = claims(plan.spec)
+    """The assumptions of the proofs: fair steps, unbounded orders, and finitely many elements."""
+    known = liveness_claims(plan.spec)
     proved = [known[p.name] for p in found if p.status is Status.HOLDS]
-    yield from assumptions(plan.spec, [(claim.liveness, _used(plan, claim)) for claim in proved])
-    ends = Ends(plan.spec)
-    if proved and (orders := " and ".join(sorted(ends.endless - ends.observed.keys()))):
+    yield from assumptions(plan.spec, [(claim.liveness, _usable_fair_actions(plan, claim)) for claim in proved])
+    ends = OrderEndAnalysis(plan.spec)
+    if proved and (orders := " and ".join(sorted(ends.unbounded - ends.observed_orders.keys()))):
         yield f"liveness is proved for {orders} without an end"
-    for order, span in ends.observed.items() if proved else ():
+    for order, span in ends.observed_orders.items() if proved else ():
         yield f"liveness is proved for any finite number of elements of {order}: line {span.line} can observe its end"
-    sorts = {name: None for claim in proved for name in _counted(plan, claim)}
+    sorts = {name: None for claim in proved for name in _ranked_sort_names(plan, claim)}
     if sorts:
         yield f"liveness is proved for any finite number of elements of {', '.join(sorts)}"
 
 
-def _used(plan: ProofPlan, claim: Claim) -> list[ir.ActionDecl]:
+def _usable_fair_actions(plan: ProofPlan, claim: LivenessClaim) -> list[ir.ActionDecl]:
     """The fair steps that the proof can use."""
     strong = claim.ranking.strong
     alone = (action for action in fair_actions(plan.spec, claim.liveness) if action.is_fair_alone)
     return [a for a in alone if strong is None or a.qualified == strong.action]
 
 
-def _counted(plan: ProofPlan, claim: Claim) -> Iterator[str]:
-    """The sorts and orders whose elements form the sets of a ranking. Endless orders have a bound instead."""
+def _ranked_sort_names(plan: ProofPlan, claim: LivenessClaim) -> Iterator[str]:
+    """The sorts and orders whose elements form the sets of a ranking. Unbounded orders have a bound instead."""
     finiteness = Finiteness(plan.spec, unbounded_orders(plan.spec))
     ranking = claim.ranking
     for binder in (*(b for each in ranking.sets for b in each.binders), *(hint.least for hint in ranking.least)):

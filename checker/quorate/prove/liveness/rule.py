@@ -12,32 +12,34 @@ from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.canonical import canonical_form
 from quorate.language.control_paths import control_paths_of
-from quorate.prove.liveness.claim import Claim, claims
+from quorate.prove.liveness.claim import LivenessClaim, liveness_claims
 from quorate.prove.planning.transitions import ObligationKind
 
 
-class Demand(NamedTuple):
+class RequiredObligation(NamedTuple):
     """An obligation of a liveness property. `path` is the canonical form of its path, or of None for one state."""
 
     kind: ObligationKind
     path: object = canonical_form(None)
 
 
-def demanded(spec: ir.Spec, claim: Claim) -> Counter[Demand]:
-    """The least number of obligations of each kind and path that prove a property without an `obstacle`.
+def required_obligations(spec: ir.Spec, claim: LivenessClaim) -> Counter[RequiredObligation]:
+    """The least number of obligations of each kind and path that prove a property without an obstacle.
 
     The proof also needs that all steps are defined and within their ranges, and a proof of the source of `by strong`.
     """
-    found = Counter(map(Demand, _of_states(spec, claim)))
+    found = Counter(map(RequiredObligation, _required_state_kinds(spec, claim)))
     for action in spec.actions:
-        kinds = list(_of_steps(spec, claim, action))
+        kinds = list(_required_step_kinds(spec, claim, action))
         found.update(
-            Demand(kind, path) for path in map(canonical_form, control_paths_of(spec, action)) for kind in kinds
+            RequiredObligation(kind, path)
+            for path in map(canonical_form, control_paths_of(spec, action))
+            for kind in kinds
         )
     return found
 
 
-def _of_states(spec: ir.Spec, claim: Claim) -> Iterator[ObligationKind]:
+def _required_state_kinds(spec: ir.Spec, claim: LivenessClaim) -> Iterator[ObligationKind]:
     clause, ranking, total = claim.clause, claim.ranking, Analysis(spec).is_total
     formulas = (clause.initially, clause.premise, clause.goal, *claim.liveness.assumed, ranking.condition)
     groups: list[tuple[ir.Expr | None, ...]] = [tuple(binder.domain for binder in clause.binders)]
@@ -58,10 +60,10 @@ def _of_states(spec: ir.Spec, claim: Claim) -> Iterator[ObligationKind]:
         yield "helpful"
     else:
         yield from repeat("strong", 2)  # the premise of the source is true, and its goal enables the step
-        yield from repeat("strong", len(claims(spec)[ranking.strong.source].liveness.assumed))
+        yield from repeat("strong", len(liveness_claims(spec)[ranking.strong.source].liveness.assumed))
 
 
-def _of_steps(spec: ir.Spec, claim: Claim, action: ir.ActionDecl) -> Iterator[ObligationKind]:
+def _required_step_kinds(spec: ir.Spec, claim: LivenessClaim, action: ir.ActionDecl) -> Iterator[ObligationKind]:
     excluded, strong = claim.liveness.excluded, claim.ranking.strong
     if action.fairness and action.fairness.where and not Analysis(spec).is_total(action.fairness.where):
         yield "defined"

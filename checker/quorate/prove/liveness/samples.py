@@ -12,8 +12,8 @@ from quorate.interpret.interpreter import Interpreter, State
 from quorate.interpret.witness import bindings
 from quorate.language import ir
 from quorate.language.analyses.expressions import Analysis
-from quorate.prove.liveness.claim import Claim
-from quorate.prove.liveness.counterexample import RankingInState, writes
+from quorate.prove.liveness.claim import LivenessClaim
+from quorate.prove.liveness.counterexample import RankingInState, written_variables
 from quorate.search.liveness.fair_steps import Enabled, FairSteps, Group
 from quorate.support.budget import Budget
 from quorate.support.frozen import frozen
@@ -34,7 +34,7 @@ class Move:
 
 
 @frozen
-class Measured:
+class MeasuredSet:
     """A set of a ranking: its text, its variables, and the moves in which it gains and loses elements."""
 
     text: str
@@ -43,11 +43,13 @@ class Measured:
     shrinks: frozenset[int]
 
 
-def some_states(interpreter: Interpreter, most: int, budget: Budget) -> Iterator[tuple[State, Enabled]]:
+def sample_reachable_states(
+    interpreter: Interpreter, max_states: int, budget: Budget
+) -> Iterator[tuple[State, Enabled]]:
     """Reachable states with their steps. Most continue a run, so that they include late states of large instances."""
-    steps, random, todo = FairSteps(interpreter), Random(0), [*islice(interpreter.initial(), most)]
+    steps, random, todo = FairSteps(interpreter), Random(0), [*islice(interpreter.initial(), max_states)]
     seen = set(todo)
-    for _ in range(most):
+    for _ in range(max_states):
         if not todo:
             return
         budget.check()
@@ -65,21 +67,23 @@ class Sample:
     `waiting`: the points that need a helpful step. `pending`: the moves in which the ranking must not grow.
     """
 
-    def __init__(self, claim: Claim, interpreter: Interpreter, most: int, budget: Budget) -> None:
+    def __init__(self, claim: LivenessClaim, interpreter: Interpreter, most: int, budget: Budget) -> None:
         self.claim, self.interpreter, self.budget = claim, interpreter, budget
         self.points: dict[Point, int] = {}
         self.moves: list[Move] = []
         self.waiting: set[int] = set()
         self.pending: set[int] = set()
         self._analysis = Analysis(interpreter.spec)
-        self._writes = {action.qualified: writes(interpreter.spec, action) for action in interpreter.spec.actions}
-        for state, enabled in some_states(interpreter, most, budget):
+        self._writes = {
+            action.qualified: written_variables(interpreter.spec, action) for action in interpreter.spec.actions
+        }
+        for state, enabled in sample_reachable_states(interpreter, most, budget):
             for names in bindings(interpreter, claim.clause.binders, state, {}):
-                self._add(names, state, enabled)
+                self._add_point(names, state, enabled)
 
-    def _add(self, names: Env, state: State, enabled: Enabled) -> None:
+    def _add_point(self, names: Env, state: State, enabled: Enabled) -> None:
         ranking, values = RankingInState(self.claim, self.interpreter, names), tuple(names.values())
-        if not ranking.is_open(state) or not ranking.is_assumed(state):
+        if not ranking.is_goal_pending(state) or not ranking.satisfies_assumptions(state):
             return
         before = self.points.setdefault((values, state), len(self.points))
         if not enabled.cut and self.claim.ranking.strong is None:  # a step that a bound disables may be helpful
@@ -87,15 +91,15 @@ class Sample:
         for taken, group in enabled.steps:
             action = self.interpreter.spec.actions[taken.action]
             if action.qualified not in self.claim.liveness.excluded:
-                arrives = ranking.true(self.claim.clause.goal, taken.state)
-                if not arrives and ranking.is_assumed(taken.state):
+                arrives = ranking.is_true(self.claim.clause.goal, taken.state)
+                if not arrives and ranking.satisfies_assumptions(taken.state):
                     self.pending.add(len(self.moves))
                 after = self.points.setdefault((values, taken.state), len(self.points))
                 self.moves.append(
                     Move(before, after, action.qualified, group if action.is_fair_alone else None, arrives)
                 )
 
-    def measure(self, text: str, names: Sequence[ir.Binder], each: ir.RankingSet) -> Measured:
+    def measure_set(self, text: str, names: Sequence[ir.Binder], each: ir.RankingSet) -> MeasuredSet:
         """How the moves change a set. `names` are the binders by which it refers to the names of the property."""
         parts = [each.where, *(binder.domain for binder in each.binders)]
         reads = frozenset[str]().union(*(self._analysis.variables_read(part) for part in parts if part is not None))
@@ -107,20 +111,22 @@ class Sample:
             if key not in known:
                 self.budget.check()
                 bound = {binder.uid: value for binder, value in zip(names, values, strict=True)}
-                known[key] = RankingInState(self.claim, self.interpreter, bound).elements(each, state)
+                known[key] = RankingInState(self.claim, self.interpreter, bound).set_elements(each, state)
             sets.append(known[key])
         grows = frozenset(n for n in self.pending if not sets[self.moves[n].after] <= sets[self.moves[n].before])
         shrinks = frozenset(n for n, move in enumerate(self.moves) if not sets[move.before] <= sets[move.after])
-        return Measured(text, reads, grows, shrinks)
+        return MeasuredSet(text, reads, grows, shrinks)
 
-    def growth(self, ranking: Sequence[Measured]) -> tuple[Measured, Move] | None:
+    def find_forbidden_growth(self, ranking: Sequence[MeasuredSet]) -> tuple[MeasuredSet, Move] | None:
         """A set with a move in which it grows although no earlier set shrinks."""
         for place, each in enumerate(ranking):
             if wrong := each.grows.difference(*(earlier.shrinks for earlier in ranking[:place])):
                 return each, self.moves[min(wrong)]
         return None
 
-    def helpful(self, ranking: Sequence[Measured], *, any_arrival: bool = False) -> dict[int, set[Group]]:
+    def helpful_steps_by_point(
+        self, ranking: Sequence[MeasuredSet], *, any_arrival: bool = False
+    ) -> dict[int, set[Group]]:
         """The helpful steps of each point, as in `RankingInState`. `any_arrival`: to reach the goal always helps."""
         smaller = frozenset[int]().union(*(each.shrinks for each in ranking))
         free = {a for a, written in self._writes.items() if any_arrival or not any(written & s.reads for s in ranking)}
@@ -131,10 +137,10 @@ class Sample:
                 (good if n in smaller or (move.arrives and move.action in free) else bad)[move.before].add(move.group)
         return {point: groups - bad[point] for point, groups in good.items()}
 
-    def defects(self, ranking: Sequence[Measured]) -> int:
+    def count_defects(self, ranking: Sequence[MeasuredSet]) -> int:
         """The number of points without a helpful step, or with one that does not stay helpful."""
         self.budget.check()
-        helpful = self.helpful(ranking)
+        helpful = self.helpful_steps_by_point(ranking)
         wrong = {point for point, groups in helpful.items() if not groups}
         for n in self.pending.difference(*(each.shrinks for each in ranking)):
             move = self.moves[n]

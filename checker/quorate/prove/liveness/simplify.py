@@ -10,58 +10,58 @@ from typing import Literal
 
 from quorate.language import types as ty
 from quorate.prove.logic import terms as t
-from quorate.prove.logic.symbols import Objects, Uninterpreted
+from quorate.prove.logic.symbols import CollectionSort, Uninterpreted
 from quorate.prove.logic.terms import Term
 
 
-def simplified(formula: Term) -> Term:
+def simplify_quantifiers(formula: Term) -> Term:
     """An equivalent formula in which quantifiers have small scopes. All terms in the formula must be defined."""
-    return t.map_quantified(formula, _narrowed)
+    return t.map_quantified(formula, _narrow_quantifier)
 
 
-def _narrowed(f: Term, args: tuple[Term, ...]) -> Term:
+def _narrow_quantifier(f: Term, args: tuple[Term, ...]) -> Term:
     if f.op not in ("forall", "exists"):
         return t.rebuild(f, args)
-    return reduce(lambda body, variable: _quantified(f.op == "exists", variable, body), f.bound, args[0])
+    return reduce(lambda body, variable: _push_quantifier_inwards(f.op == "exists", variable, body), f.bound, args[0])
 
 
-def _quantified(exists: bool, v: Term, body: Term) -> Term:
+def _push_quantifier_inwards(exists: bool, v: Term, body: Term) -> Term:
     """The body with a quantifier for one variable, moved inwards. `forall` is treated as the dual of `exists`."""
     if v.name not in body.free:
         return body
     apart: Literal["and", "or"] = "or" if exists else "and"
-    op, args = _junction(body)
+    op, args = _split_junction(body)
     if op == apart:
-        return _joined(op, [_quantified(exists, v, a) for a in args])
+        return _make_junction(op, [_push_quantifier_inwards(exists, v, a) for a in args])
     parts = args if op in ("and", "or") else [body]
     for part in parts:
-        value = _value(exists, v, part)
+        value = _forced_value(exists, v, part)
         if value is not None:
-            rest = _joined("and" if exists else "or", [other for other in parts if other is not part])
+            rest = _make_junction("and" if exists else "or", [other for other in parts if other is not part])
             return t.substitute(rest, {v.name: value})
-    is_map = isinstance(v.sort, Objects) and isinstance(v.sort.type, ty.Map)
-    if is_map and (known := _without_map(exists, v, parts)) is not None:
+    is_map = isinstance(v.sort, CollectionSort) and isinstance(v.sort.type, ty.Map)
+    if is_map and (known := _eliminate_map_variable(exists, v, parts)) is not None:
         return known
     inside = [part for part in parts if v.name in part.free]
     outside = [part for part in parts if v.name not in part.free]
     if outside:
-        inner = _quantified(exists, v, _joined("and" if exists else "or", inside))
-        return _joined("and" if exists else "or", [*outside, inner])
+        inner = _push_quantifier_inwards(exists, v, _make_junction("and" if exists else "or", inside))
+        return _make_junction("and" if exists else "or", [*outside, inner])
     return t.exists((v,), body) if exists else t.forall((v,), body)
 
 
-def _junction(f: Term) -> tuple[str, list[Term]]:
+def _split_junction(f: Term) -> tuple[str, list[Term]]:
     """The operator and arguments of a conjunction or disjunction, also of a negated one."""
     if f.op == "not" and f.args[0].op in ("and", "or"):
         return ("or" if f.args[0].op == "and" else "and"), [t.not_(a) for a in f.args[0].args]
     return f.op, list(f.args)
 
 
-def _joined(op: str, parts: list[Term]) -> Term:
+def _make_junction(op: str, parts: list[Term]) -> Term:
     return t.and_(*parts) if op == "and" else t.or_(*parts)
 
 
-def _value(exists: bool, v: Term, part: Term) -> Term | None:
+def _forced_value(exists: bool, v: Term, part: Term) -> Term | None:
     """The value that a part of a conjunction requires for the variable, or that a part of a disjunction excludes."""
     equation = part if exists else t.not_(part)
     if equation.op == "eq":
@@ -75,23 +75,25 @@ def _value(exists: bool, v: Term, part: Term) -> Term | None:
 # --- maps that a step sends
 
 
-def _without_map(exists: bool, v: Term, parts: list[Term]) -> Term | None:
+def _eliminate_map_variable(exists: bool, v: Term, parts: list[Term]) -> Term | None:
     """The formula without a variable for a map, if a part defines all values of the map. Such a map always exists,
     but a solver has no axiom that says so. This needs that only its entries matter, and not which map it is."""
     both: Literal["and", "or"] = "and" if exists else "or"
     for i, part in enumerate(parts):
         others = parts[:i] + parts[i + 1 :]
-        definition = _definition(exists, v, part)
+        definition = _find_map_definition(exists, v, part)
         if definition is not None:
             if not all(_reads_only_entries(other, v) for other in others):
                 return None
-            rest = _with_values(_joined(both, others), v, *definition)
-            return _without_map(exists, v, _parts(both, rest)) if v.name in rest.free else rest
-        op, cases = _junction(part)
+            rest = _substitute_map_entries(_make_junction(both, others), v, *definition)
+            return _eliminate_map_variable(exists, v, _junction_parts(both, rest)) if v.name in rest.free else rest
+        op, cases = _split_junction(part)
         if op not in ("and", "or") or op == both:
             continue
-        if any(_definition(exists, v, each) for case in cases for each in _parts(both, case)):
-            return _joined(op, [_quantified(exists, v, _joined(both, [*others, case])) for case in cases])
+        if any(_find_map_definition(exists, v, each) for case in cases for each in _junction_parts(both, case)):
+            return _make_junction(
+                op, [_push_quantifier_inwards(exists, v, _make_junction(both, [*others, case])) for case in cases]
+            )
     return None
 
 
@@ -107,12 +109,12 @@ def _is_entry(x: Term, v: Term) -> bool:
     return isinstance(x.name, Uninterpreted) and x.name.owner == v.sort and x.args[:1] == (v,)
 
 
-def _parts(op: str, f: Term) -> list[Term]:
-    found, args = _junction(f)
+def _junction_parts(op: str, f: Term) -> list[Term]:
+    found, args = _split_junction(f)
     return args if found == op else [f]
 
 
-def _definition(exists: bool, v: Term, part: Term) -> tuple[Term, Term] | None:
+def _find_map_definition(exists: bool, v: Term, part: Term) -> tuple[Term, Term] | None:
     """The value of the map for any key, if the part states it: terms for `v[key]` and the value."""
     equation, keys = part if exists else t.not_(part), set[Term]()
     while equation.op == "forall":
@@ -127,11 +129,11 @@ def _definition(exists: bool, v: Term, part: Term) -> tuple[Term, Term] | None:
     return None
 
 
-def _with_values(formula: Term, v: Term, item: Term, value: Term) -> Term:
+def _substitute_map_entries(formula: Term, v: Term, item: Term, value: Term) -> Term:
     """The formula with the values of the map in place of `v[key]`."""
     if v.name not in formula.free:
         return formula
-    args = tuple(_with_values(arg, v, item, value) for arg in formula.args)
+    args = tuple(_substitute_map_entries(arg, v, item, value) for arg in formula.args)
     if formula.op == "app" and formula.name == item.name and args[0] == v:
         return t.substitute(value, {key.name: arg for key, arg in zip(item.args[1:], args[1:], strict=True)})
     return t.rebuild(formula, args)

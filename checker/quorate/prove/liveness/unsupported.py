@@ -9,15 +9,15 @@ from quorate.language.analyses.liveness import monitored_steps
 from quorate.language.analyses.unbounded import unbounded_types
 
 
-def unsupported(spec: ir.Spec, property_: ir.Liveness) -> str:
+def unsupported_reason(spec: ir.Spec, property_: ir.Liveness) -> str:
     """Why no ranking can prove the property, as a sentence without a full stop; empty if one may.
 
     The spec can have its declared network, or that of a proof.
     """
-    return next(_reasons(spec, property_), "")
+    return next(_unsupported_reasons(spec, property_), "")
 
 
-def _reasons(spec: ir.Spec, property_: ir.Liveness) -> Iterator[str]:
+def _unsupported_reasons(spec: ir.Spec, property_: ir.Liveness) -> Iterator[str]:
     for name in unbounded_types(spec):  # an infinite run can exceed each bound
         yield f"proofs of liveness do not support the unbounded type `{name}`; use an order, or `quorate check`"
     if property_.slow:

@@ -11,46 +11,53 @@ from functools import cache
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.terms import Term
 
-_MOST_SPLITS = 200  # each one doubles a part of the goal
+_MAX_SPLITS = 200  # each one doubles a part of the goal
 
 
-def by_cases(goal: Term) -> Term:
-    return _Splitter().split(t.renamed(goal, "u"))
+def split_goal_by_cases(goal: Term) -> Term:
+    return _Splitter().split(t.renumber_bound_variables(goal, "u"))
 
 
 class _Splitter:
     def __init__(self) -> None:
-        self._left = _MOST_SPLITS
+        self._splits_left = _MAX_SPLITS
 
     def split(self, formula: Term) -> Term:
         if formula.op in ("forall", "exists"):
             is_universal = formula.op == "forall"
-            found = self._exists(formula.bound, t.not_(formula.args[0]) if is_universal else formula.args[0], t.TRUE)
+            found = self._split_exists(
+                formula.bound, t.not_(formula.args[0]) if is_universal else formula.args[0], t.TRUE
+            )
             return t.not_(found) if is_universal else found
         if formula.op in ("not", "and", "or", "iff") and formula.quantified:
             return t.rebuild(formula, tuple(map(self.split, formula.args)))
         return formula
 
-    def _exists(self, variables: Sequence[Term], body: Term, others: Term) -> Term:
+    def _split_exists(self, variables: Sequence[Term], body: Term, others: Term) -> Term:
         """That some values satisfy both formulas. The second has the equations that are already split off."""
-        if self._left > 0 and (found := next(_equations(variables, body), None)):
-            self._left -= 1
+        if self._splits_left > 0 and (found := next(_ground_equations(variables, body), None)):
+            self._splits_left -= 1
             equation, variable, value = found
             equal = (t.substitute(each, {variable.name: value}) for each in (body, others))
-            same = self._exists([each for each in variables if each != variable], *equal)
-            different = _replaced(body, {equation: t.FALSE}), t.and_(others, t.not_(equation))
-            return t.or_(same, self._exists(variables, *different))
-        if self._left > 0 and (test := next(_closed_tests(body), None)):
-            self._left -= 1
+            same = self._split_exists([each for each in variables if each != variable], *equal)
+            different = _replace_subterms(body, {equation: t.FALSE}), t.and_(others, t.not_(equation))
+            return t.or_(same, self._split_exists(variables, *different))
+        if self._splits_left > 0 and (test := next(_closed_tests(body), None)):
+            self._splits_left -= 1
             cases = ((test, t.TRUE), (t.not_(test), t.FALSE))
-            return t.or_(*(t.and_(x, self._exists(variables, _replaced(body, {test: y}), others)) for x, y in cases))
+            return t.or_(
+                *(
+                    t.and_(x, self._split_exists(variables, _replace_subterms(body, {test: y}), others))
+                    for x, y in cases
+                )
+            )
         whole = t.and_(others, self.split(body))
         for variable in variables:
-            whole = _without_offset(variable, whole)
+            whole = _remove_offset(variable, whole)
         return t.exists(variables, whole)
 
 
-def _equations(variables: Sequence[Term], body: Term) -> Iterator[tuple[Term, Term, Term]]:
+def _ground_equations(variables: Sequence[Term], body: Term) -> Iterator[tuple[Term, Term, Term]]:
     """Those between a variable and a term that has no variable at all."""
     for equation in (each for each in t.subterms(body) if each.op == "eq"):
         for variable, value in (equation.args, equation.args[::-1]):
@@ -64,15 +71,15 @@ def _closed_tests(body: Term) -> Iterator[Term]:
     return (each for each in tests if each.op == "eq" and not each.free)
 
 
-def _without_offset(variable: Term, body: Term) -> Term:
+def _remove_offset(variable: Term, body: Term) -> Term:
     """If functions get the variable only as `x + k`, the formula in which the variable stands for that sum."""
     arguments = {x for each in t.subterms(body) if each.op == "app" for x in each.args if variable.name in x.free}
     if len(arguments) != 1 or (total := arguments.pop()).op != "add" or total.args[0] != variable or total.args[1].free:
         return body
-    return _replaced(body, {total: variable, variable: t.arithmetic("sub", variable, total.args[1])})
+    return _replace_subterms(body, {total: variable, variable: t.arithmetic("sub", variable, total.args[1])})
 
 
-def _replaced(whole: Term, parts: Mapping[Term, Term]) -> Term:
+def _replace_subterms(whole: Term, parts: Mapping[Term, Term]) -> Term:
     @cache
     def rebuilt(part: Term) -> Term:
         return parts[part] if part in parts else t.rebuild(part, tuple(map(rebuilt, part.args)))

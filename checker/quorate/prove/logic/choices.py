@@ -20,23 +20,23 @@ from quorate.prove.logic import terms as t
 from quorate.prove.logic.symbols import (
     Arbitrary,
     BuiltIn,
+    CollectionSort,
     Element,
-    Folded,
+    FoldedDefinition,
     LogicVariable,
-    Objects,
     Sort,
-    Stored,
+    SpecVariable,
     Uninterpreted,
 )
 from quorate.prove.logic.terms import Choice, Name, Paths, Rank, Selection, Term
 from quorate.support.frozen import frozen
 
-FIRST = Rank("choose", t.FALSE, t.integer(0))
+CHOOSE_RANK = Rank("choose", t.FALSE, t.integer(0))
 """The rank of a `choose`."""
 
 
 @frozen
-class Chosen:
+class AppliedChoice:
     """A selection applied to arguments."""
 
     selection: Selection
@@ -57,9 +57,9 @@ class Chosen:
         return t.app(Choice(s, None), self.arguments, t.BOOL)
 
 
-def choice(
+def make_choice(
     variables: Sequence[Term], member: Term, rank: Rank | None = None, constants: AbstractSet[str] = frozenset()
-) -> Chosen:
+) -> AppliedChoice:
     """The choice of values for the variables. Without a rank, a member must exist in every state.
 
     The `constants` stay in the definition of a `max` by an order, and do not become arguments. If the order has no end,
@@ -67,7 +67,7 @@ def choice(
     """
     needs_an_end = rank is not None and rank.kind == "max" and isinstance(rank.key.sort, ty.Order)
     is_kept = partial(is_constant, constants) if needs_an_end else lambda _: False
-    return _lifted(Selection((), tuple(variables), member, rank), is_kept)
+    return _lambda_lift(Selection((), tuple(variables), member, rank), is_kept)
 
 
 def representative(variable: Term, equal: Term, constants: AbstractSet[str]) -> Term:
@@ -76,7 +76,7 @@ def representative(variable: Term, equal: Term, constants: AbstractSet[str]) -> 
     The `constants` do not become arguments, because they can bound the keys of maps. With a greater bound, the axiom
     would ask one element to have two values. With a smaller one, a set that comes from all maps could be infinite.
     """
-    return _lifted(Selection((), (variable,), equal, None), partial(is_constant, constants)).values[0]
+    return _lambda_lift(Selection((), (variable,), equal, None), partial(is_constant, constants)).values[0]
 
 
 def is_representative(x: Term) -> bool:
@@ -86,13 +86,13 @@ def is_representative(x: Term) -> bool:
 
 def may_be_unbounded(s: Selection) -> bool:
     """Whether there can be members, but none with an extreme key. Sorts and orders are finite in every instance."""
-    is_infinite = any(isinstance(v.sort, ty.Int | Objects) for v in s.variables)
-    if s.rank is None or s.rank == FIRST or s.rank.key.sort != t.INT or not is_infinite:
+    is_infinite = any(isinstance(v.sort, ty.Int | CollectionSort) for v in s.variables)
+    if s.rank is None or s.rank == CHOOSE_RANK or s.rank.key.sort != t.INT or not is_infinite:
         return False
-    return not _limits(s, s.rank.kind)
+    return not _key_bounds(s, s.rank.kind)
 
 
-def _limits(s: Selection, side: str) -> list[Term]:
+def _key_bounds(s: Selection, side: str) -> list[Term]:
     """The terms that the keys of the members do not exceed, for `max`, or do not fall below."""
     assert s.rank is not None
     own, step = {v.name for v in s.variables}, 1 if side == "max" else -1
@@ -120,20 +120,22 @@ class Graph:
     @property
     def edges(self) -> Selection:
         """Two variables, and the formula stating that there is an edge from the first to the second."""
-        return _applied(Chosen(self.selection, self.arguments))
+        return _substitute_arguments(AppliedChoice(self.selection, self.arguments))
 
     def edge(self, start: Term, end: Term) -> Term:
         """The formula for two variables of the series `a`, which no quantifier in it binds."""
-        return _at(self.edges, (start, end)).member
+        return _substitute_variables(self.edges, (start, end)).member
 
     def with_variables(self, start: int) -> Graph:
         """The graph with variables, numbered from `start`, in place of the arguments that are not closed."""
-        return Graph(self.selection, _with_own_variables(Chosen(self.selection, self.arguments), start).arguments)
+        return Graph(
+            self.selection, _generalize_arguments(AppliedChoice(self.selection, self.arguments), start).arguments
+        )
 
 
-def graph(start: Term, end: Term, edge: Term) -> Graph:
+def make_graph(start: Term, end: Term, edge: Term) -> Graph:
     """The graph with an edge from one variable to the other if they satisfy the formula."""
-    lifted = _lifted(Selection((), (start, end), edge, None), lambda _: False)
+    lifted = _lambda_lift(Selection((), (start, end), edge, None), lambda _: False)
     return Graph(lifted.selection, lifted.arguments)
 
 
@@ -143,7 +145,7 @@ def graph_of(path: Term) -> Graph:
     return Graph(path.name.selection, path.args[:-2])
 
 
-def graphs(formula: Term) -> Iterator[Graph]:
+def graphs_in(formula: Term) -> Iterator[Graph]:
     """The graphs whose paths a formula mentions, with variables in place of the arguments that are not closed."""
     for x in t.subterms(formula):
         if isinstance(x.name, Paths):
@@ -153,37 +155,37 @@ def graphs(formula: Term) -> Iterator[Graph]:
 # --- lambda lifting ---------------------------------------------------------------------------------
 
 
-def _lifted(found: Selection, is_kept: Callable[[Term], bool]) -> Chosen:
+def _lambda_lift(found: Selection, is_kept: Callable[[Term], bool]) -> AppliedChoice:
     """The selection as a function of its terms, except those that are kept.
 
     If a sum or size quantifies over collections, all terms but variables are kept. A term can bound the keys of maps,
     and with a smaller bound the sum could be infinite, which contradicts the laws of sums.
     """
-    totals = [x for part in _parts(found) for x in t.subterms(part) if x.op in t.TOTALS]
-    keeps_all = any(isinstance(v.sort, Objects) for total in totals for x in t.subterms(total) for v in x.bound)
-    lifting = _Lifting(bool(totals), lambda x: keeps_all or is_kept(x))
+    totals = [x for part in _selection_terms(found) for x in t.subterms(part) if x.op in t.TOTALS]
+    keeps_all = any(isinstance(v.sort, CollectionSort) for total in totals for x in t.subterms(total) for v in x.bound)
+    lifting = _LambdaLifter(bool(totals), lambda x: keeps_all or is_kept(x))
     inner = frozenset(v.name for v in found.variables)
-    lifted = _with_parts(found, found.variables, [lifting.lifted(part, inner) for part in _parts(found)])
-    selection = replace(_renamed(lifted, 0), parameters=tuple(lifting.parameters.values()))
-    return Chosen(_shared(selection), tuple(lifting.parameters))
+    lifted = _with_terms(found, found.variables, [lifting.lift(part, inner) for part in _selection_terms(found)])
+    selection = replace(_renumber_variables(lifted, 0), parameters=tuple(lifting.parameters.values()))
+    return AppliedChoice(_intern_selection(selection), tuple(lifting.parameters))
 
 
-class _Lifting:
+class _LambdaLifter:
     """Replaces the greatest scalars that do not depend on bound variables by parameters."""
 
     def __init__(self, counts: bool, is_kept: Callable[[Term], bool]) -> None:
         self.counts, self.is_kept = counts, is_kept
         self.parameters: dict[Term, Term] = {}
-        self.known: dict[Term, Term] = {}
+        self.cache: dict[Term, Term] = {}
 
-    def lifted(self, x: Term, inner: frozenset[Name]) -> Term:
-        if x not in self.known:
+    def lift(self, x: Term, inner: frozenset[Name]) -> Term:
+        if x not in self.cache:
             if x.free.isdisjoint(inner) and self.is_argument(x):
-                self.known[x] = self.parameters[x] = t.var(LogicVariable("p", len(self.parameters)), x.sort)
+                self.cache[x] = self.parameters[x] = t.var(LogicVariable("p", len(self.parameters)), x.sort)
             else:
                 inner |= {v.name for v in x.bound}
-                self.known[x] = t.rebuild(x, tuple(self.lifted(a, inner) for a in x.args))
-        return self.known[x]
+                self.cache[x] = t.rebuild(x, tuple(self.lift(a, inner) for a in x.args))
+        return self.cache[x]
 
     def is_argument(self, x: Term) -> bool:
         if x.op == "var":
@@ -197,68 +199,74 @@ class _Lifting:
 def is_constant(constants: AbstractSet[str], x: Term) -> bool:
     """Whether the term is made of these constants, or has a folded definition, which may be one."""
     owners = [y.name.owner for y in t.subterms(x) if isinstance(y.name, Uninterpreted)]
-    if any(isinstance(owner, Folded) for owner in owners):
+    if any(isinstance(owner, FoldedDefinition) for owner in owners):
         return True
     return not x.free and all(
-        isinstance(owner, Arbitrary | Objects) or (isinstance(owner, Stored) and owner.name in constants)
+        isinstance(owner, Arbitrary | CollectionSort) or (isinstance(owner, SpecVariable) and owner.name in constants)
         for owner in owners
     )
 
 
 @lru_cache(maxsize=1024)
-def _shared(selection: Selection) -> Selection:
+def _intern_selection(selection: Selection) -> Selection:
     """One object for equal selections, which makes it cheap to compare their symbols."""
     return selection
 
 
-def _parts(s: Selection) -> tuple[Term, ...]:
+def _selection_terms(s: Selection) -> tuple[Term, ...]:
     return (s.member,) if s.rank is None else (s.member, s.rank.present, s.rank.key)
 
 
-def _with_parts(s: Selection, variables: tuple[Term, ...], parts: Sequence[Term]) -> Selection:
+def _with_terms(s: Selection, variables: tuple[Term, ...], parts: Sequence[Term]) -> Selection:
     return Selection(s.parameters, variables, parts[0], s.rank and Rank(s.rank.kind, *parts[1:]))
 
 
-def _renamed(s: Selection, start: int) -> Selection:
+def _renumber_variables(s: Selection, start: int) -> Selection:
     """The selection with its own variables and all bound ones numbered from `start`."""
     own = tuple(t.var(LogicVariable("x", start + i), v.sort) for i, v in enumerate(s.variables))
     names = {v.name: x for v, x in zip(s.variables, own, strict=True)}
-    return _with_parts(s, own, [t.renamed(part, "x", start + len(own), names) for part in _parts(s)])
+    return _with_terms(
+        s, own, [t.renumber_bound_variables(part, "x", start + len(own), names) for part in _selection_terms(s)]
+    )
 
 
-def _at(s: Selection, values: Sequence[Term]) -> Selection:
+def _substitute_variables(s: Selection, values: Sequence[Term]) -> Selection:
     """The member and the rank for these values of the variables."""
     names = {v.name: x for v, x in zip(s.variables, values, strict=True)}
-    return _with_parts(s, (), [t.substitute(part, names) for part in _parts(s)])
+    return _with_terms(s, (), [t.substitute(part, names) for part in _selection_terms(s)])
 
 
-def _applied(chosen: Chosen) -> Selection:
+def _substitute_arguments(chosen: AppliedChoice) -> Selection:
     """The selection with the arguments in place of its parameters. No variable of an argument is captured."""
     free = (name for a in chosen.arguments for name in a.free)
-    s = _renamed(chosen.selection, 1 + max((n.number for n in free if isinstance(n, LogicVariable)), default=-1))
+    s = _renumber_variables(
+        chosen.selection, 1 + max((n.number for n in free if isinstance(n, LogicVariable)), default=-1)
+    )
     names = {p.name: a for p, a in zip(s.parameters, chosen.arguments, strict=True)}
-    return replace(_with_parts(s, s.variables, [t.substitute(part, names) for part in _parts(s)]), parameters=())
+    return replace(
+        _with_terms(s, s.variables, [t.substitute(part, names) for part in _selection_terms(s)]), parameters=()
+    )
 
 
 # --- meaning in a finite structure ------------------------------------------------------------------
 
 
 @lru_cache(maxsize=1024)
-def candidates(application: Term) -> tuple[tuple[Term, ...], Term]:
+def choice_candidates(application: Term) -> tuple[tuple[Term, ...], Term]:
     """Variables, and the formula stating that the choice in this application may take their values.
 
     In a finite structure, it takes the first such values. The relation of a selection says that there are some.
     """
     assert isinstance(application.name, Choice)
-    s = _applied(Chosen(application.name.selection, application.args))
+    s = _substitute_arguments(AppliedChoice(application.name.selection, application.args))
     if s.rank is None or application.name.variable is None:
         return s.variables, s.member
-    bound = (v.name for part in _parts(s) for x in t.subterms(part) for v in x.bound)
+    bound = (v.name for part in _selection_terms(s) for x in t.subterms(part) for v in x.bound)
     last = max((n.number for n in (*bound, *(v.name for v in s.variables)) if isinstance(n, LogicVariable)), default=0)
-    return s.variables, t.and_(s.member, _is_extreme(_renamed(s, last + 1), s.rank))
+    return s.variables, t.and_(s.member, _is_extreme_formula(_renumber_variables(s, last + 1), s.rank))
 
 
-def _is_extreme(s: Selection, limit: Rank) -> Term:
+def _is_extreme_formula(s: Selection, limit: Rank) -> Term:
     """The formula stating that no member has a key beyond the limit."""
     assert s.rank is not None
     low, high = (s.rank, limit) if limit.kind == "max" else (limit, s.rank)
@@ -276,31 +284,31 @@ class Axiom:
     variables: tuple[Term, ...]
     triggers: tuple[Term, ...]
     body: Term
-    of: Chosen
+    of: AppliedChoice
 
     @property
     def formula(self) -> Term:
         return t.forall(self.variables, self.body)
 
 
-def axioms(formula: Term) -> tuple[Axiom, ...]:
+def choice_axioms(formula: Term) -> tuple[Axiom, ...]:
     """The axioms of the choices in a formula, and of those in these axioms.
 
     Closed arguments get an instance, since a quantifier could lead the query out of a decidable fragment.
     """
-    found: dict[Chosen, Axiom] = {}
+    found: dict[AppliedChoice, Axiom] = {}
     todo = [formula]
     while todo:
-        for chosen in _mentions(todo.pop()):
+        for chosen in _choices_in(todo.pop()):
             if chosen not in found:
-                found[chosen] = _axiom(chosen)
+                found[chosen] = _choice_axiom(chosen)
                 todo.append(found[chosen].body)
     return tuple(found.values())
 
 
 def with_axioms(formula: Term) -> Term:
     """An equivalent formula that shows all that its choices and graphs depend on."""
-    own = [axiom.formula for axiom in axioms(formula)]
+    own = [axiom.formula for axiom in choice_axioms(formula)]
     edges = dict.fromkeys(x.name for f in (formula, *own) for x in t.subterms(f) if isinstance(x.name, Paths))
     own += [_edges_are_paths(each.selection) for each in edges]
     return t.and_(formula, *own) if own else formula
@@ -311,57 +319,67 @@ def _edges_are_paths(s: Selection) -> Term:
     return t.forall(path.args, t.implies(with_axioms(s.member), path))
 
 
-def firsts(found: Iterable[Axiom]) -> tuple[Chosen, ...]:
+def choose_applications(found: Iterable[Axiom]) -> tuple[AppliedChoice, ...]:
     """The `choose`s that these axioms are about."""
-    return tuple(axiom.of for axiom in found if axiom.of.selection.rank == FIRST)
+    return tuple(axiom.of for axiom in found if axiom.of.selection.rank == CHOOSE_RANK)
 
 
-def congruences(mentions: Iterable[Chosen]) -> Iterator[Term]:
+def choose_congruence_axioms(mentions: Iterable[AppliedChoice]) -> Iterator[Term]:
     """For each two `choose`s of one type, the formula stating that equal sets give the same element."""
     for one, other in combinations_with_replacement(dict.fromkeys(mentions), 2):
-        a, b = _with_own_variables(one, 0), _with_own_variables(other, len(one.arguments))
+        a, b = _generalize_arguments(one, 0), _generalize_arguments(other, len(one.arguments))
         if a != b and [x.sort for x in a.values] == [x.sort for x in b.values]:
             start = len(a.arguments) + len(b.arguments)
             element = tuple(t.var(LogicVariable("a", start + i), x.sort) for i, x in enumerate(a.values))
-            same = t.forall(element, t.iff(_at(_applied(a), element).member, _at(_applied(b), element).member))
+            same = t.forall(
+                element,
+                t.iff(
+                    _substitute_variables(_substitute_arguments(a), element).member,
+                    _substitute_variables(_substitute_arguments(b), element).member,
+                ),
+            )
             variables = tuple(x for x in (*a.arguments, *b.arguments) if x.free)
             yield t.forall(variables, t.implies(same, t.and_(*map(t.eq, a.values, b.values))))
 
 
-def _with_own_variables(chosen: Chosen, start: int) -> Chosen:
+def _generalize_arguments(chosen: AppliedChoice, start: int) -> AppliedChoice:
     numbered = enumerate(chosen.arguments, start)
-    return Chosen(chosen.selection, tuple(t.var(LogicVariable("a", i), x.sort) if x.free else x for i, x in numbered))
+    return AppliedChoice(
+        chosen.selection, tuple(t.var(LogicVariable("a", i), x.sort) if x.free else x for i, x in numbered)
+    )
 
 
-def _mentions(formula: Term) -> Iterator[Chosen]:
+def _choices_in(formula: Term) -> Iterator[AppliedChoice]:
     for x in t.subterms(formula):
         if isinstance(x.name, Choice):
-            yield Chosen(x.name.selection, x.name.selection.parameters if x.free else x.args)
+            yield AppliedChoice(x.name.selection, x.name.selection.parameters if x.free else x.args)
 
 
 @lru_cache(maxsize=1024)
-def _axiom(chosen: Chosen) -> Axiom:
+def _choice_axiom(chosen: AppliedChoice) -> Axiom:
     """The axiom that, if there is a member, the choice is one, and no member has a more extreme key."""
-    s, values, exists = _applied(chosen), chosen.values, chosen.exists
-    best = _at(s, values)
+    s, values, exists = _substitute_arguments(chosen), chosen.values, chosen.exists
+    best = _substitute_variables(s, values)
     body = best.member
     if s.rank is not None and best.rank is not None:
-        extreme = _is_extreme(s, best.rank)
+        extreme = _is_extreme_formula(s, best.rank)
         if may_be_unbounded(s):
-            extreme = t.implies(_is_bounded(s, s.rank), extreme)
+            extreme = t.implies(_is_bounded_formula(s, s.rank), extreme)
         any_member = t.forall(s.variables, t.implies(s.member, exists))
         if s.variables == (s.rank.key,) and s.rank.key.sort == t.INT and not may_be_unbounded(s):
             # Instances for which a solver has no term: the neighbour of the choice, and the ends of the range.
             neighbour = t.arithmetic("add" if s.rank.kind == "max" else "sub", values[0], t.integer(1))
-            extreme = t.and_(extreme, _is_extreme(_at(s, [neighbour]), best.rank))
-            ends = (*_limits(s, "min"), *_limits(s, "max"))
-            any_member = t.and_(any_member, *(t.implies(_at(s, [end]).member, exists) for end in ends))
+            extreme = t.and_(extreme, _is_extreme_formula(_substitute_variables(s, [neighbour]), best.rank))
+            ends = (*_key_bounds(s, "min"), *_key_bounds(s, "max"))
+            any_member = t.and_(
+                any_member, *(t.implies(_substitute_variables(s, [end]).member, exists) for end in ends)
+            )
         body = t.and_(any_member, t.implies(exists, t.and_(body, extreme)))
     variables = tuple(a for a in chosen.arguments if a.free)
     return Axiom(variables, values if exists.op == "true" else (*values, exists), body, chosen)
 
 
-def _is_bounded(s: Selection, rank: Rank) -> Term:
+def _is_bounded_formula(s: Selection, rank: Rank) -> Term:
     """The formula stating that the integers among the keys do not go beyond some limit."""
     limit = t.var(LogicVariable("a", 0), t.INT)
     within = t.le(rank.key, limit) if rank.kind == "max" else t.le(limit, rank.key)

@@ -12,41 +12,41 @@ from quorate.prove.logic import terms as t
 from quorate.prove.logic.symbols import Origin, Skolem, Sort
 from quorate.prove.logic.terms import Term
 
-_MOST_CLAUSES = 24  # a disjunction that would distribute into more clauses is left as it is
+_MAX_CLAUSES = 24  # a disjunction that would distribute into more clauses is left as it is
 
 
-def negation_normal(term: Term, positive: bool = True) -> Term:
+def negation_normal_form(term: Term, positive: bool = True) -> Term:
     """The negation normal form. An equivalence that contains quantifiers is split into implications."""
     match term.op:
         case "not":
-            return negation_normal(term.args[0], not positive)
+            return negation_normal_form(term.args[0], not positive)
         case "and" | "or":
-            parts = [negation_normal(a, positive) for a in term.args]
+            parts = [negation_normal_form(a, positive) for a in term.args]
             return t.and_(*parts) if (term.op == "and") == positive else t.or_(*parts)
         case "iff" if term.quantified:
             a, b = term.args
             both = (t.implies(a, b), t.implies(b, a)) if positive else (t.or_(a, b), t.or_(t.not_(a), t.not_(b)))
-            return t.and_(*(negation_normal(part) for part in both))
+            return t.and_(*(negation_normal_form(part) for part in both))
         case "forall" | "exists":
-            body = negation_normal(term.args[0], positive)
+            body = negation_normal_form(term.args[0], positive)
             return (t.forall if (term.op == "forall") == positive else t.exists)(term.bound, body)
         case _:
             return term if positive else t.not_(term)
 
 
-def skolemized(term: Term, constant: Callable[[Sort], Term]) -> Term:
+def skolemize(term: Term, constant: Callable[[Sort], Term]) -> Term:
     """A formula in negation normal form, with constants for existential variables outside of all universal ones."""
     match term.op:
         case "and" | "or":
-            return t.rebuild(term, tuple(skolemized(a, constant) for a in term.args))
+            return t.rebuild(term, tuple(skolemize(a, constant) for a in term.args))
         case "exists":
             values = {v.name: constant(v.sort) for v in term.bound}
-            return skolemized(t.substitute(term.args[0], values), constant)
+            return skolemize(t.substitute(term.args[0], values), constant)
         case _:
             return term
 
 
-def without_existentials(goal: Term) -> Term:
+def drop_existential_disjuncts(goal: Term) -> Term:
     """A disjunction without its existential parts, which implies the whole.
 
     In `(exists p: Step(p)) or unchanged`, the negation of the first part can give a solver new terms without end.
@@ -54,7 +54,7 @@ def without_existentials(goal: Term) -> Term:
     return t.or_(*(part for part in goal.args if part.op != "exists")) if goal.op == "or" else goal
 
 
-def clauses(formula: Term, origin: Origin) -> tuple[Term, ...]:
+def to_clauses(formula: Term, origin: Origin) -> tuple[Term, ...]:
     """Formulas whose conjunction is equisatisfiable with `formula`, as flat universal clauses where possible.
 
     The new constants belong to `origin`, so they differ from those of other formulas.
@@ -64,13 +64,15 @@ def clauses(formula: Term, origin: Origin) -> tuple[Term, ...]:
     def constant(sort: Sort) -> Term:
         return t.app(Skolem(origin, next(numbers)), (), sort)
 
-    apart = t.renamed(formula, "u")  # siblings may share variables, which would clash in one flat clause
-    named = _cases(skolemized(negation_normal(apart), constant), lambda: constant(t.BOOL))
-    return tuple(t.forall(bound, body) for part in named for bound, body in _flat(part))
+    apart = t.renumber_bound_variables(
+        formula, "u"
+    )  # siblings may share variables, which would collide in one flat clause
+    named = _label_quantified_disjuncts(skolemize(negation_normal_form(apart), constant), lambda: constant(t.BOOL))
+    return tuple(t.forall(bound, body) for part in named for bound, body in _flatten_clauses(part))
 
 
-def universal_clauses(formula: Term, origin: Origin) -> tuple[Term, ...]:
-    """Like `clauses`, but in Skolem normal form: all witnesses are functions, and all quantifiers are in front.
+def to_skolem_clauses(formula: Term, origin: Origin) -> tuple[Term, ...]:
+    """Like `to_clauses`, but in Skolem normal form: all witnesses are functions, and all quantifiers are in front.
 
     Only a quantifier in the argument of an atom stays where it is.
     """
@@ -92,15 +94,17 @@ def universal_clauses(formula: Term, origin: Origin) -> tuple[Term, ...]:
             case _:
                 return f
 
-    apart = t.renamed(negation_normal(formula), "u")  # in this order, because the normal form copies quantifiers
-    parts = [matrix(part) for part in _cases(skolemized(apart, new), lambda: new(t.BOOL))]
-    return tuple(t.forall(bound, body) for part in parts for bound, body in _flat(part, lazily=True))
+    apart = t.renumber_bound_variables(
+        negation_normal_form(formula), "u"
+    )  # in this order, because the normal form copies quantifiers
+    parts = [matrix(part) for part in _label_quantified_disjuncts(skolemize(apart, new), lambda: new(t.BOOL))]
+    return tuple(t.forall(bound, body) for part in parts for bound, body in _flatten_clauses(part, lazily=True))
 
 
-def _cases(f: Term, name: Callable[[], Term]) -> list[Term]:
+def _label_quantified_disjuncts(f: Term, name: Callable[[], Term]) -> list[Term]:
     """The conjuncts of a formula. In a disjunction, parts with quantifiers get labels, which avoids distribution."""
     if f.op == "and":
-        return [part for a in f.args for part in _cases(a, name)]
+        return [part for a in f.args for part in _label_quantified_disjuncts(a, name)]
     if f.op != "or" or sum(a.quantified for a in f.args) < 2:
         return [f]
     choices: list[Term] = []
@@ -111,41 +115,41 @@ def _cases(f: Term, name: Callable[[], Term]) -> list[Term]:
             continue
         label = name()
         choices.append(label)
-        parts += [t.or_(t.not_(label), part) for part in _cases(a, name)]
+        parts += [t.or_(t.not_(label), part) for part in _label_quantified_disjuncts(a, name)]
     return [t.or_(*choices), *parts]
 
 
 _Clause = tuple[tuple[Term, ...], Term]
 
 
-def _flat(f: Term, lazily: bool = False) -> list[_Clause]:
+def _flatten_clauses(f: Term, lazily: bool = False) -> list[_Clause]:
     """The conjuncts of a formula, each as universal variables and a body.
 
     `lazily`: a disjunction is distributed only over its parts with quantifiers.
     """
     match f.op:
-        case "and" if not (lazily and _witnessed(f)):
-            return [clause for a in f.args for clause in _flat(a, lazily)]
+        case "and" if not (lazily and _has_skolem_function(f)):
+            return [clause for a in f.args for clause in _flatten_clauses(a, lazily)]
         case "forall":
-            return [(f.bound + bound, body) for bound, body in _flat(f.args[0], lazily)]
+            return [(f.bound + bound, body) for bound, body in _flatten_clauses(f.args[0], lazily)]
         case "or":
-            return _distributed(f, lazily)
+            return _distribute_disjunction(f, lazily)
         case "true":
             return []
         case _:
             return [((), f)]
 
 
-def _witnessed(f: Term) -> bool:
+def _has_skolem_function(f: Term) -> bool:
     """Whether a formula without quantifiers mentions a Skolem function."""
     return not f.quantified and any(x.args and isinstance(x.name, Skolem) for x in t.subterms(f))
 
 
-def _distributed(f: Term, lazily: bool) -> list[_Clause]:
+def _distribute_disjunction(f: Term, lazily: bool) -> list[_Clause]:
     found: list[_Clause] = [((), t.FALSE)]
     for a in f.args:
-        parts = [((), a)] if lazily and not a.quantified else _flat(a, lazily)
-        if len(found) * len(parts) > _MOST_CLAUSES:
+        parts = [((), a)] if lazily and not a.quantified else _flatten_clauses(a, lazily)
+        if len(found) * len(parts) > _MAX_CLAUSES:
             merged = tuple(dict.fromkeys(v for bound, _ in parts for v in bound)), t.and_(*(body for _, body in parts))
             parts = [merged if lazily else ((), a)]
         found = [(b + c, t.or_(x, y)) for b, x in found for c, y in parts]

@@ -25,7 +25,7 @@ M = TypeVar("M")  # the symbolic value of a message
 ZERO, ONE = t.integer(0), t.integer(1)
 
 
-def if_so(condition: Term, number: Term = ONE) -> Term:
+def number_if(condition: Term, number: Term = ONE) -> Term:
     return t.ite(condition, number, ZERO)
 
 
@@ -39,13 +39,13 @@ class BagV(Generic[M]):
     def with_one_of_each(self, is_new: Callable[[M], Term]) -> BagV[M]:
         return BagV(
             lambda m: t.or_(self.contains(m), is_new(m)),
-            lambda m, n: t.arithmetic("add", self.times(m, n), if_so(is_new(m), n)),
+            lambda m, n: t.arithmetic("add", self.times(m, n), number_if(is_new(m), n)),
         )
 
     def without_one_of_each(self, is_taken: Callable[[M], Term]) -> BagV[M]:
         return BagV(
             lambda m: t.and_(self.contains(m), t.implies(is_taken(m), t.lt(ONE, self.times(m, ONE)))),
-            lambda m, n: t.arithmetic("sub", self.times(m, n), if_so(t.and_(is_taken(m), self.contains(m)), n)),
+            lambda m, n: t.arithmetic("sub", self.times(m, n), number_if(t.and_(is_taken(m), self.contains(m)), n)),
         )
 
 
@@ -54,7 +54,7 @@ def stored_bag(contains: Callable[[M], Term], copies: Callable[[M], Term]) -> Ba
 
     def times(message: M, n: Term) -> Term:
         count = copies(message)
-        return if_so(
+        return number_if(
             contains(message), t.ite(t.le(count, ONE), n, count if n == ONE else t.arithmetic("mul", count, n))
         )
 
@@ -62,7 +62,7 @@ def stored_bag(contains: Callable[[M], Term], copies: Callable[[M], Term]) -> Ba
 
 
 @frozen_by_identity
-class Added(Generic[M]):
+class AddedMessage(Generic[M]):
     """A message that a step has appended if `present` is true. Ages order these among themselves, too."""
 
     present: Term
@@ -76,23 +76,23 @@ class Lane(Generic[M]):
 
     stored: Term = ZERO
     taken: Term = t.FALSE
-    added: tuple[Added[M], ...] = ()
+    added: tuple[AddedMessage[M], ...] = ()
 
     def length(self, added: int | None = None) -> Term:
         """The number of messages, with all added ones or the first few."""
-        found = t.arithmetic("sub", self.stored, if_so(self.taken))
+        found = t.arithmetic("sub", self.stored, number_if(self.taken))
         for each in self.added[:added]:
-            found = t.arithmetic("add", found, if_so(each.present))
+            found = t.arithmetic("add", found, number_if(each.present))
         return found
 
 
 @frozen_by_identity
-class _Either:
+class _ConditionalStore:
     """The store of a queue that a step may have taken from another variable."""
 
     condition: Term
-    then: Uninterpreted | _Either
-    otherwise: Uninterpreted | _Either
+    then: Uninterpreted | _ConditionalStore
+    otherwise: Uninterpreted | _ConditionalStore
 
 
 @frozen_by_identity
@@ -100,30 +100,32 @@ class QueueV(Generic[M]):
     """A queue. The symbols for its stored messages are parts of `store`, and begin with the arguments `link`."""
 
     lanes: Mapping[str, Lane[M]]
-    store: Uninterpreted | _Either | None = None
+    store: Uninterpreted | _ConditionalStore | None = None
     link: tuple[Term, ...] = ()
 
     def age(self, kind: str, number: Term) -> Term:
         """The age of a stored message."""
-        return self.read(lambda store: t.app(store.part(FieldName(kind), "age"), (*self.link, number), t.INT), t.ite)
+        return self.read_store(
+            lambda store: t.app(store.extend_path(FieldName(kind), "age"), (*self.link, number), t.INT), t.ite
+        )
 
-    def read(self, value: Callable[[Uninterpreted], T], choose: Callable[[Term, T, T], T]) -> T:
+    def read_store(self, value: Callable[[Uninterpreted], T], choose: Callable[[Term, T, T], T]) -> T:
         """A value that is made of the symbols of the store."""
         assert self.store is not None
         if isinstance(self.store, Uninterpreted):
             return value(self.store)
-        a, b = (replace(self, store=each).read(value, choose) for each in (self.store.then, self.store.otherwise))
+        a, b = (replace(self, store=each).read_store(value, choose) for each in (self.store.then, self.store.otherwise))
         return choose(self.store.condition, a, b)
 
-    def appended(self, kind: str, message: M) -> QueueV[M]:
+    def with_message_appended(self, kind: str, message: M) -> QueueV[M]:
         lane, age = self.lanes[kind], t.integer(-1 - sum(len(each.added) for each in self.lanes.values()))
         return replace(
-            self, lanes={**self.lanes, kind: replace(lane, added=(*lane.added, Added(t.TRUE, message, age)))}
+            self, lanes={**self.lanes, kind: replace(lane, added=(*lane.added, AddedMessage(t.TRUE, message, age)))}
         )
 
 
 @frozen_by_identity
-class Copy(Generic[M]):
+class QueuedCopy(Generic[M]):
     """One added message of a lane, or each stored one: then its number is a variable.
 
     `some`: it is `present` for some number. Its `position` counts the messages of its lane, from 1.
@@ -137,11 +139,11 @@ class Copy(Generic[M]):
     position: Term
     age: Term
 
-    def present_for(self, *formulas: Term) -> Term:
+    def presence_condition(self, *formulas: Term) -> Term:
         """The condition for a quantifier with these formulas. A solver finds no instance for a number that none has."""
         return self.present if any(v.name in f.free for v in self.variables for f in formulas) else self.some
 
-    def is_ahead_of(self, other: Copy[M]) -> Term:
+    def is_ahead_of(self, other: QueuedCopy[M]) -> Term:
         if len(self.variables) != len(other.variables):
             return t.truth(bool(self.variables))
         if self.kind != other.kind:
@@ -149,32 +151,32 @@ class Copy(Generic[M]):
         return t.lt(*self.variables, *other.variables) if self.variables else t.lt(other.age, self.age)
 
 
-class Symbols(Protocol[M]):
+class QueueSignature(Protocol[M]):
     """The part of a signature that queues need."""
 
-    def fresh(self, sort: Sort) -> Term: ...
-    def queued(self, queue: QueueV[M], kind: str, number: Term) -> M: ...
+    def fresh_variable(self, sort: Sort) -> Term: ...
+    def queued_message(self, queue: QueueV[M], kind: str, number: Term) -> M: ...
     def equal(self, type_: ty.Type, a: M, b: M, /) -> Term: ...
 
 
-def copies(signature: Symbols[M], queue: QueueV[M], kind: str) -> Iterator[Copy[M]]:
+def copies_in_lane(signature: QueueSignature[M], queue: QueueV[M], kind: str) -> Iterator[QueuedCopy[M]]:
     """The messages of a lane, with a new variable."""
     lane = queue.lanes[kind]
     if queue.store is not None:
-        i, gone = signature.fresh(t.INT), if_so(lane.taken)
+        i, gone = signature.fresh_variable(t.INT), number_if(lane.taken)
         present, some = t.and_(t.lt(gone, i), t.le(i, lane.stored)), t.lt(gone, lane.stored)
-        message = signature.queued(queue, kind, i)
-        yield Copy(kind, (i,), present, some, message, t.arithmetic("sub", i, gone), queue.age(kind, i))
+        message = signature.queued_message(queue, kind, i)
+        yield QueuedCopy(kind, (i,), present, some, message, t.arithmetic("sub", i, gone), queue.age(kind, i))
     for count, each in enumerate(lane.added):
         position = t.arithmetic("add", lane.length(count), ONE)
-        yield Copy(kind, (), each.present, each.present, each.message, position, each.age)
+        yield QueuedCopy(kind, (), each.present, each.present, each.message, position, each.age)
 
 
-def equal_queues(signature: Symbols[M], a: QueueV[M], b: QueueV[M]) -> Iterator[Term]:
+def queue_equality_formulas(signature: QueueSignature[M], a: QueueV[M], b: QueueV[M]) -> Iterator[Term]:
     """Formulas stating that two queues have equal lanes, and the same order between them."""
 
-    def twins(kind: str) -> Iterator[tuple[Copy[M], Copy[M], Term]]:
-        for x, y in product(copies(signature, a, kind), copies(signature, b, kind)):
+    def twins(kind: str) -> Iterator[tuple[QueuedCopy[M], QueuedCopy[M], Term]]:
+        for x, y in product(copies_in_lane(signature, a, kind), copies_in_lane(signature, b, kind)):
             yield x, y, t.and_(x.present, y.present, t.eq(x.position, y.position))
 
     for kind, lane in a.lanes.items():
@@ -195,18 +197,18 @@ def is_older(kind: str, age: Term, other_kind: str, other_age: Term) -> Term:
 
 def stored_queue(kinds: tuple[str, ...], store: Uninterpreted, link: tuple[Term, ...]) -> QueueV[M]:
     return QueueV(
-        {kind: Lane(t.app(store.part(FieldName(kind), "queued"), link, t.INT)) for kind in kinds}, store, link
+        {kind: Lane(t.app(store.extend_path(FieldName(kind), "queued"), link, t.INT)) for kind in kinds}, store, link
     )
 
 
-def chosen_queue(condition: Term, a: QueueV[M], b: QueueV[M], choose: Callable[[Term, M, M], M]) -> QueueV[M]:
+def ite_queue(condition: Term, a: QueueV[M], b: QueueV[M], choose: Callable[[Term, M, M], M]) -> QueueV[M]:
     """`a` if the condition holds, else `b`."""
 
-    def added(x: Added[M] | None, y: Added[M] | None) -> Added[M]:
+    def added(x: AddedMessage[M] | None, y: AddedMessage[M] | None) -> AddedMessage[M]:
         some = x or y
         assert some is not None
         x, y = (each or replace(some, present=t.FALSE) for each in (x, y))
-        return Added(pick(x.present, y.present), choose(condition, x.message, y.message), pick(x.age, y.age))
+        return AddedMessage(pick(x.present, y.present), choose(condition, x.message, y.message), pick(x.age, y.age))
 
     def lane(x: Lane[M], y: Lane[M]) -> Lane[M]:
         both = tuple(added(*pair) for pair in zip_longest(x.added, y.added))
@@ -223,5 +225,9 @@ def chosen_queue(condition: Term, a: QueueV[M], b: QueueV[M], choose: Callable[[
         return condition.args[1] if x == condition.args[0] else x if x.bound else t.rebuild(x, (*map(equated, x.args),))
 
     link = tuple(map(pick, a.link or b.link, b.link or a.link))
-    store = _Either(condition, a.store, b.store) if a.store and b.store and a.store != b.store else a.store or b.store
+    store = (
+        _ConditionalStore(condition, a.store, b.store)
+        if a.store and b.store and a.store != b.store
+        else a.store or b.store
+    )
     return QueueV({kind: lane(own, b.lanes[kind]) for kind, own in a.lanes.items()}, store, link)

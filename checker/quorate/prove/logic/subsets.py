@@ -23,7 +23,7 @@ from quorate.language.traverse import free_uids, substitute
 _Test: TypeAlias = Callable[[ir.Expr], ir.Expr]
 
 
-class _Trend(Flag):
+class _Monotonicity(Flag):
     """The change of a value when the subset grows. Sets are ordered by inclusion, and `false` is below `true`."""
 
     UNKNOWN = 0
@@ -32,8 +32,8 @@ class _Trend(Flag):
     CONSTANT = NEVER_FALLS | NEVER_RISES
 
     @property
-    def opposite(self) -> _Trend:
-        return self if self in (_Trend.UNKNOWN, _Trend.CONSTANT) else ~self
+    def opposite(self) -> _Monotonicity:
+        return self if self in (_Monotonicity.UNKNOWN, _Monotonicity.CONSTANT) else ~self
 
 
 def eliminate_subset(formula: ir.Quantified, analysis: Analysis) -> ir.Expr | None:
@@ -45,33 +45,33 @@ def eliminate_subset(formula: ir.Quantified, analysis: Analysis) -> ir.Expr | No
             continue
         is_exists = formula.kind == "exists"
         conditions = [*filter(None, [formula.where]), formula.body if is_exists else build.not_(formula.body)]
-        if has_witness := _Subset(binder, analysis).for_greatest(binder.domain, conditions):
+        if has_witness := _SubsetEliminator(binder, analysis).formula_for_greatest_subset(binder.domain, conditions):
             body = has_witness if is_exists else build.not_(has_witness)
             return replace(formula, binders=others, where=None, body=body) if others else body
     return None
 
 
-class _Subset:
+class _SubsetEliminator:
     def __init__(self, binder: ir.Binder, analysis: Analysis) -> None:
         self._binder, self._analysis = binder, analysis
 
-    def for_greatest(self, domain: ir.Expr, conditions: list[ir.Expr]) -> ir.Expr | None:
+    def formula_for_greatest_subset(self, domain: ir.Expr, conditions: list[ir.Expr]) -> ir.Expr | None:
         """The formula stating that a set in the domain satisfies the conditions, without a quantifier over sets."""
         match domain:
             case ir.Call():
-                return self.for_greatest(self._analysis.unfold_call(domain), conditions)
+                return self.formula_for_greatest_subset(self._analysis.unfold_call(domain), conditions)
             case ir.SetOf((name,), where, ir.Local(uid=uid)) if uid == name.uid and name.domain is not None:
                 own = [substitute(where, {uid: build.use(self._binder)})] if where else []
-                return self.for_greatest(name.domain, [*own, *conditions])
+                return self.formula_for_greatest_subset(name.domain, [*own, *conditions])
             case ir.Subsets(ir.Node(type=ty.Set(item)) as whole):
                 element = ir.Binder("x", ty.erase_ranges(item), whole, domain.span)
             case _:
                 return None
         limits, others = list[ir.Expr](), list[ir.Expr]()
         for conjunct in (part for each in conditions for part in self._conjuncts(each)):
-            if test := self._test_of_elements(conjunct):
+            if test := self._as_element_test(conjunct):
                 limits.append(test(build.use(element)))
-            elif _Trend.NEVER_FALLS in self._trend(conjunct):
+            elif _Monotonicity.NEVER_FALLS in self._monotonicity(conjunct):
                 others.append(conjunct)
             else:
                 return None
@@ -83,16 +83,16 @@ class _Subset:
         claim = build.all_of(others) if others else build.boolean(True, domain.span)
         return ir.LetIn(replace(self._binder, domain=None), greatest, claim, type=ty.Bool(), span=domain.span)
 
-    def _is_subset(self, expr: ir.Expr) -> bool:
+    def _is_bound_subset(self, expr: ir.Expr) -> bool:
         return isinstance(expr, ir.Local) and expr.uid == self._binder.uid
 
-    def _is_fixed(self, expr: ir.Expr) -> bool:
+    def _is_independent_of_subset(self, expr: ir.Expr) -> bool:
         return self._binder.uid not in free_uids(expr)
 
     def _conjuncts(self, formula: ir.Expr) -> Iterator[ir.Expr]:
         parts: list[ir.Expr]
         match formula:
-            case _ if self._is_fixed(formula):
+            case _ if self._is_independent_of_subset(formula):
                 parts = []
             case ir.And(items):
                 parts = [*items]
@@ -114,29 +114,33 @@ class _Subset:
                 parts = []
         yield from (each for part in parts for each in self._conjuncts(part)) if parts else [formula]
 
-    def _test_of_elements(self, formula: ir.Expr) -> _Test | None:
+    def _as_element_test(self, formula: ir.Expr) -> _Test | None:
         """The test, if the formula says that each element of the subset passes one that does not mention the subset."""
         match formula:
-            case ir.Binary("subset", part, whole) if self._is_subset(part) and self._is_fixed(whole):
+            case ir.Binary("subset", part, whole) if self._is_bound_subset(part) and self._is_independent_of_subset(
+                whole
+            ):
                 return lambda element: build.compare(element, "in", whole)
             case ir.Binary("==", ir.Binary("intersect", left, right), ir.SetLiteral(())):
-                part, other = (left, right) if self._is_subset(left) else (right, left)
-                if self._is_subset(part) and self._is_fixed(other):
+                part, other = (left, right) if self._is_bound_subset(left) else (right, left)
+                if self._is_bound_subset(part) and self._is_independent_of_subset(other):
                     return lambda element: build.not_(build.compare(element, "in", other))
-            case ir.Quantified("forall", (name, *names), where, body) if name.domain and self._is_subset(name.domain):
+            case ir.Quantified("forall", (name, *names), where, body) if name.domain and self._is_bound_subset(
+                name.domain
+            ):
                 claim = build.compare(where, "=>", body) if where else body
                 claim = build.quantified("forall", names, claim) if names else claim
-                if self._is_fixed(claim):
+                if self._is_independent_of_subset(claim):
                     return lambda element: substitute(claim, {name.uid: element})
         return None
 
-    def _trend(self, expr: ir.Expr) -> _Trend:
-        trend = self._trend
+    def _monotonicity(self, expr: ir.Expr) -> _Monotonicity:
+        trend = self._monotonicity
         match expr:
-            case _ if self._is_fixed(expr):
-                return _Trend.CONSTANT
+            case _ if self._is_independent_of_subset(expr):
+                return _Monotonicity.CONSTANT
             case ir.Local():
-                return _Trend.NEVER_FALLS
+                return _Monotonicity.NEVER_FALLS
             case ir.Call():
                 return trend(self._analysis.unfold_call(expr))
             case ir.Not(operand):
@@ -151,7 +155,7 @@ class _Subset:
                 return trend(high) & trend(low).opposite
             case ir.Binary("*", ir.Const(factor), other) | ir.Binary("*", other, ir.Const(factor)) if factor > 0:
                 return trend(other)
-            case ir.Binary("in", item, among) if self._is_fixed(item):
+            case ir.Binary("in", item, among) if self._is_independent_of_subset(item):
                 return trend(among)
             case ir.Binary("!=", among, ir.SetLiteral(())):
                 return trend(among)
@@ -159,7 +163,7 @@ class _Subset:
                 return trend(among).opposite
             case ir.Quantified(kind, names, where, body):
                 ranges = (trend(each) for each in (*(name.domain for name in names), where) if each)
-                of_range = reduce(and_, ranges, _Trend.CONSTANT)
+                of_range = reduce(and_, ranges, _Monotonicity.CONSTANT)
                 return trend(body) & (of_range if kind == "exists" else of_range.opposite)
             case _:
-                return _Trend.UNKNOWN
+                return _Monotonicity.UNKNOWN

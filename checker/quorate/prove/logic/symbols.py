@@ -18,7 +18,7 @@ from quorate.support.frozen import frozen
 
 
 @frozen
-class Objects:
+class CollectionSort:
     """A sort whose elements represent the values of a set, map or sequence type. A `Signature` numbers these sorts."""
 
     type: ty.Set | ty.Map | ty.Seq
@@ -28,12 +28,12 @@ class Objects:
         return self.number
 
 
-Sort: TypeAlias = ty.Bool | ty.Int | ty.Sort | ty.Order | ty.Quorum | ty.Enum | Objects
+Sort: TypeAlias = ty.Bool | ty.Int | ty.Sort | ty.Order | ty.Quorum | ty.Enum | CollectionSort
 
 
 def show_sort(sort: Sort) -> str:
     """The sort in the syntax of the language."""
-    return ty.show(sort.type if isinstance(sort, Objects) else sort)
+    return ty.show(sort.type if isinstance(sort, CollectionSort) else sort)
 
 
 def instance_sorts(spec: ir.Spec) -> tuple[ty.Sort | ty.Order, ...]:
@@ -46,22 +46,22 @@ class Vocabulary:
     """The orders and enums of a spec. A single role is an enum with one value. All other sorts are uninterpreted.
 
     `orders`: whether each order has a named least element. `enums`: the number of values of each enum. `stepped`: the
-    orders for which the spec uses `next` or `previous`. `constants`: the names of the constants. `endless`: the orders
-    of which a solver must not assume that they have a last element.
+    orders for which the spec uses `next` or `previous`. `constants`: the names of the constants. `unbounded`: the
+    orders of which a solver must not assume that they have a last element.
     """
 
     orders: Mapping[Sort, bool]
     enums: Mapping[Sort, int]
     stepped: frozenset[Sort]
     constants: frozenset[str] = frozenset()
-    endless: frozenset[Sort] = frozenset()
+    unbounded: frozenset[Sort] = frozenset()
 
 
 # --- owners: the values that unknown symbols are parts of ---------------------------------------------
 
 
 @frozen
-class Stored:
+class SpecVariable:
     """A variable or constant of the spec. In an unrolled run, `moment` is the number of the state."""
 
     name: str
@@ -78,7 +78,7 @@ class Parameter:
 
 
 @frozen
-class Quantified:
+class BoundName:
     """A name that a liveness property or a clause binds. The obligations are about one arbitrary value of it."""
 
     property: str
@@ -107,13 +107,15 @@ class Arbitrary:
 
 
 @frozen
-class Folded:
+class FoldedDefinition:
     """A definition whose body the solver does not see. It has the value that the definition has before a step."""
 
     name: str
 
 
-Owner: TypeAlias = Stored | Parameter | Quantified | FairParameter | SampleElement | Arbitrary | Objects | Folded
+Owner: TypeAlias = (
+    SpecVariable | Parameter | BoundName | FairParameter | SampleElement | Arbitrary | CollectionSort | FoldedDefinition
+)
 """A sort of objects owns the functions that give the contents of its elements."""
 
 
@@ -147,7 +149,7 @@ class Uninterpreted:
     owner: Owner
     path: tuple[Part, ...] = ()
 
-    def part(self, *parts: Part) -> Uninterpreted:
+    def extend_path(self, *parts: Part) -> Uninterpreted:
         return Uninterpreted(self.owner, self.path + parts) if parts else self
 
     @cached_property
@@ -189,7 +191,7 @@ class Membership:
 
 
 @frozen
-class Counting:
+class CountingSymbol:
     """A symbol in place of sizes (see `prove.counting`). `of` is a text that identifies a threshold, set or region."""
 
     kind: Literal["passes", "level", "size", "region"]
@@ -231,7 +233,7 @@ class Auxiliary:
     sort: Sort
 
 
-PlainSymbol: TypeAlias = Uninterpreted | BuiltIn | Element | Membership | Counting | Skolem | Auxiliary
+PlainSymbol: TypeAlias = Uninterpreted | BuiltIn | Element | Membership | CountingSymbol | Skolem | Auxiliary
 """All symbols but `terms.Choice` and `terms.Paths`, which contain terms."""
 
 

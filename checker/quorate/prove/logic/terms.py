@@ -119,28 +119,30 @@ class Term:
         return self.name
 
 
-_NONE = frozenset[Name]()
+_NO_NAMES = frozenset[Name]()
 _TERMS = WeakValueDictionary[tuple[object, ...], Term]()
-_MAKING = threading.Lock()
+_INTERN_LOCK = threading.Lock()
 
 
-def _make(op: Op, sort: Sort, name: Name = None, args: tuple[Term, ...] = (), bound: tuple[Term, ...] = ()) -> Term:
+def _intern_term(
+    op: Op, sort: Sort, name: Name = None, args: tuple[Term, ...] = (), bound: tuple[Term, ...] = ()
+) -> Term:
     key = (op, args, bound) if name is None else (name, args, sort)  # without a name, the sort follows from the rest
     if (known := _TERMS.get(key)) is not None:
         return known
-    free, quantified = _NONE if op != "var" else frozenset((name,)), bool(bound)
+    free, quantified = _NO_NAMES if op != "var" else frozenset((name,)), bool(bound)
     for a in args:
         quantified |= a.quantified
         if a.free is not free:
             free = free | a.free if free else a.free
     if bound:
         free = free - {v.name for v in bound}
-    with _MAKING:
+    with _INTERN_LOCK:
         return _TERMS.setdefault(key, Term(op, sort, name, args, bound, free, quantified))
 
 
-TRUE = _make("true", BOOL)
-FALSE = _make("false", BOOL)
+TRUE = _intern_term("true", BOOL)
+FALSE = _intern_term("false", BOOL)
 
 
 def truth(value: bool) -> Term:
@@ -148,12 +150,12 @@ def truth(value: bool) -> Term:
 
 
 def var(name: LogicVariable, sort: Sort) -> Term:
-    return _make("var", sort, name)
+    return _intern_term("var", sort, name)
 
 
 def app(name: Symbol, args: tuple[Term, ...], sort: Sort) -> Term:
     """A function or relation applied to arguments, or a constant without arguments."""
-    return _make("app", sort, name, args)
+    return _intern_term("app", sort, name, args)
 
 
 def built_in(kind: BuiltInKind, sort: Sort, *args: Term) -> Term:
@@ -166,7 +168,7 @@ def in_quorum(element: Term, quorum: Term) -> Term:
 
 
 def integer(value: int) -> Term:
-    return _make("int", INT, value)
+    return _intern_term("int", INT, value)
 
 
 def not_(a: Term) -> Term:
@@ -174,10 +176,10 @@ def not_(a: Term) -> Term:
         return FALSE
     if a.op == "false":
         return TRUE
-    return a.args[0] if a.op == "not" else _make("not", BOOL, args=(a,))
+    return a.args[0] if a.op == "not" else _intern_term("not", BOOL, args=(a,))
 
 
-def _flat(op: Literal["and", "or"], items: Iterable[Term], zero: Term, one: Term) -> Term:
+def _flatten_junction(op: Literal["and", "or"], items: Iterable[Term], zero: Term, one: Term) -> Term:
     found: dict[Term, None] = {}
     for item in items:
         for part in item.args if item.op == op else (item,):
@@ -189,15 +191,15 @@ def _flat(op: Literal["and", "or"], items: Iterable[Term], zero: Term, one: Term
     for part in parts:
         if part.op == "not" and part.args[0] in found:
             return zero
-    return one if not parts else parts[0] if len(parts) == 1 else _make(op, BOOL, args=parts)
+    return one if not parts else parts[0] if len(parts) == 1 else _intern_term(op, BOOL, args=parts)
 
 
 def and_(*items: Term) -> Term:
-    return _flat("and", items, FALSE, TRUE)
+    return _flatten_junction("and", items, FALSE, TRUE)
 
 
 def or_(*items: Term) -> Term:
-    return _flat("or", items, TRUE, FALSE)
+    return _flatten_junction("or", items, TRUE, FALSE)
 
 
 def implies(a: Term, b: Term) -> Term:
@@ -209,7 +211,7 @@ def iff(a: Term, b: Term) -> Term:
         return and_(implies(a, b), implies(b, a))
     if a == b:
         return TRUE
-    return _make("iff", BOOL, args=(a, b))
+    return _intern_term("iff", BOOL, args=(a, b))
 
 
 def eq(a: Term, b: Term) -> Term:
@@ -219,7 +221,7 @@ def eq(a: Term, b: Term) -> Term:
         return TRUE
     if a.op == b.op == "int" or (isinstance(a.name, Element) and isinstance(b.name, Element)):
         return FALSE
-    return _make("eq", BOOL, args=(a, b))
+    return _intern_term("eq", BOOL, args=(a, b))
 
 
 def ite(c: Term, a: Term, b: Term) -> Term:
@@ -229,7 +231,7 @@ def ite(c: Term, a: Term, b: Term) -> Term:
         return b
     if isinstance(a.sort, ty.Bool):
         return and_(implies(c, a), or_(c, b))
-    return _make("ite", a.sort, args=(c, a, b))
+    return _intern_term("ite", a.sort, args=(c, a, b))
 
 
 def le(a: Term, b: Term) -> Term:
@@ -238,14 +240,14 @@ def le(a: Term, b: Term) -> Term:
         return TRUE
     if a.op == "int" and b.op == "int":
         return truth(a.number <= b.number)
-    return _make("le", BOOL, args=(a, b))
+    return _intern_term("le", BOOL, args=(a, b))
 
 
 def lt(a: Term, b: Term) -> Term:
     return not_(le(b, a))
 
 
-def computed(op: Arithmetic, x: int, y: int) -> int:
+def compute_arithmetic(op: Arithmetic, x: int, y: int) -> int:
     """The result of an operation as SMT-LIB defines it: a remainder is never negative. Division by zero gives zero."""
     match op:
         case "add":
@@ -262,25 +264,25 @@ def computed(op: Arithmetic, x: int, y: int) -> int:
 
 def arithmetic(op: Arithmetic, a: Term, b: Term) -> Term:
     if a.op == "int" and b.op == "int":
-        return integer(computed(op, a.number, b.number))
+        return integer(compute_arithmetic(op, a.number, b.number))
     if b.op == "int" and b.number == 0 and op in ("add", "sub"):
         return a
     if op == "add" and a.op == "sub" and a.args[1] == b:
         return a.args[0]
-    return _make(op, INT, args=(a, b))
+    return _intern_term(op, INT, args=(a, b))
 
 
-def _quantifier(op: Literal["forall", "exists"], variables: Iterable[Term], body: Term) -> Term:
+def _make_quantifier(op: Literal["forall", "exists"], variables: Iterable[Term], body: Term) -> Term:
     used = tuple(v for v in variables if v.name in body.free)
     if not used:
         return body  # sorts are not empty
     if body.op == op:
-        return _make(op, BOOL, args=body.args, bound=used + body.bound)
-    return _make(op, BOOL, args=(body,), bound=used)
+        return _intern_term(op, BOOL, args=body.args, bound=used + body.bound)
+    return _intern_term(op, BOOL, args=(body,), bound=used)
 
 
 def forall(variables: Iterable[Term], body: Term) -> Term:
-    return _quantifier("forall", variables, body)
+    return _make_quantifier("forall", variables, body)
 
 
 def exists(variables: Iterable[Term], body: Term) -> Term:
@@ -291,32 +293,32 @@ def exists(variables: Iterable[Term], body: Term) -> Term:
             for factor, k in (product.args, product.args[::-1]):
                 if factor.op == "int" and factor.number > 0 and k in variables and k.name not in whole.free:
                     return exists(variables, substitute(body, {k.name: arithmetic("div", whole, factor)}))
-    return _quantifier("exists", variables, body)
+    return _make_quantifier("exists", variables, body)
 
 
-def without_equated(formula: Term) -> Term:
+def eliminate_equated_variables(formula: Term) -> Term:
     """`exists x: x == e and p(x)` becomes `p(e)`, also in a disjunction."""
     if formula.op == "or":
-        return or_(*map(without_equated, formula.args))
+        return or_(*map(eliminate_equated_variables, formula.args))
     if formula.op != "exists":
         return formula
-    variables, body = formula.bound, without_equated(formula.args[0])
+    variables, body = formula.bound, eliminate_equated_variables(formula.args[0])
     for sides in (x.args for x in (body.args if body.op == "and" else (body,)) if x.op == "eq"):
         for variable, value in (sides, sides[::-1]):
             if variable in variables and variable.name not in value.free:
                 others = (each for each in variables if each != variable)
-                return without_equated(exists(others, substitute(body, {variable.name: value})))
+                return eliminate_equated_variables(exists(others, substitute(body, {variable.name: value})))
     return exists(variables, body)
 
 
 def count(variables: tuple[Term, ...], member: Term) -> Term:
     if not variables or member.op == "false":
         return ite(member, integer(1), integer(0))
-    return _make("count", INT, args=(member,), bound=variables)
+    return _intern_term("count", INT, args=(member,), bound=variables)
 
 
 def total(variables: tuple[Term, ...], term: Term) -> Term:
-    return _make("sum", INT, args=(term,), bound=variables) if variables and term != integer(0) else term
+    return _intern_term("sum", INT, args=(term,), bound=variables) if variables and term != integer(0) else term
 
 
 # --- traversal --------------------------------------------------------------------------------------
@@ -344,7 +346,7 @@ def rebuild(term: Term, args: tuple[Term, ...]) -> Term:
         case "add" | "sub" | "mul" | "div" | "mod":
             return arithmetic(term.op, args[0], args[1])
         case "forall" | "exists":
-            return _quantifier(term.op, term.bound, args[0])
+            return _make_quantifier(term.op, term.bound, args[0])
         case "count":
             return count(term.bound, args[0])
         case "sum":
@@ -367,7 +369,7 @@ def substitute(term: Term, values: Mapping[Name, Term]) -> Term:
     return walk(term)
 
 
-def equations(f: Term, holds: bool) -> Iterator[tuple[Term, Term]]:
+def variable_equations(f: Term, holds: bool) -> Iterator[tuple[Term, Term]]:
     """Each variable to which an atom with this truth value gives a value, and that value."""
     if f.op == "var":
         yield f, truth(holds)
@@ -394,7 +396,7 @@ def subterms(term: Term) -> Iterator[Term]:
                 stack.append(a)
 
 
-def renamed(
+def renumber_bound_variables(
     term: Term, series: Literal["u", "x"] = "x", start: int = 0, free: Mapping[Name, Term] | None = None
 ) -> Term:
     """The term with its bound variables numbered from `start`. Formulas that differ only in their names become equal.
@@ -414,8 +416,8 @@ def renamed(
             count += len(fresh)
             names = {**names, **{v.name: f for v, f in zip(t.bound, fresh, strict=True)}}
             args = tuple(walk(a, names) for a in t.args)
-            return _make(t.op, t.sort, t.name, args, fresh)
-        return _make(t.op, t.sort, t.name, tuple([walk(a, names) for a in t.args]))
+            return _intern_term(t.op, t.sort, t.name, args, fresh)
+        return _intern_term(t.op, t.sort, t.name, tuple([walk(a, names) for a in t.args]))
 
     return walk(term, free or {})
 

@@ -15,7 +15,7 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.traverse import subterms
 from quorate.prove.logic import terms as t
-from quorate.prove.logic.queues import ONE, ZERO, BagV, Copy, Lane, QueueV, copies, if_so, is_older
+from quorate.prove.logic.queues import ONE, ZERO, BagV, Lane, QueuedCopy, QueueV, copies_in_lane, is_older, number_if
 from quorate.prove.logic.symbols import Element
 from quorate.prove.logic.terms import Term
 from quorate.prove.logic.values import (
@@ -26,14 +26,14 @@ from quorate.prove.logic.values import (
     Signature,
     SymbolicValue,
     ValuePattern,
+    add_shape_totals,
     as_term,
-    over_all_shapes,
 )
 from quorate.support.frozen import frozen_by_identity
 
 _Fields: TypeAlias = Mapping[str, SymbolicValue]
 _Kind: TypeAlias = Literal["forall", "exists"]
-_ENDS = ("from", "to")
+_ENDPOINT_FIELDS = ("from", "to")
 
 
 @frozen_by_identity
@@ -45,7 +45,7 @@ class _Link:
     queue: QueueV[SymbolicValue]
 
 
-def in_queues(domain: ir.Expr | None) -> ir.InTransit | None:
+def queue_pattern_of(domain: ir.Expr | None) -> ir.InTransit | None:
     """The pattern, if this is a set of messages in queues, or of their positions."""
     match domain:
         case ir.BagItems(ir.InTransit(ir.Node(type=ty.Map())) as pattern) | ir.Positions(pattern):
@@ -54,7 +54,7 @@ def in_queues(domain: ir.Expr | None) -> ir.InTransit | None:
             return None
 
 
-class Transit:
+class TransitTranslator:
     """Translates operations in one environment. Raises NotInLogic if the spec has an abstract network."""
 
     def __init__(self, signature: Signature, operand: Callable[[ir.Expr], SymbolicValue]) -> None:
@@ -69,56 +69,58 @@ class Transit:
             case ir.Empty():
                 return BagV(lambda _: t.FALSE, lambda _, __: ZERO)
             case ir.BagWith(bag, message):
-                return self._bag(bag).with_one_of_each(self._equals(message))
+                return self._bag_value(bag).with_one_of_each(self._equality_test(message))
             case ir.BagWithAll(bag, messages):
                 new = self._operand(messages)
                 assert isinstance(new, SetV)
-                return self._bag(bag).with_one_of_each(new.contains)
+                return self._bag_value(bag).with_one_of_each(new.contains)
             case ir.BagWithout(bag, message):
-                return self._bag(bag).without_one_of_each(self._equals(message))
+                return self._bag_value(bag).without_one_of_each(self._equality_test(message))
             case ir.BagItems(ir.InTransit() as pattern):
                 return SetV(partial(self._contains, pattern))
             case ir.BagItems(bag):
-                return SetV(self._bag(bag).contains)
+                return SetV(self._bag_value(bag).contains)
             case ir.Enqueue(queue, message):
-                return self._queue(queue).appended(ty.show(message.type), self._operand(message))
+                return self._queue_value(queue).with_message_appended(ty.show(message.type), self._operand(message))
             case ir.Dequeue(queue):
-                whole = self._queue(queue)
-                return replace(whole, lanes={k: replace(x, taken=_leads(whole, k)) for k, x in whole.lanes.items()})
+                whole = self._queue_value(queue)
+                return replace(
+                    whole, lanes={k: replace(x, taken=_starts_with_kind(whole, k)) for k, x in whole.lanes.items()}
+                )
             case ir.Heads():
                 return SetV(partial(self._is_head, expr))
             case ir.QueueLength(ir.InTransit() as pattern):
-                return self.total(pattern, lambda _: ONE)
+                return self.sum_over_copies(pattern, lambda _: ONE)
             case ir.Ahead(first, second):
-                return self._ahead(first, second)
+                return self._translate_ahead(first, second)
             case ir.Positions():
-                return SetV(lambda i: self.over("exists", expr, lambda j: t.eq(as_term(i), as_term(j))))
+                return SetV(lambda i: self.quantify_over_queues("exists", expr, lambda j: t.eq(as_term(i), as_term(j))))
             case ir.InTransit() | ir.QueueLength():
                 raise NotInLogic("proofs for every size do not support a limit on the messages in transit")
             case _:
                 assert_never(expr)
 
-    def _bag(self, expr: ir.Expr) -> BagV[SymbolicValue]:
+    def _bag_value(self, expr: ir.Expr) -> BagV[SymbolicValue]:
         return _as_bag(self._operand(expr))
 
-    def _queue(self, expr: ir.Expr, *keys: SymbolicValue) -> QueueV[SymbolicValue]:
+    def _queue_value(self, expr: ir.Expr, *keys: SymbolicValue) -> QueueV[SymbolicValue]:
         return _as_queue(self._operand(expr), *keys)
 
-    def _equals(self, message: ir.Expr) -> Callable[[SymbolicValue], Term]:
+    def _equality_test(self, message: ir.Expr) -> Callable[[SymbolicValue], Term]:
         value = self._operand(message)
         return lambda other: self.signature.equal(message.type, other, value)
 
     # --- patterns
 
-    def _given(self, pattern: ir.InTransit) -> _Fields:
+    def _given_fields(self, pattern: ir.InTransit) -> _Fields:
         pairs = zip(self.signature.messages[pattern.kind], pattern.fields, strict=True)
         return {name: self._operand(field) for (name, _), field in pairs if field is not None}
 
-    def _matches(self, kind: str, given: _Fields, message: SymbolicValue) -> Term:
+    def _match_formula(self, kind: str, given: _Fields, message: SymbolicValue) -> Term:
         types = dict(self.signature.messages[kind])
         return t.and_(*(self.signature.equal(types[name], _fields(message)[name], x) for name, x in given.items()))
 
-    def _shapes(self, type_: ty.Type, given: SymbolicValue | None, is_wide: bool = False) -> list[ValuePattern]:
+    def _field_patterns(self, type_: ty.Type, given: SymbolicValue | None, is_wide: bool = False) -> list[ValuePattern]:
         """The patterns for the values of a field."""
         if given is None and isinstance(type_, ty.Sort) and type_.name in self.signature.spec.fixed_sizes:
             given = t.app(Element(0, type_), (), type_)
@@ -126,100 +128,122 @@ class Transit:
             return [ValuePattern((), given)]
         return [self.signature.row_pattern(type_)] if is_wide else self.signature.shapes(type_)
 
-    def _links(self, channels: ir.Expr, given: _Fields) -> Iterator[_Link]:
+    def _matching_links(self, channels: ir.Expr, given: _Fields) -> Iterator[_Link]:
         """The queues that can have a message with these fields."""
         assert isinstance(channels.type, ty.Map) and isinstance(channels.type.value, ty.Map)
         types = channels.type.key, channels.type.value.key
-        for a, b in product(*map(self._shapes, types, map(given.get, _ENDS))):
-            exists = t.and_(*map(self.signature.well_typed, types, (a.value, b.value)))
-            yield _Link(a.variables + b.variables, exists, self._queue(channels, a.value, b.value))
+        for a, b in product(*map(self._field_patterns, types, map(given.get, _ENDPOINT_FIELDS))):
+            exists = t.and_(*map(self.signature.within_ranges_formula, types, (a.value, b.value)))
+            yield _Link(a.variables + b.variables, exists, self._queue_value(channels, a.value, b.value))
 
-    def _copies(self, link: _Link, kind: str, given: _Fields) -> Iterator[tuple[Copy[SymbolicValue], Term]]:
+    def _matching_copies(
+        self, link: _Link, kind: str, given: _Fields
+    ) -> Iterator[tuple[QueuedCopy[SymbolicValue], Term]]:
         """The messages of a kind in a queue, each with the condition that it has these fields."""
-        for copy in copies(self.signature, link.queue, kind):
-            yield copy, t.and_(link.exists, self._matches(kind, given, copy.message))
+        for copy in copies_in_lane(self.signature, link.queue, kind):
+            yield copy, t.and_(link.exists, self._match_formula(kind, given, copy.message))
 
     # --- formulas
 
-    def over(self, kind: _Kind, domain: ir.Expr, body: Callable[[SymbolicValue], Term]) -> Term:
-        """A quantifier over a domain that is `in_queues`. Its variables are places of messages, not fields."""
-        pattern, is_position = in_queues(domain), isinstance(domain, ir.Positions)
-        assert pattern is not None
-        return self._over(kind, pattern, self._given(pattern), lambda c: body(c.position if is_position else c.message))
+    def quantify_over_queues(self, kind: _Kind, domain: ir.Expr, body: Callable[[SymbolicValue], Term]) -> Term:
+        """A quantifier over messages in queues, or over their positions.
 
-    def _over(
-        self, kind: _Kind, pattern: ir.InTransit, given: _Fields, body: Callable[[Copy[SymbolicValue]], Term]
+        Its variables are places of messages, not fields.
+        """
+        pattern, is_position = queue_pattern_of(domain), isinstance(domain, ir.Positions)
+        assert pattern is not None
+        return self._quantify_over_copies(
+            kind, pattern, self._given_fields(pattern), lambda c: body(c.position if is_position else c.message)
+        )
+
+    def _quantify_over_copies(
+        self, kind: _Kind, pattern: ir.InTransit, given: _Fields, body: Callable[[QueuedCopy[SymbolicValue]], Term]
     ) -> Term:
         found = []
-        for link in self._links(pattern.store, given):
-            for copy, matches in self._copies(link, pattern.kind, given):
+        for link in self._matching_links(pattern.store, given):
+            for copy, matches in self._matching_copies(link, pattern.kind, given):
                 claim = body(copy)
-                present = copy.present_for(matches, claim)
-                found.append(_quantified(kind, link.variables + copy.variables, t.and_(present, matches), claim))
+                present = copy.presence_condition(matches, claim)
+                found.append(
+                    _make_guarded_quantifier(kind, link.variables + copy.variables, t.and_(present, matches), claim)
+                )
         return t.or_(*found) if kind == "exists" else t.and_(*found)
 
     def _contains(self, pattern: ir.InTransit, message: SymbolicValue) -> Term:
-        matches = self._matches(pattern.kind, self._given(pattern), message)
+        matches = self._match_formula(pattern.kind, self._given_fields(pattern), message)
         if isinstance(pattern.store.type, ty.Bag):
-            return t.and_(self._bag(pattern.store).contains(message), matches)
-        return self._over("exists", pattern, _fields(message), lambda _: matches)
+            return t.and_(self._bag_value(pattern.store).contains(message), matches)
+        return self._quantify_over_copies("exists", pattern, _fields(message), lambda _: matches)
 
     def _is_head(self, expr: ir.Heads, message: SymbolicValue) -> Term:
-        (link,) = self._links(expr.channels, {**_fields(message), "to": self._operand(expr.receiver)})
-        leads, head = _leads(link.queue, expr.kind), self.signature.queued(link.queue, expr.kind, ONE)
-        return t.and_(link.exists, leads, self._matches(expr.kind, _fields(head), message))
+        (link,) = self._matching_links(expr.channels, {**_fields(message), "to": self._operand(expr.receiver)})
+        leads, head = (
+            _starts_with_kind(link.queue, expr.kind),
+            self.signature.queued_message(link.queue, expr.kind, ONE),
+        )
+        return t.and_(link.exists, leads, self._match_formula(expr.kind, _fields(head), message))
 
-    def _ahead(self, first: ir.InTransit, second: ir.InTransit) -> Term:
-        early, late, found = self._given(first), self._given(second), []
-        for link in self._links(first.store, {**late, **early}):
-            pairs = product(self._copies(link, first.kind, early), self._copies(link, second.kind, late))
+    def _translate_ahead(self, first: ir.InTransit, second: ir.InTransit) -> Term:
+        early, late, found = self._given_fields(first), self._given_fields(second), []
+        for link in self._matching_links(first.store, {**late, **early}):
+            pairs = product(
+                self._matching_copies(link, first.kind, early), self._matching_copies(link, second.kind, late)
+            )
             for (a, is_first), (b, is_second) in pairs:
                 before = a.is_ahead_of(b)
-                both = t.and_(a.present_for(is_first, before), is_first, b.present_for(is_second, before), is_second)
-                found.append(_quantified("exists", link.variables + a.variables + b.variables, both, before))
+                both = t.and_(
+                    a.presence_condition(is_first, before), is_first, b.presence_condition(is_second, before), is_second
+                )
+                found.append(
+                    _make_guarded_quantifier("exists", link.variables + a.variables + b.variables, both, before)
+                )
         return t.or_(*found)
 
     # --- numbers
 
-    def total(self, pattern: ir.InTransit, number: Callable[[SymbolicValue], Term]) -> Term:
+    def sum_over_copies(self, pattern: ir.InTransit, number: Callable[[SymbolicValue], Term]) -> Term:
         """The sum of a number over all copies of the messages of a pattern."""
-        given, layout = self._given(pattern), dict(self.signature.messages[pattern.kind])
+        given, layout = self._given_fields(pattern), dict(self.signature.messages[pattern.kind])
         if isinstance(pattern.store.type, ty.Map):
-            data = {name: value for name, value in given.items() if name not in _ENDS}
+            data = {name: value for name, value in given.items() if name not in _ENDPOINT_FIELDS}
 
             def term(message: SymbolicValue) -> Term:
-                return if_so(self._matches(pattern.kind, data, message), number(message))
+                return number_if(self._match_formula(pattern.kind, data, message), number(message))
 
-            return over_all_shapes([self._in_link(x, pattern.kind, term) for x in self._links(pattern.store, given)])
-        bag, totals = self._bag(pattern.store), []
+            return add_shape_totals(
+                [self._sum_in_link(x, pattern.kind, term) for x in self._matching_links(pattern.store, given)]
+            )
+        bag, totals = self._bag_value(pattern.store), []
         is_wide = self.signature.is_wide(ty.Message(pattern.kind))
-        for shapes in product(*(self._shapes(type_, given.get(name), is_wide) for name, type_ in layout.items())):
+        for shapes in product(
+            *(self._field_patterns(type_, given.get(name), is_wide) for name, type_ in layout.items())
+        ):
             message = RecordV({name: shape.value for name, shape in zip(layout, shapes, strict=True)})
-            each = if_so(t.and_(*(s.condition for s in shapes)), bag.times(message, number(message)))
+            each = number_if(t.and_(*(s.condition for s in shapes)), bag.times(message, number(message)))
             totals.append(t.total(tuple(v for s in shapes for v in s.variables), each))
-        return over_all_shapes(totals)
+        return add_shape_totals(totals)
 
-    def _in_link(self, link: _Link, kind: str, term: Callable[[SymbolicValue], Term]) -> Term:
+    def _sum_in_link(self, link: _Link, kind: str, term: Callable[[SymbolicValue], Term]) -> Term:
         """The sum over the stored messages, which a step seldom changes, and then the difference that it makes."""
-        lane, i, found = link.queue.lanes[kind], self.signature.fresh(t.INT), ZERO
+        lane, i, found = link.queue.lanes[kind], self.signature.fresh_variable(t.INT), ZERO
 
         def summed(condition: Term, number: Term, *more: Term) -> Term:
             where = t.and_(link.exists, condition)
-            return t.total(*_without_fixed((*link.variables, *more), where, if_so(where, number)))
+            return t.total(*_eliminate_fixed_variables((*link.variables, *more), where, number_if(where, number)))
 
         if link.queue.store is not None:
-            each, head = (term(self.signature.queued(link.queue, kind, number)) for number in (i, ONE))
+            each, head = (term(self.signature.queued_message(link.queue, kind, number)) for number in (i, ONE))
             is_stored = t.and_(t.le(ONE, i), t.le(i, lane.stored))
             stored = summed(t.TRUE, lane.stored) if each == ONE else summed(is_stored, each, i)
             found = t.arithmetic("sub", stored, summed(lane.taken, head))
         return reduce(partial(t.arithmetic, "add"), (summed(x.present, term(x.message)) for x in lane.added), found)
 
 
-def sent_for_all(
+def translate_forall_send(
     signature: Signature, loop: ir.Fold, sent_for: Callable[[SymbolicValue], SymbolicValue]
 ) -> SymbolicValue:
     """The bag or the queues after `forall x in D: send …`. Only one choice of `x` can affect a message or a queue."""
-    field = _own_field(signature, loop)
+    field = _field_of_bound_name(signature, loop)
     if isinstance(loop.type, ty.Map):
         return MapV(lambda a: MapV(lambda b: _as_queue(sent_for(a if field == "from" else b), a, b)))
 
@@ -229,17 +253,17 @@ def sent_for_all(
     return BagV(lambda m: bag(m).contains(m), lambda m, n: bag(m).times(m, n))
 
 
-def _own_field(signature: Signature, loop: ir.Fold) -> str:
+def _field_of_bound_name(signature: Signature, loop: ir.Fold) -> str:
     """The field of the message that is the bound name. Raises NotInLogic if this name or a later one has none."""
     if isinstance(loop.body, ir.Fold):
-        _own_field(signature, loop.body)
+        _field_of_bound_name(signature, loop.body)
     name, is_bag = loop.binders[0], isinstance(loop.type, ty.Bag)
     for part in subterms(loop.body):
         match part:
             case ir.Enqueue(_, m) | ir.BagWith(_, m) | ir.BagWithAll(_, ir.SetOf(item=m)):
                 assert isinstance(m, ir.Construct)
                 for (field, _), x in zip(signature.messages[ty.show(m.type)], m.fields, strict=True):
-                    if isinstance(x, ir.Local) and x.uid == name.uid and (is_bag or field in _ENDS):
+                    if isinstance(x, ir.Local) and x.uid == name.uid and (is_bag or field in _ENDPOINT_FIELDS):
                         return field
     needed = "a field of the same type" if is_bag else "the sender or the receiver"
     raise NotInLogic(f"proofs on the declared network need each name of this `forall` to be from a set, and {needed}")
@@ -263,7 +287,7 @@ def _fields(message: SymbolicValue) -> _Fields:
     return message.fields
 
 
-def _leads(queue: QueueV[SymbolicValue], kind: str) -> Term:
+def _starts_with_kind(queue: QueueV[SymbolicValue], kind: str) -> Term:
     """Whether the queue begins with a message of this kind."""
     if queue.store is None or any(lane.added or lane.taken is not t.FALSE for lane in queue.lanes.values()):
         raise NotInLogic("proofs do not support a step that takes a message from a queue that it has changed")
@@ -272,17 +296,17 @@ def _leads(queue: QueueV[SymbolicValue], kind: str) -> Term:
     return t.and_(has[kind], *(t.implies(has[x], is_older(kind, age, x, queue.age(x, ONE))) for x in others))
 
 
-def _quantified(kind: _Kind, variables: Sequence[Term], where: Term, claim: Term) -> Term:
+def _make_guarded_quantifier(kind: _Kind, variables: Sequence[Term], where: Term, claim: Term) -> Term:
     if kind == "forall":
-        return t.forall(*_without_fixed(variables, where, t.implies(where, claim)))
-    return t.exists(*_without_fixed(variables, both := t.and_(where, claim), both))
+        return t.forall(*_eliminate_fixed_variables(variables, where, t.implies(where, claim)))
+    return t.exists(*_eliminate_fixed_variables(variables, both := t.and_(where, claim), both))
 
 
-def _without_fixed(variables: Sequence[Term], where: Term, body: Term) -> tuple[tuple[Term, ...], Term]:
+def _eliminate_fixed_variables(variables: Sequence[Term], where: Term, body: Term) -> tuple[tuple[Term, ...], Term]:
     """The variables and a body that only matters `where` a conjunction is true, without those that it fixes."""
     equations = (x.args for x in (where.args if where.op == "and" else (where,)) if x.op == "eq")
     for v, value in (pair for a, b in equations for pair in ((a, b), (b, a))):
         if v in variables and v.name not in value.free and not value.quantified:
             rest = [other for other in variables if other != v]
-            return _without_fixed(rest, *(t.substitute(x, {v.name: value}) for x in (where, body)))
+            return _eliminate_fixed_variables(rest, *(t.substitute(x, {v.name: value}) for x in (where, body)))
     return tuple(variables), body

@@ -18,13 +18,22 @@ from quorate.language import types as ty
 from quorate.language.ir import Expr, Spec, UnionDecl
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.choices import representative
-from quorate.prove.logic.queues import ONE, BagV, QueueV, chosen_queue, copies, equal_queues, stored_bag, stored_queue
+from quorate.prove.logic.queues import (
+    ONE,
+    BagV,
+    QueueV,
+    copies_in_lane,
+    ite_queue,
+    queue_equality_formulas,
+    stored_bag,
+    stored_queue,
+)
 from quorate.prove.logic.symbols import (
     Arbitrary,
+    CollectionSort,
     Element,
     FieldName,
     LogicVariable,
-    Objects,
     Owner,
     Presence,
     Sort,
@@ -44,7 +53,10 @@ class RecordV:
 
 @frozen_by_identity
 class OptionV:
-    """An option. `item` only matters if `some` is true. `is_padded`: otherwise its scalars are known to be blank."""
+    """An option.
+
+    `item` only matters if the option is present. `is_padded`: otherwise its scalars are known to be blank.
+    """
 
     some: Term
     item: SymbolicValue
@@ -121,7 +133,7 @@ class Signature:
     `bound` translates the limit of a range, which is an expression over constants, to a term.
     """
 
-    most_shapes: float = 8
+    max_shapes: float = 8
     """A type with more combinations of Booleans and absent options is *wide*: they get variables, and not copies.
 
     So is one that has over four times as many for all cases of its enums together.
@@ -132,11 +144,11 @@ class Signature:
         self.records = {r.name: r.fields for r in spec.records}
         self.messages = {m.name: m.layout for m in spec.messages}
         self.counter: Iterator[int] = itertools.count()
-        self.reified: list[Objects] = []
+        self.collection_sorts: list[CollectionSort] = []
         self._representatives: dict[tuple[ty.Type, SymbolicValue], Term] = {}
-        self._counts = cache(lambda type_: (self._combinations(type_, max), self._combinations(type_, sum)))
+        self._counts = cache(lambda type_: (self._count_shapes(type_, max), self._count_shapes(type_, sum)))
 
-    def fresh(self, sort: Sort) -> Term:
+    def fresh_variable(self, sort: Sort) -> Term:
         return t.var(LogicVariable("v", next(self.counter)), sort)
 
     # --- sorts
@@ -151,20 +163,20 @@ class Signature:
             case ty.Sort() | ty.Order() | ty.Quorum() | ty.Enum():
                 return type_
             case ty.Set() | ty.Map() | ty.Seq():
-                return self.objects(type_)
+                return self.collection_sort(type_)
             case ty.Record() | ty.Message() | ty.Option() | ty.Bag() | ty.Queue():
                 raise TypeError(f"{ty.show(type_)} is not a scalar type")
             case _:
                 assert_never(type_)
 
-    def objects(self, type_: ty.Set | ty.Map | ty.Seq) -> Objects:
+    def collection_sort(self, type_: ty.Set | ty.Map | ty.Seq) -> CollectionSort:
         """The sort whose elements represent the values of a set, map or sequence type. Ranges do not matter."""
         erased = ty.erase_ranges(type_)
         assert isinstance(erased, ty.Set | ty.Map | ty.Seq)
-        known = next((sort for sort in self.reified if sort.type == erased), None)
+        known = next((sort for sort in self.collection_sorts if sort.type == erased), None)
         if known is None:
-            known = Objects(erased, len(self.reified))
-            self.reified.append(known)
+            known = CollectionSort(erased, len(self.collection_sorts))
+            self.collection_sorts.append(known)
         return known
 
     def fields(self, type_: ty.Record | ty.Message) -> tuple[tuple[str, ty.Type], ...]:
@@ -174,15 +186,15 @@ class Signature:
 
     def is_wide(self, type_: ty.Type) -> bool:
         most, total = self._counts(type_)
-        return most > self.most_shapes or total > 4 * self.most_shapes
+        return most > self.max_shapes or total > 4 * self.max_shapes
 
-    def _combinations(self, type_: ty.Type, of_cases: Callable[[Iterable[int]], int]) -> int:
+    def _count_shapes(self, type_: ty.Type, of_cases: Callable[[Iterable[int]], int]) -> int:
         match type_:
             case ty.Option(item):
-                return 1 + self._combinations(item, of_cases)
+                return 1 + self._count_shapes(item, of_cases)
             case ty.Record() | ty.Message():
                 cases = union.cases if (union := ty.union_decl(self.spec, type_)) else [self.fields(type_)]
-                return of_cases(math.prod(self._combinations(field, of_cases) for _, field in case) for case in cases)
+                return of_cases(math.prod(self._count_shapes(field, of_cases) for _, field in case) for case in cases)
             case ty.Bool():
                 return 2
             case ty.Int() | ty.Range() | ty.Sort() | ty.Order() | ty.Quorum() | ty.Enum():
@@ -194,82 +206,110 @@ class Signature:
 
     # --- symbols
 
-    def symbol(self, type_: ty.Type, owner: Owner) -> SymbolicValue:
+    def unknown_value(self, type_: ty.Type, owner: Owner) -> SymbolicValue:
         """An unknown value of the type."""
-        return self._unknown(type_, Uninterpreted(owner), ())
+        return self._unknown_function_value(type_, Uninterpreted(owner), ())
 
-    def _unknown(self, type_: ty.Type, name: Uninterpreted, args: tuple[Term, ...]) -> SymbolicValue:
+    def _unknown_function_value(self, type_: ty.Type, name: Uninterpreted, args: tuple[Term, ...]) -> SymbolicValue:
         """An unknown value of the type, as a function of `args`."""
         match type_:
             case ty.Bool() | ty.Int() | ty.Range() | ty.Sort() | ty.Order() | ty.Quorum() | ty.Enum():
                 return t.app(name, args, self.sort(type_))
             case ty.Record() if union := ty.union_decl(self.spec, type_):
-                return valid_case(
-                    union, {f: self._unknown(ft, name.part(FieldName(f)), args) for f, ft in union.fields}
+                return normalize_union_value(
+                    union,
+                    {
+                        f: self._unknown_function_value(ft, name.extend_path(FieldName(f)), args)
+                        for f, ft in union.fields
+                    },
                 )
             case ty.Record() | ty.Message():
-                return RecordV({f: self._unknown(ft, name.part(FieldName(f)), args) for f, ft in self.fields(type_)})
+                return RecordV(
+                    {
+                        f: self._unknown_function_value(ft, name.extend_path(FieldName(f)), args)
+                        for f, ft in self.fields(type_)
+                    }
+                )
             case ty.Option(item):
-                return OptionV(t.app(name.part("flag"), args, t.BOOL), self._unknown(item, name.part("value"), args))
+                return OptionV(
+                    t.app(name.extend_path("flag"), args, t.BOOL),
+                    self._unknown_function_value(item, name.extend_path("value"), args),
+                )
             case ty.Set(item):
-                return SetV(lambda v: self._member(item, name, args, v))
+                return SetV(lambda v: self._membership_formula(item, name, args, v))
             case ty.Map(key, value):
                 return MapV(
-                    lambda k: self.applied(
-                        key, k, lambda options, a: self._unknown(value, name.part(*options), args + a)
+                    lambda k: self.apply_to_composite(
+                        key,
+                        k,
+                        lambda options, a: self._unknown_function_value(value, name.extend_path(*options), args + a),
                     )
                 )
             case ty.Seq(index, item):
-                length, items = t.app(name.part("length"), args, self.sort(index)), name.part("item")
-                return SeqV(length, lambda p: self._unknown(item, items, (*args, p)))
+                length, items = t.app(name.extend_path("length"), args, self.sort(index)), name.extend_path("item")
+                return SeqV(length, lambda p: self._unknown_function_value(item, items, (*args, p)))
             case ty.Bag(item):
-                counts = self._unknown(ty.Map(item, ty.Int()), name.part("copies"), args)
+                counts = self._unknown_function_value(ty.Map(item, ty.Int()), name.extend_path("copies"), args)
                 assert isinstance(counts, MapV)
-                return stored_bag(partial(self._member, item, name.part("bag"), args), lambda m: as_term(counts.at(m)))
+                return stored_bag(
+                    partial(self._membership_formula, item, name.extend_path("bag"), args),
+                    lambda m: as_term(counts.at(m)),
+                )
             case ty.Queue(kinds):
                 return stored_queue(kinds, name, args)
             case _:
                 assert_never(type_)
 
-    def queued(self, queue: QueueV[SymbolicValue], kind: str, number: Term) -> RecordV:
+    def queued_message(self, queue: QueueV[SymbolicValue], kind: str, number: Term) -> RecordV:
         """A stored message of a queue. Its sender and receiver are those of the link."""
         type_, args = ty.Message(kind), (*queue.link, number)
-        message = queue.read(lambda store: self._unknown(type_, store.part(FieldName(kind), "item"), args), choose)
+        message = queue.read_store(
+            lambda store: self._unknown_function_value(type_, store.extend_path(FieldName(kind), "item"), args),
+            ite_value,
+        )
         assert isinstance(message, RecordV)
         return RecordV({**message.fields, **dict(zip(("from", "to"), queue.link, strict=True))})
 
-    def _member(self, item: ty.Type, name: Uninterpreted, args: tuple[Term, ...], value: SymbolicValue) -> Term:
-        return as_term(self.applied(item, value, lambda options, a: t.app(name.part(*options), args + a, t.BOOL)))
+    def _membership_formula(
+        self, item: ty.Type, name: Uninterpreted, args: tuple[Term, ...], value: SymbolicValue
+    ) -> Term:
+        return as_term(
+            self.apply_to_composite(item, value, lambda options, a: t.app(name.extend_path(*options), args + a, t.BOOL))
+        )
 
-    def applied(
+    def apply_to_composite(
         self, type_: ty.Type, argument: SymbolicValue, result: Callable[[Options, tuple[Term, ...]], SymbolicValue]
     ) -> SymbolicValue:
         """A function applied to a composite argument, with one symbol for each pattern of options in the argument."""
         if self.is_wide(type_):
-            return result(("wide",), self.row(type_, argument))
-        cases = self.split(type_, argument)
+            return result(("wide",), self.flatten_to_row(type_, argument))
+        cases = self.split_into_cases(type_, argument)
         value = result(*cases[-1][1:])
         for condition, options, args in reversed(cases[:-1]):
-            value = choose(condition, result(options, args), value)
+            value = ite_value(condition, result(options, args), value)
         return value
 
-    def split(self, type_: ty.Type, value: SymbolicValue) -> list[_Case]:
+    def split_into_cases(self, type_: ty.Type, value: SymbolicValue) -> list[_Case]:
         """The value as cases, each with a condition, the pattern of its options, and its scalars.
 
         Sets, maps and sequences in it are represented by elements.
         """
         match type_, value:
-            case ty.Record(), RecordV(fields) if (union := ty.union_decl(self.spec, type_)) and _has_open_case(fields):
-                tags = (_case(union, position) for position in range(len(union.cases)))
+            case ty.Record(), RecordV(fields) if (union := ty.union_decl(self.spec, type_)) and _has_unknown_case(
+                fields
+            ):
+                tags = (_case_tag(union, position) for position in range(len(union.cases)))
                 return [
                     (t.and_(t.eq(as_term(fields[ty.CASE]), tag), condition), options, args)
                     for tag in tags
-                    for condition, options, args in self.split(type_, valid_case(union, {**fields, ty.CASE: tag}))
+                    for condition, options, args in self.split_into_cases(
+                        type_, normalize_union_value(union, {**fields, ty.CASE: tag})
+                    )
                 ]
             case ((ty.Record() | ty.Message()), RecordV(fields)):
                 cases: list[_Case] = [(t.TRUE, (), ())]
                 for name, field_type in self.fields(type_):
-                    inner = self.split(field_type, fields[name])
+                    inner = self.split_into_cases(field_type, fields[name])
                     cases = [
                         (t.and_(c, d), s + r, a + b)
                         for c, s, a in cases
@@ -279,20 +319,22 @@ class Signature:
                 return cases
             case ty.Option(item), OptionV(some, inside):
                 cases = [(t.not_(some), ("absent",), ())]
-                cases += [(t.and_(some, c), ("present", *s), a) for c, s, a in self.split(item, inside)]
+                cases += [(t.and_(some, c), ("present", *s), a) for c, s, a in self.split_into_cases(item, inside)]
                 return [case for case in cases if case[0] != t.FALSE]
             case _, (Term() | SetV() | MapV() | SeqV()):
-                return [(t.TRUE, (), self.row(type_, value))]
+                return [(t.TRUE, (), self.flatten_to_row(type_, value))]
             case _:
                 raise TypeError(f"not a value of {ty.show(type_)}: {value}")
 
-    def row(self, type_: ty.Type, value: SymbolicValue) -> tuple[Term, ...]:
+    def flatten_to_row(self, type_: ty.Type, value: SymbolicValue) -> tuple[Term, ...]:
         """The scalars of a value, with a flag for each option. Rows are equal exactly if their values are."""
         match type_, value:
             case ((ty.Record() | ty.Message()), RecordV(fields)):
-                return tuple(x for name, field in self.fields(type_) for x in self.row(field, fields[name]))
+                return tuple(x for name, field in self.fields(type_) for x in self.flatten_to_row(field, fields[name]))
             case ty.Option(item), OptionV(some, inside, is_padded):
-                return some, *(x if is_padded else t.ite(some, x, _blank(x.sort)) for x in self.row(item, inside))
+                return some, *(
+                    x if is_padded else t.ite(some, x, _blank_value(x.sort)) for x in self.flatten_to_row(item, inside)
+                )
             case ((ty.Set() | ty.Map() | ty.Seq()), (SetV() | MapV() | SeqV())):
                 return (self.representative(type_, value),)
             case _, Term():
@@ -305,43 +347,49 @@ class Signature:
         if value.object is not None:
             return value.object
         if (type_, value) not in self._representatives:
-            variable = self.fresh(self.sort(type_))
-            same = self.equal(type_, self.symbol_of(type_, variable), self._always_valid(type_, value))
+            variable = self.fresh_variable(self.sort(type_))
+            same = self.equal(type_, self.represented_collection(type_, variable), self._normalize_value(type_, value))
             self._representatives[type_, value] = representative(variable, same, {x.name for x in self.spec.constants})
         return self._representatives[type_, value]
 
-    def _always_valid(self, type_: ty.Type, value: SymbolicValue) -> SymbolicValue:
+    def _normalize_value(self, type_: ty.Type, value: SymbolicValue) -> SymbolicValue:
         """An equal value that is one of the type whatever its scalars are, as the axiom of a representative needs.
 
         The flags and blanks of a `row_pattern` fit only under its condition.
         """
         match type_, value:
             case ((ty.Record() | ty.Message()), RecordV(fields)):
-                parts = {name: self._always_valid(part, fields[name]) for name, part in self.fields(type_)}
-                return valid_case(union, parts) if (union := ty.union_decl(self.spec, type_)) else RecordV(parts)
+                parts = {name: self._normalize_value(part, fields[name]) for name, part in self.fields(type_)}
+                return (
+                    normalize_union_value(union, parts)
+                    if (union := ty.union_decl(self.spec, type_))
+                    else RecordV(parts)
+                )
             case ty.Option(item), OptionV(some, inside):
-                return OptionV(some, self._always_valid(item, inside))
+                return OptionV(some, self._normalize_value(item, inside))
             case ty.Map(_, item), MapV(entry):
-                return MapV(lambda key: self._always_valid(item, entry(key)))
+                return MapV(lambda key: self._normalize_value(item, entry(key)))
             case ty.Seq(_, item), SeqV(length, at):
-                return SeqV(length, lambda position: self._always_valid(item, at(position)))
+                return SeqV(length, lambda position: self._normalize_value(item, at(position)))
             case _, (Term() | SetV()):  # each predicate is a set
                 return value
             case _:
                 raise TypeError(f"not a value of {ty.show(type_)}: {value}")
 
-    def symbol_of(self, type_: ty.Type, object_: Term) -> SymbolicValue:
+    def represented_collection(self, type_: ty.Type, object_: Term) -> SymbolicValue:
         """The set, map or sequence that an element represents."""
-        assert isinstance(object_.sort, Objects)
-        value = self._unknown(type_, Uninterpreted(object_.sort), (object_,))
+        assert isinstance(object_.sort, CollectionSort)
+        value = self._unknown_function_value(type_, Uninterpreted(object_.sort), (object_,))
         assert isinstance(value, SetV | MapV | SeqV)
         return replace(value, object=object_)
 
-    def extensionality(self) -> Iterator[tuple[str, Term]]:
+    def extensionality_axioms(self) -> Iterator[tuple[str, Term]]:
         """The extensionality axioms: elements that represent equal sets, maps or sequences are equal."""
-        for sort in sorted(self.reified, key=show_sort):
-            a, b = self.fresh(sort), self.fresh(sort)
-            same = self.equal(sort.type, self.symbol_of(sort.type, a), self.symbol_of(sort.type, b))
+        for sort in sorted(self.collection_sorts, key=show_sort):
+            a, b = self.fresh_variable(sort), self.fresh_variable(sort)
+            same = self.equal(
+                sort.type, self.represented_collection(sort.type, a), self.represented_collection(sort.type, b)
+            )
             yield show_sort(sort), t.forall((a, b), t.implies(same, t.eq(a, b)))
 
     # --- quantifiers
@@ -351,14 +399,14 @@ class Signature:
         return [self.row_pattern(type_)] if self.is_wide(type_) else self.shapes(type_)
 
     def row_pattern(self, type_: ty.Type) -> ValuePattern:
-        """One pattern for all values of the type. Its variables are the `row` of its value."""
+        """One pattern for all values of the type. Its variables are the row of its value."""
         match type_:
             case ty.Bool() | ty.Int() | ty.Range() | ty.Sort() | ty.Order() | ty.Quorum() | ty.Enum():
-                x = self.fresh(self.sort(type_))
+                x = self.fresh_variable(self.sort(type_))
                 return ValuePattern((x,), x)
             case ty.Option(item):
-                flag, inside = self.fresh(t.BOOL), self.row_pattern(item)
-                blank = t.and_(*(t.eq(v, _blank(v.sort)) for v in inside.variables))
+                flag, inside = self.fresh_variable(t.BOOL), self.row_pattern(item)
+                blank = t.and_(*(t.eq(v, _blank_value(v.sort)) for v in inside.variables))
                 option = OptionV(flag, inside.value, is_padded=True)
                 return ValuePattern((flag, *inside.variables), option, t.ite(flag, inside.condition, blank))
             case ty.Record() | ty.Message():
@@ -366,7 +414,9 @@ class Signature:
                 record = RecordV({name: part.value for name, part in parts.items()})
                 conditions = [part.condition for part in parts.values()]
                 if union := ty.union_decl(self.spec, type_):
-                    conditions += map(t.iff, _flags(record), _flags(valid_case(union, record.fields)))
+                    conditions += map(
+                        t.iff, _option_flags(record), _option_flags(normalize_union_value(union, record.fields))
+                    )
                 return ValuePattern(tuple(v for p in parts.values() for v in p.variables), record, t.and_(*conditions))
             case ty.Set() | ty.Map() | ty.Seq() | ty.Bag() | ty.Queue():
                 (only,) = self.shapes(type_)
@@ -377,24 +427,25 @@ class Signature:
     def shapes(self, type_: ty.Type) -> list[ValuePattern]:
         """A pattern without a condition for each combination of Booleans and absent options in the type.
 
-        Integers are unbounded here. `well_typed` adds the ranges for variables and constants, which obey them.
+        Integers are unbounded here. `within_ranges_formula` adds the ranges for variables and constants, which obey
+        them.
         """
         match type_:
             case ty.Bool():
                 return [ValuePattern((), t.TRUE), ValuePattern((), t.FALSE)]
             case ty.Int() | ty.Range() | ty.Sort() | ty.Order() | ty.Quorum() | ty.Enum():
-                x = self.fresh(self.sort(type_))
+                x = self.fresh_variable(self.sort(type_))
                 return [ValuePattern((x,), x)]
             case ty.Option(item):
-                absent = ValuePattern((), OptionV(t.FALSE, self.arbitrary(item)))
+                absent = ValuePattern((), OptionV(t.FALSE, self.arbitrary_value(item)))
                 return [absent, *(ValuePattern(s.variables, OptionV(t.TRUE, s.value)) for s in self.shapes(item))]
             case ty.Record() if union := ty.union_decl(self.spec, type_):
                 return [shape for case in range(len(union.cases)) for shape in self._case_shapes(union, case)]
             case ty.Record() | ty.Message():
-                return _records({name: self.shapes(field) for name, field in self.fields(type_)})
+                return _record_patterns({name: self.shapes(field) for name, field in self.fields(type_)})
             case ty.Set() | ty.Map() | ty.Seq():
-                x = self.fresh(self.sort(type_))
-                return [ValuePattern((x,), self.symbol_of(type_, x))]
+                x = self.fresh_variable(self.sort(type_))
+                return [ValuePattern((x,), self.represented_collection(type_, x))]
             case ty.Bag() | ty.Queue():
                 raise NotInLogic("proofs cannot quantify over bags or queues")
             case _:
@@ -402,42 +453,46 @@ class Signature:
 
     def _case_shapes(self, union: UnionDecl, case: int) -> list[ValuePattern]:
         """The patterns of one case of an enum with fields."""
-        choices = {union.fields[0][0]: [ValuePattern((), _case(union, case))]}
+        choices = {union.fields[0][0]: [ValuePattern((), _case_tag(union, case))]}
         for (name, option), declared in zip(union.fields[1:], ty.case_layouts(union)[case], strict=True):
             absent, *present = self.shapes(option)
             choices[name] = [absent] if declared is None else [absent, *present] if declared == option else present
-        return _records(choices)
+        return _record_patterns(choices)
 
-    def filled(self, type_: ty.Type, pattern: SymbolicValue, values: Mapping[Name, Term]) -> SymbolicValue:
+    def substitute_in_pattern(
+        self, type_: ty.Type, pattern: SymbolicValue, values: Mapping[Name, Term]
+    ) -> SymbolicValue:
         """The value of a pattern, with these terms in place of its variables."""
         match type_, pattern:
             case _, Term():
                 return t.substitute(pattern, values)
             case ((ty.Record() | ty.Message()), RecordV(fields)):
-                return RecordV({f: self.filled(ft, fields[f], values) for f, ft in self.fields(type_)})
+                return RecordV({f: self.substitute_in_pattern(ft, fields[f], values) for f, ft in self.fields(type_)})
             case ty.Option(item), OptionV(some, inside):
-                return OptionV(t.substitute(some, values), self.filled(item, inside, values))
+                return OptionV(t.substitute(some, values), self.substitute_in_pattern(item, inside, values))
             case _, (SetV() | MapV() | SeqV()):
                 whole = pattern.object
-                return pattern if whole is None else self.symbol_of(type_, t.substitute(whole, values))
+                return pattern if whole is None else self.represented_collection(type_, t.substitute(whole, values))
             case _:
                 raise TypeError(f"not a value of {ty.show(type_)}: {pattern}")
 
-    def every(self, type_: ty.Type, body: Callable[[SymbolicValue], Term]) -> Term:
+    def forall_values(self, type_: ty.Type, body: Callable[[SymbolicValue], Term]) -> Term:
         """The formula stating that `body` holds for all values of the type, including those outside its ranges."""
         return t.and_(*(t.forall(s.variables, t.implies(s.condition, body(s.value))) for s in self.patterns(type_)))
 
-    def some(self, type_: ty.Type, body: Callable[[SymbolicValue], Term]) -> Term:
+    def exists_value(self, type_: ty.Type, body: Callable[[SymbolicValue], Term]) -> Term:
         """The formula stating that `body` holds for a value of the type, possibly outside its ranges."""
         return t.or_(*(t.exists(s.variables, t.and_(s.condition, body(s.value))) for s in self.patterns(type_)))
 
-    def count(self, type_: ty.Type, body: Callable[[SymbolicValue], Term]) -> Term:
+    def count_values(self, type_: ty.Type, body: Callable[[SymbolicValue], Term]) -> Term:
         """The number of values of the type for which `body` holds."""
-        return over_all_shapes([t.count(s.variables, t.and_(s.condition, body(s.value))) for s in self.patterns(type_)])
+        return add_shape_totals(
+            [t.count(s.variables, t.and_(s.condition, body(s.value))) for s in self.patterns(type_)]
+        )
 
-    def every_key(self, type_: ty.Type, body: Callable[[SymbolicValue], Term]) -> Term:
+    def forall_keys(self, type_: ty.Type, body: Callable[[SymbolicValue], Term]) -> Term:
         """The formula stating that `body` holds for all keys of a map, which are within their ranges."""
-        return self.every(type_, lambda k: t.implies(self.well_typed(type_, k), body(k)))
+        return self.forall_values(type_, lambda k: t.implies(self.within_ranges_formula(type_, k), body(k)))
 
     # --- predicates
 
@@ -450,28 +505,28 @@ class Signature:
                 return t.and_(*(self.equal(ft, x[f], y[f]) for f, ft in self.fields(type_)))
             case ty.Option(item), OptionV(some_a, a_value, padded_a), OptionV(some_b, b_value, padded_b):
                 if (padded_a or padded_b) and ty.is_flat(item, self.spec):  # this gives each variable an equation
-                    return t.and_(*map(t.eq, self.row(type_, a), self.row(type_, b)))
+                    return t.and_(*map(t.eq, self.flatten_to_row(type_, a), self.flatten_to_row(type_, b)))
                 both = t.implies(t.and_(some_a, some_b), self.equal(item, a_value, b_value))
                 return t.and_(t.iff(some_a, some_b), both)
             case ty.Set(item), SetV(in_a), SetV(in_b):
-                return self.every(item, lambda v: t.iff(in_a(v), in_b(v)))
+                return self.forall_values(item, lambda v: t.iff(in_a(v), in_b(v)))
             case ty.Map(key, value), MapV(a_at), MapV(b_at):
-                return self.every_key(key, lambda k: self.equal(value, a_at(k), b_at(k)))
+                return self.forall_keys(key, lambda k: self.equal(value, a_at(k), b_at(k)))
             case ty.Seq(index, item), SeqV(n, a_item), SeqV(m, b_item):
-                p = self.fresh(self.sort(index))
-                inside = t.and_(t.lt(self.zero(index), p), t.le(p, n))
+                p = self.fresh_variable(self.sort(index))
+                inside = t.and_(t.lt(self.zero_position(index), p), t.le(p, n))
                 return t.and_(t.eq(n, m), t.forall((p,), t.implies(inside, self.equal(item, a_item(p), b_item(p)))))
             case ty.Bag(item), BagV(in_a, a_times), BagV(in_b, b_times):
-                counts = self.every(item, lambda m: t.implies(in_a(m), t.eq(a_times(m, ONE), b_times(m, ONE))))
+                counts = self.forall_values(item, lambda m: t.implies(in_a(m), t.eq(a_times(m, ONE), b_times(m, ONE))))
                 return t.and_(self.equal(ty.Set(item), SetV(in_a), SetV(in_b)), counts)
             case ty.Queue(), QueueV(), QueueV():
-                return t.and_(*equal_queues(self, a, b))
+                return t.and_(*queue_equality_formulas(self, a, b))
             case _:
                 raise TypeError(f"cannot compare as {ty.show(type_)}: {a}, {b}")
 
-    def well_typed(self, type_: ty.Type, value: SymbolicValue, ends: RangeEnds = RangeEnds.BOTH) -> Term:
+    def within_ranges_formula(self, type_: ty.Type, value: SymbolicValue, ends: RangeEnds = RangeEnds.BOTH) -> Term:
         """The formula stating that all integers in the value are within these ends of their ranges."""
-        fits = partial(self.well_typed, ends=ends)
+        fits = partial(self.within_ranges_formula, ends=ends)
         match type_, value:
             case ty.Range(low, high), Term():
                 limits = {RangeEnds.LOW: t.le(self.bound(low), value), RangeEnds.HIGH: t.le(value, self.bound(high))}
@@ -481,7 +536,7 @@ class Signature:
             case ty.Option(item), OptionV(some, inside):
                 return t.implies(some, fits(item, inside))
             case ty.Queue(kinds), QueueV():
-                each = (copy for kind in kinds for copy in copies(self, value, kind))
+                each = (copy for kind in kinds for copy in copies_in_lane(self, value, kind))
                 messages = ((c, fits(ty.Message(c.kind), c.message)) for c in each)
                 return t.and_(*(t.forall(c.variables, t.implies(c.present, fit)) for c, fit in messages))
             case ((ty.Set(item) | ty.Bag(item)), (SetV(contains) | BagV(contains))):
@@ -492,12 +547,12 @@ class Signature:
                 if isinstance(value, SetV) and value.members:
                     members = ((x.variables, t.implies(x.condition, fits(item, x.value))) for x in value.members())
                     return t.and_(*itertools.starmap(t.forall, members))
-                return self.every(item, lambda v: t.implies(contains(v), fits(item, v)))
+                return self.forall_values(item, lambda v: t.implies(contains(v), fits(item, v)))
             case ty.Map(key, item), MapV(at):
-                return self.every_key(key, lambda k: fits(item, at(k)))
+                return self.forall_keys(key, lambda k: fits(item, at(k)))
             case ty.Seq(index, item), SeqV(length, place):
-                p = self.fresh(self.sort(index))
-                zero = self.zero(index)
+                p = self.fresh_variable(self.sort(index))
+                zero = self.zero_position(index)
                 inside = t.and_(t.lt(zero, p), t.le(p, length))
                 size = t.and_(t.le(zero, length), fits(index, length))
                 return t.and_(size, t.forall((p,), t.implies(inside, fits(item, place(p)))))
@@ -506,29 +561,29 @@ class Signature:
             case _:
                 raise TypeError(f"not a value of {ty.show(type_)}: {value}")
 
-    def zero(self, index: ty.Type) -> Term:
+    def zero_position(self, index: ty.Type) -> Term:
         """The length of an empty sequence, which is the position before the first."""
         return t.built_in("zero", index) if isinstance(index, ty.Order) else t.integer(0)
 
-    def next(self, index: ty.Type, value: Term) -> Term:
+    def next_position(self, index: ty.Type, value: Term) -> Term:
         """The next position or element."""
         if isinstance(index, ty.Order):
             return t.built_in("next", index, value)
         return t.arithmetic("add", value, t.integer(1))
 
-    def arbitrary(self, type_: ty.Type) -> SymbolicValue:
+    def arbitrary_value(self, type_: ty.Type) -> SymbolicValue:
         """An arbitrary value of the type."""
-        return self.symbol(type_, Arbitrary(ty.show(type_)))
+        return self.unknown_value(type_, Arbitrary(ty.show(type_)))
 
 
-def over_all_shapes(totals: list[Term]) -> Term:
+def add_shape_totals(totals: list[Term]) -> Term:
     """The size or sum that has one of these parts for each shape of the elements."""
     require_countable(v for total in totals for v in total.bound)
     return reduce(partial(t.arithmetic, "add"), totals or [t.integer(0)])
 
 
 def require_countable(variables: Iterable[Term]) -> None:
-    if any(isinstance(v.sort, Objects) for v in variables):
+    if any(isinstance(v.sort, CollectionSort) for v in variables):
         raise NotInLogic("proofs for every size cannot count values that contain sets, maps or sequences")
 
 
@@ -538,19 +593,19 @@ def has_range(type_: ty.Type, signature: Signature) -> bool:
     return isinstance(type_, ty.Range) or any(has_range(part, signature) for part in parts)
 
 
-def _blank(sort: Sort) -> Term:
+def _blank_value(sort: Sort) -> Term:
     return t.FALSE if sort == t.BOOL else t.integer(0) if sort == t.INT else t.built_in("blank", sort)
 
 
-def _has_open_case(fields: Mapping[str, SymbolicValue]) -> bool:
+def _has_unknown_case(fields: Mapping[str, SymbolicValue]) -> bool:
     return not isinstance(as_term(fields[ty.CASE]).name, Element)
 
 
-def _flags(record: RecordV) -> list[Term]:
+def _option_flags(record: RecordV) -> list[Term]:
     return [field.some for field in record.fields.values() if isinstance(field, OptionV)]
 
 
-def _records(choices: Mapping[str, list[ValuePattern]]) -> list[ValuePattern]:
+def _record_patterns(choices: Mapping[str, list[ValuePattern]]) -> list[ValuePattern]:
     """The pattern of a record for each choice of patterns for its fields."""
     found = []
     for part in itertools.product(*choices.values()):
@@ -559,24 +614,24 @@ def _records(choices: Mapping[str, list[ValuePattern]]) -> list[ValuePattern]:
     return found  # alternatives may share variables, since they are never nested
 
 
-def _case(union: UnionDecl, position: int) -> Term:
+def _case_tag(union: UnionDecl, position: int) -> Term:
     enum = union.fields[0][1]
     assert isinstance(enum, ty.Enum)
     return t.app(Element(position, enum), (), enum)
 
 
-def valid_case(union: UnionDecl, unknown: Mapping[str, SymbolicValue]) -> RecordV:
+def normalize_union_value(union: UnionDecl, unknown: Mapping[str, SymbolicValue]) -> RecordV:
     """An unknown value of an enum with fields. Its case decides which fields are none, so it needs no axiom."""
     fields, case = dict(unknown), as_term(unknown[ty.CASE])
     for name, option in union.fields[1:]:
         value, having = unknown[name], {i: dict(own)[name] for i, own in enumerate(union.cases) if name in dict(own)}
         assert isinstance(value, OptionV)
-        has_it = t.or_(*(t.eq(case, _case(union, position)) for position in having))
+        has_it = t.or_(*(t.eq(case, _case_tag(union, position)) for position in having))
         fields[name] = OptionV(t.and_(has_it, value.some) if option in having.values() else has_it, value.item)
     return RecordV(fields)
 
 
-def choose(condition: Term, a: SymbolicValue, b: SymbolicValue) -> SymbolicValue:
+def ite_value(condition: Term, a: SymbolicValue, b: SymbolicValue) -> SymbolicValue:
     """`a` if the condition holds, else `b`."""
     if condition.op == "true" or a is b:
         return a
@@ -586,22 +641,22 @@ def choose(condition: Term, a: SymbolicValue, b: SymbolicValue) -> SymbolicValue
         case Term(), Term():
             return t.ite(condition, a, b)
         case RecordV(x), RecordV(y):
-            return RecordV({f: choose(condition, x[f], y[f]) for f in x})
+            return RecordV({f: ite_value(condition, x[f], y[f]) for f in x})
         case OptionV(some_a, item_a), OptionV(some_b, item_b):
             absent = some_a.op == "false" or some_b.op == "false"
             known = item_b if some_a.op == "false" else item_a
-            return OptionV(t.ite(condition, some_a, some_b), known if absent else choose(condition, item_a, item_b))
+            return OptionV(t.ite(condition, some_a, some_b), known if absent else ite_value(condition, item_a, item_b))
         case SetV(in_a), SetV(in_b):
             return SetV(lambda v: t.ite(condition, in_a(v), in_b(v)))
         case MapV(a_at), MapV(b_at):
-            return MapV(lambda k: choose(condition, a_at(k), b_at(k)))
+            return MapV(lambda k: ite_value(condition, a_at(k), b_at(k)))
         case SeqV(n, a_item), SeqV(m, b_item):
-            return SeqV(t.ite(condition, n, m), lambda i: choose(condition, a_item(i), b_item(i)))
+            return SeqV(t.ite(condition, n, m), lambda i: ite_value(condition, a_item(i), b_item(i)))
         case BagV(in_a, x_times), BagV(in_b, y_times):
             either = partial(t.ite, condition)
             return BagV(lambda m: either(in_a(m), in_b(m)), lambda m, n: either(x_times(m, n), y_times(m, n)))
         case QueueV(), QueueV():
-            return chosen_queue(condition, a, b, choose)
+            return ite_queue(condition, a, b, ite_value)
         case _:
             raise TypeError(f"different values to choose from: {a}, {b}")
 

@@ -29,7 +29,7 @@ class Basis(Enum):
     """The goal itself, for lesser elements of an order."""
 
 
-class Law(Enum):
+class ReachLawKind(Enum):
     """A kind of law of `reach`. These are true in every structure, so they say nothing about a counterexample."""
 
     BASIC = auto()
@@ -51,4 +51,4 @@ class Assumption:
     basis: Basis = Basis.GIVEN
     clause: int = 0
     is_guard: bool = False
-    law: Law | None = None
+    law: ReachLawKind | None = None

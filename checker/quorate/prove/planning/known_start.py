@@ -13,7 +13,7 @@ from quorate.language.passes.peeks import transit_variables_read
 from quorate.language.traverse import walk_with_callees
 
 
-def needs_transit(spec: ir.Spec) -> bool:
+def needs_declared_network(spec: ir.Spec) -> bool:
     """Whether a safety property or a step cannot be evaluated without the declared network."""
     safety = tuple(p for p in spec.provable_claims if p.kind != "liveness")
     return counts_copies(spec, safety) or not all(is_step_known(spec, action) for action in spec.actions)
@@ -24,8 +24,11 @@ def is_start_known(spec: ir.Spec) -> bool:
     return not counts_copies(spec, (spec.initially, spec.variables))
 
 
-def with_known_start(spec: ir.Spec) -> ir.Spec:
-    """The spec without the formulas and initial values that need the declared network. A proof leaves them out."""
+def drop_unknown_start_conditions(spec: ir.Spec) -> ir.Spec:
+    """Return the spec without the formulas and initial values that need the declared network.
+
+    A proof leaves them out.
+    """
     if is_start_known(spec):
         return spec
     variables = tuple(replace(v, initial=None) if counts_copies(spec, v) else v for v in spec.variables)
@@ -33,6 +36,7 @@ def with_known_start(spec: ir.Spec) -> ir.Spec:
 
 
 def counts_copies(spec: ir.Spec, root: object) -> bool:
+    """Whether a part of the spec reads the messages in transit, although the network is abstract."""
     return spec.has_abstract_network and any(isinstance(part, ir.InTransit) for part in walk_with_callees(spec, root))
 
 
@@ -41,8 +45,8 @@ def is_step_known(spec: ir.Spec, action: ir.ActionDecl) -> bool:
     return not (spec.has_abstract_network and transit_variables_read(spec, action))
 
 
-def with_known_steps(spec: ir.Spec) -> ir.Spec:
-    """The spec in which the actions that need the declared network are disabled."""
+def disable_unknown_steps(spec: ir.Spec) -> ir.Spec:
+    """Return the spec in which the actions that need the declared network are disabled."""
     if all(is_step_known(spec, action) for action in spec.actions):
         return spec
     never = (ir.Require(build.boolean(False, spec.span), spec.span),)

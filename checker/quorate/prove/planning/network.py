@@ -16,33 +16,33 @@ from quorate.prove.logic.terms import Term
 from quorate.prove.logic.values import MapV, Signature, SymbolicValue
 
 
-def were_sent(e: SymbolicEvaluator, v: ir.VariableDecl, env: Environment) -> Term:
-    """The formula stating that the messages in a variable are in `sent`. It is proved like a range."""
-    found = []
+def messages_were_sent_formula(e: SymbolicEvaluator, v: ir.VariableDecl, env: Environment) -> Term:
+    """Return the formula stating that the messages in a variable are in `sent`. It is proved like a range."""
+    formulas = []
     for sent in sent_sets_covering(e.spec, v):
         assert sent.message is not None
         m = ir.Binder("m", ty.Message(sent.message), in_transit_set(e.spec, v, sent.message), v.span)
         is_sent = build.compare(build.use(m), "in", ir.Read(sent.name, type=sent.type, span=v.span))
-        found.append(e.truth(build.quantified("forall", [m], is_sent), env))
-    return t.and_(*found)
+        formulas.append(e.truth(build.quantified("forall", [m], is_sent), env))
+    return t.and_(*formulas)
 
 
 def laws_of_queues(signature: Signature, type_: ty.Type, value: SymbolicValue) -> Term:
-    """The formula stating that the symbols of a variable represent queues, if it has any."""
+    """Return the formula stating that the symbols of a variable represent queues, if it has any."""
     match type_, value:
         case ty.Map(key, ty.Queue() | ty.Map(_, ty.Queue()) as item), MapV(at):
-            return signature.every_key(key, lambda k: laws_of_queues(signature, item, at(k)))
+            return signature.forall_keys(key, lambda k: laws_of_queues(signature, item, at(k)))
         case _, QueueV():
-            return t.and_(*_laws(signature, value))
+            return t.and_(*_laws_of_one_queue(signature, value))
         case _:
             return t.TRUE
 
 
-def _laws(signature: Signature, queue: QueueV[SymbolicValue]) -> Iterator[Term]:
-    """No length is negative, and the ages do not rise along a lane."""
+def _laws_of_one_queue(signature: Signature, queue: QueueV[SymbolicValue]) -> Iterator[Term]:
+    """Yield the laws that no length is negative, and that the ages do not rise along a lane."""
     for kind, lane in queue.lanes.items():
         yield t.le(ZERO, lane.stored)
         if len(queue.lanes) > 1:
-            i, j = signature.fresh(t.INT), signature.fresh(t.INT)
+            i, j = signature.fresh_variable(t.INT), signature.fresh_variable(t.INT)
             inside = t.and_(t.le(ONE, i), t.le(i, lane.stored), t.lt(i, j), t.le(j, lane.stored))
             yield t.forall((i, j), t.implies(inside, t.le(queue.age(kind, j), queue.age(kind, i))))

@@ -12,11 +12,11 @@ from quorate.language.analyses.expressions import Analysis
 from quorate.language.canonical import canonical_form
 from quorate.language.control_paths import Path
 from quorate.language.traverse import walk_parts
-from quorate.prove.planning.transitions import DEFINEDNESS, Untranslatable, placed, range_of
+from quorate.prove.planning.transitions import DEFINEDNESS, Untranslatable, locate_errors_at, range_subject
 from quorate.source import Diagnostic
 from quorate.support.frozen import frozen
 
-Part: TypeAlias = ir.Property | ir.Liveness | Path | ir.VariableDecl | ir.Expr
+SpecPart: TypeAlias = ir.Property | ir.Liveness | Path | ir.VariableDecl | ir.Expr
 """A part that a proof can leave out: a property, a path, an initial value, or a formula of `initially`."""
 
 P = TypeVar("P")
@@ -27,7 +27,7 @@ T = TypeVar("T")
 class Refusal:
     """A part of a spec, and the construct in it that proofs do not support."""
 
-    part: Part
+    part: SpecPart
     why: Diagnostic
 
     @property
@@ -44,45 +44,50 @@ class UntranslatablePart(Untranslatable):
         self.refusals = refusals
 
 
-def translated(parts: Iterable[P], translate: Callable[[P], T]) -> list[T]:
-    """The translation of each part. The error has the refusals of all of them, so that one more plan is enough."""
-    found, refusals = list[T](), list[Refusal]()
+def translate_all(parts: Iterable[P], translate: Callable[[P], T]) -> list[T]:
+    """Return the translation of each part.
+
+    Raises UntranslatablePart with the refusals of all parts, so that one more plan is enough.
+    """
+    translations, refusals = list[T](), list[Refusal]()
     for part in parts:
         try:
-            found.append(translate(part))
+            translations.append(translate(part))
         except UntranslatablePart as error:
             refusals += error.refusals
     if refusals:
         raise UntranslatablePart(*refusals)
-    return found
+    return translations
 
 
 @contextmanager
-def translating(part: Part) -> Iterator[None]:
-    """Attributes an unsupported construct to a part of the spec."""
+def attribute_refusal_to(part: SpecPart) -> Iterator[None]:
+    """Turn an unsupported construct in the block into a refusal of this part of the spec."""
     try:
-        with placed(part.span):
+        with locate_errors_at(part.span):
             yield
     except Untranslatable as error:
         raise UntranslatablePart(Refusal(part, error.diagnostics[0])) from None
 
 
-def unprovable(analysis: Analysis, refusals: Sequence[Refusal]) -> dict[str, Refusal]:
-    """All that is not proved without these parts, with the cause: properties, ranges of variables, and definedness.
+def find_unprovable_subjects(analysis: Analysis, refusals: Sequence[Refusal]) -> dict[str, Refusal]:
+    """Return the subjects that are not proved without the refused parts, each with its cause.
 
-    A property whose `proof` names one of them is not proved either.
+    They are properties, ranges of variables, and definedness. A property whose `proof` names one of them is not proved
+    either.
     """
-    found: dict[str, Refusal] = {}
+    causes: dict[str, Refusal] = {}
     for refusal in refusals:
-        for name in _affected(analysis, refusal.part):
-            found.setdefault(name, refusal)
+        for name in _affected_subjects(analysis, refusal.part):
+            causes.setdefault(name, refusal)
     proofs = (*analysis.spec.proofs, *analysis.spec.step_proofs)
-    while more := {p.name: found[q] for p in proofs for q in p.premises if q in found and p.name not in found}:
-        found |= more
-    return found
+    while more := {p.name: causes[q] for p in proofs for q in p.premises if q in causes and p.name not in causes}:
+        causes |= more
+    return causes
 
 
-def _affected(analysis: Analysis, part: Part) -> Iterator[str]:
+def _affected_subjects(analysis: Analysis, part: SpecPart) -> Iterator[str]:
+    """Yield the subjects that cannot be proved if this part is left out."""
     spec = analysis.spec
     match part:
         case ir.Property() | ir.Liveness():
@@ -99,20 +104,20 @@ def _affected(analysis: Analysis, part: Part) -> Iterator[str]:
     checked = (p for p in spec.properties if p.kind in ("invariant", "lemma", "step"))
     yield from (p.name for p in checked if any(analysis.variables_read(clause) & unknown for clause in p.clauses))
     yield from (p.name for p in spec.liveness)
-    yield from (range_of(v.name) for v in spec.variables if v.name in ranged and _has_range(v.type, spec))
-    yield DEFINEDNESS if _is_partial(analysis, part) else described(part)
+    yield from (range_subject(v.name) for v in spec.variables if v.name in ranged and _has_range(v.type, spec))
+    yield DEFINEDNESS if _may_be_undefined(analysis, part) else describe_part(part)
 
 
 def _has_range(type_: ty.Type, spec: ir.Spec) -> bool:
     return any(isinstance(part, ty.Range | ty.Bag | ty.Queue) for part in ty.types_in(type_, spec))
 
 
-def _is_partial(analysis: Analysis, part: Part) -> bool:
-    return not all(analysis.is_total(each) for each in walk_parts(part) if isinstance(each, ir.Expr))
+def _may_be_undefined(analysis: Analysis, part: SpecPart) -> bool:
+    return not all(analysis.is_total(node) for node in walk_parts(part) if isinstance(node, ir.Expr))
 
 
-def described(part: Part) -> str:
-    """The part in the words of a report."""
+def describe_part(part: SpecPart) -> str:
+    """Return the words for the part in a report."""
     match part:
         case ir.Property(kind="assume", name="assume"):
             return "an assumption"
@@ -126,9 +131,9 @@ def described(part: Part) -> str:
             return "`initially`"
 
 
-def explained(name: str, refusal: Refusal) -> str:
-    """Why the property with this name is not proved."""
+def explain_refusal(name: str, refusal: Refusal) -> str:
+    """Return the reason why the property with this name is not proved."""
     part, why = refusal.part, refusal.why
     reason = f"{why.message} (line {why.span.line})" if why.span is not None else why.message
     is_own = isinstance(part, ir.Property | ir.Liveness) and part.name == name
-    return reason if is_own or name == described(part) else f"it depends on {described(part)}, and {reason}"
+    return reason if is_own or name == describe_part(part) else f"it depends on {describe_part(part)}, and {reason}"

@@ -22,27 +22,28 @@ def may_select(patterns: Sequence[str], p: ir.Property) -> bool:
         "*" in pattern
         or pattern.startswith(p.name)
         or any(fnmatchcase(name, pattern.partition(" by ")[0]) for name in names)
-        for pattern in map(_tidy, patterns)
+        for pattern in map(_normalize_spaces, patterns)
     )
 
 
-def _tidy(pattern: str) -> str:
+def _normalize_spaces(pattern: str) -> str:
     return " ".join(pattern.split())
 
 
-def selected(plan: ProofPlan, patterns: Sequence[str]) -> ProofPlan:
-    """The plan with the obligations that match a pattern. Raises SpecError (Q0904) for a pattern that selects none.
+def select_obligations(plan: ProofPlan, patterns: Sequence[str]) -> ProofPlan:
+    """Return the plan with only the obligations that match a pattern.
 
-    A pattern with `*` that matches no property is compared with the labels.
+    A pattern with `*` that matches no property is compared with the labels. Raises SpecError (Q0904) for a pattern that
+    selects none.
     """
     chosen: set[Obligation] = set()
     for pattern in patterns:
-        found = [o for o in plan.obligations if _matches(_tidy(pattern), o)]
-        label = _tidy(pattern).replace("[", "[[]")  # the brackets of a label enclose its branch
-        found = found or [o for o in plan.obligations if fnmatchcase(o.name, label)]
-        if not found:
-            raise SpecError([_no_match(plan, pattern)])
-        chosen.update(found)
+        matching = [o for o in plan.obligations if _matches(_normalize_spaces(pattern), o)]
+        label = _normalize_spaces(pattern).replace("[", "[[]")  # the brackets of a label enclose its branch
+        matching = matching or [o for o in plan.obligations if fnmatchcase(o.name, label)]
+        if not matching:
+            raise SpecError([_no_match_diagnostic(plan, pattern)])
+        chosen.update(matching)
     return replace(plan, obligations=tuple(o for o in plan.obligations if o in chosen))
 
 
@@ -54,12 +55,14 @@ def _matches(pattern: str, o: Obligation) -> bool:
     name, by, step = pattern.partition(" by ")
     names = (o.subject, f"{o.subject}.{o.clause + 1}")
     steps = (o.action, o.action.rpartition(".")[2]) if o.action else ()
-    if any(fnmatchcase(each, name) for each in names) and (not by or any(fnmatchcase(s, step) for s in steps)):
+    if any(fnmatchcase(candidate, name) for candidate in names) and (
+        not by or any(fnmatchcase(s, step) for s in steps)
+    ):
         return True
     return pattern == o.name or (pattern.endswith(" is defined") and o.name.startswith(f"{pattern} "))
 
 
-def _no_match(plan: ProofPlan, pattern: str) -> Diagnostic:
+def _no_match_diagnostic(plan: ProofPlan, pattern: str) -> Diagnostic:
     name, by, step = pattern.partition(" by ")
     if by and any(_matches(name, o) for o in plan.obligations):
         hint = did_you_mean(step, {o.action.rpartition(".")[2] for o in plan.obligations if _matches(name, o)})
@@ -69,11 +72,11 @@ def _no_match(plan: ProofPlan, pattern: str) -> Diagnostic:
     return Diagnostic("Q0904", message, hint=hint or "`quorate prove --list` prints the obligations")
 
 
-def as_part(found: Verdict, patterns: Sequence[str]) -> Verdict:
-    """The verdict about the selected obligations, from one that treats them as the whole proof."""
-    about = {o.property for o in found.obligations}
-    unproved = {o.property for o in found.obligations if o.status is not Status.HOLDS}
-    needs = tuple(each for each in (found.graph or ProofGraph()).needs if each[0] in about)
+def verdict_for_selection(verdict: Verdict, patterns: Sequence[str]) -> Verdict:
+    """Return the verdict about the selected obligations, from one that treats them as the whole proof."""
+    about = {o.property for o in verdict.obligations}
+    unproved = {o.property for o in verdict.obligations if o.status is not Status.HOLDS}
+    needs = tuple(need for need in (verdict.graph or ProofGraph()).needs if need[0] in about)
 
     def result(p: PropertyResult) -> PropertyResult:
         if p.name in unproved:
@@ -82,12 +85,12 @@ def as_part(found: Verdict, patterns: Sequence[str]) -> Verdict:
         message = "its selected obligations hold" + (f", assuming {premises}" if premises else "")
         return replace(p, status=Status.UNKNOWN, message=message)
 
-    assurance = Assurance.VIOLATED if found.violations else Assurance.INCONCLUSIVE if unproved else Assurance.SELECTED
+    assurance = Assurance.VIOLATED if verdict.violations else Assurance.INCONCLUSIVE if unproved else Assurance.SELECTED
     return replace(
-        found,
+        verdict,
         assurance=assurance,
-        properties=tuple(result(p) for p in found.properties if p.name in about),
-        reason=found.reason if unproved else "",
+        properties=tuple(result(p) for p in verdict.properties if p.name in about),
+        reason=verdict.reason if unproved else "",
         graph=ProofGraph(needs),
         notes=(f"only the obligations of {', '.join(f'`{p}`' for p in patterns)} were tried",),
     )

@@ -15,14 +15,14 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import conjuncts
 from quorate.language.control_paths import Bound, Check, Choose, Define, Guard, Item, Path
-from quorate.prove.logic.definedness import conditions
+from quorate.prove.logic.definedness import definedness_conditions
 from quorate.prove.logic.environment import Environment
 from quorate.prove.logic.evaluate import SymbolicEvaluator
 from quorate.prove.logic.symbols import Parameter
 from quorate.prove.logic.terms import Term
-from quorate.prove.logic.values import NotInLogic, RecordV, SymbolicValue, has_range, valid_case
+from quorate.prove.logic.values import NotInLogic, RecordV, SymbolicValue, has_range, normalize_union_value
 from quorate.prove.planning.assumptions import Assumption, Basis
-from quorate.prove.planning.network import were_sent
+from quorate.prove.planning.network import messages_were_sent_formula
 from quorate.source import Diagnostic, Span, SpecError
 from quorate.support.frozen import frozen
 
@@ -38,13 +38,13 @@ ObligationKind = Literal[
 """The kinds in the second line belong to liveness properties."""
 
 
-def range_of(variable: str) -> str:
-    """The subject of obligations that show that a variable stays within its ranges."""
+def range_subject(variable: str) -> str:
+    """Return the subject of the obligations that show that a variable stays within its ranges."""
     return f"range of {variable}"
 
 
 def clause_name(p: ir.Property, i: int) -> str:
-    """`Name`, or `Name.2` for the second of several clauses."""
+    """Return `Name`, or `Name.2` for the second of several clauses."""
     return p.name if len(p.clauses) == 1 else f"{p.name}.{i + 1}"
 
 
@@ -91,8 +91,8 @@ class Untranslatable(SpecError):
     """The error for a construct that cannot be translated (Q0902)."""
 
 
-class placed:
-    """Turns `NotInLogic` into `Untranslatable` at the innermost known span."""
+class locate_errors_at:
+    """A context manager that turns `NotInLogic` into `Untranslatable` at the innermost known span."""
 
     def __init__(self, span: Span) -> None:
         self.span = span
@@ -106,49 +106,55 @@ class placed:
             raise Untranslatable([Diagnostic("Q0902", str(error), self.span, hint)]) from error
 
 
-Prefixes: TypeAlias = "dict[tuple[int, ...], tuple[object, _Taking]]"
+Prefixes: TypeAlias = "dict[tuple[int, ...], tuple[object, _PathTranslator]]"
 """The translation of each beginning of a path, by the identities of its parts. It keeps the last part alive."""
 
 
-def transition(
+def translate_transition(
     e: SymbolicEvaluator,
     path: Path,
     state: Mapping[str, SymbolicValue],
     moment: int | None = None,
     prefixes: Prefixes | None = None,
 ) -> Transition:
-    """The transition for a path from a state. Its parameters and choices are constants of the `moment` in a run.
+    """Return the transition for a path from a state.
 
-    Calls for the same state and moment can share `prefixes`, because the paths of an action begin alike.
+    Its parameters and choices are constants of the `moment` in a run. Calls for the same state and moment can share
+    `prefixes`, because the paths of an action begin alike.
     """
-    taking, prefixes = _Taking(e, moment, Environment({}, state.__getitem__)), {} if prefixes is None else prefixes
+    translator, prefixes = (
+        _PathTranslator(e, moment, Environment({}, state.__getitem__)),
+        {} if prefixes is None else prefixes,
+    )
     prefix: tuple[int, ...] = ()
     parts: tuple[ir.Binder | Item, ...] = (*path.parameters, *path.items)
     for part in parts:
         if (prefix := (*prefix, id(part))) not in prefixes:
-            taking = taking.copy()
+            translator = translator.copy()
             if isinstance(part, ir.Binder):
-                taking.parameter(part)
+                translator.add_parameter(part)
             else:
-                with placed(part.span):
-                    taking.add_item(part)
-            prefixes[prefix] = part, taking
-        taking = prefixes[prefix][1]
-    taking = taking.copy()
+                with locate_errors_at(part.span):
+                    translator.add_item(part)
+            prefixes[prefix] = part, translator
+        translator = prefixes[prefix][1]
+    translator = translator.copy()
     written: dict[str, SymbolicValue] = {}
     for update in path.updates:
-        with placed(update.span):
-            written[update.variable] = taking.assign(update.variable, update.value, update.span, update.is_ghost)
+        with locate_errors_at(update.span):
+            written[update.variable] = translator.translate_assignment(
+                update.variable, update.value, update.span, update.is_ghost
+            )
     after = Environment({}, {**state, **written}.__getitem__, state.__getitem__)
     for update in path.updates if e.spec.has_transit else ():
-        with placed(update.span):
+        with locate_errors_at(update.span):
             v = next(v for v in e.spec.variables if v.name == update.variable)
-            taking.check(update.span, were_sent(e, v, after), "range", range_of(v.name))
-    return Transition(path, tuple(taking.facts), after, tuple(taking.checks), taking.env)
+            translator.add_check(update.span, messages_were_sent_formula(e, v, after), "range", range_subject(v.name))
+    return Transition(path, tuple(translator.facts), after, tuple(translator.checks), translator.env)
 
 
 @dataclass
-class _Taking:
+class _PathTranslator:
     """Translates a path item by item. `latest` has the expression last assigned to each variable, and its value."""
 
     e: SymbolicEvaluator
@@ -157,37 +163,37 @@ class _Taking:
     facts: list[Assumption] = field(default_factory=list)
     checks: list[Condition] = field(default_factory=list)
     named: Counter[str] = field(default_factory=Counter)
-    parameters: Counter[str] = field(default_factory=Counter)
+    parameter_counts: Counter[str] = field(default_factory=Counter)
     latest: dict[str, tuple[ir.Expr, SymbolicValue]] = field(default_factory=dict)
 
-    def copy(self) -> _Taking:
+    def copy(self) -> _PathTranslator:
         return replace(
             self,
             facts=[*self.facts],
             checks=[*self.checks],
             named=self.named.copy(),
-            parameters=self.parameters.copy(),
+            parameter_counts=self.parameter_counts.copy(),
             latest={**self.latest},
         )
 
     def add_item(self, item: Item) -> None:
         match item:
             case Guard(condition, span, is_ghost):
-                self.must_be_defined(condition, span, is_ghost)
+                self.require_defined(condition, span, is_ghost)
                 self.add_guard(condition)
             case Bound(condition, _, span):
-                self.must_be_defined(condition, span)
+                self.require_defined(condition, span)
                 self.add_guard(condition)
             case Define(binder, value, span, is_ghost):
-                self.must_be_defined(value, span, is_ghost)
+                self.require_defined(value, span, is_ghost)
                 self.env = self.env.bind(binder.uid, self.e.value(value, self.env))
             case Choose(binder, where, span):
-                self.parameter(binder)
+                self.add_parameter(binder)
                 if where is not None:
-                    self.must_be_defined(where, span)
+                    self.require_defined(where, span)
                     self.add_guard(where)
             case Check(variable, value, span, is_ghost):
-                self.assign(variable, value, span, is_ghost)
+                self.translate_assignment(variable, value, span, is_ghost)
 
     def add_guard(self, condition: ir.Expr) -> None:
         self.add_fact("guard", self.e.truth(condition, self.env), is_guard=True)
@@ -195,52 +201,58 @@ class _Taking:
             self.narrow_case(part)
 
     def narrow_case(self, guard: ir.Expr) -> None:
-        """After `require x is kind`, the later formulas need not distinguish the cases of `x`."""
+        """Fix the case of `x` after `require x is kind`, so that later formulas need not distinguish its cases."""
         match guard:
             case ir.Binary("==", ir.FieldOf(ir.Local(uid=uid) as whole, ty.CASE), ir.Const() as case):
                 union, value = ty.union_decl(self.e.spec, whole.type), self.env.locals[uid]
                 if union and isinstance(value, RecordV):
-                    self.env = self.env.bind(uid, valid_case(union, {**value.fields, ty.CASE: self.e.constant(case)}))
+                    self.env = self.env.bind(
+                        uid, normalize_union_value(union, {**value.fields, ty.CASE: self.e.translate_literal(case)})
+                    )
 
     def add_fact(self, name: str, formula: Term, *, is_guard: bool = False) -> None:
         self.named[name] += 1
         self.facts.append(Assumption(f"{name} {self.named[name]}", formula, is_guard=is_guard))
 
-    def must_be_defined(self, expr: ir.Expr, span: Span, is_ghost: bool = False) -> None:
+    def require_defined(self, expr: ir.Expr, span: Span, is_ghost: bool = False) -> None:
         """Require that an expression is defined. The end of an order disables the step, except in ghost updates."""
-        is_defined, edge = conditions(expr, self.env, self.e.in_steps)
-        self.check(span, is_defined, "defined", DEFINEDNESS, ir.is_assertion(expr))
+        is_defined, edge = definedness_conditions(expr, self.env, self.e.step_evaluator)
+        self.add_check(span, is_defined, "defined", DEFINEDNESS, ir.is_assertion(expr))
         if is_ghost:
-            self.check(span, edge, "defined", DEFINEDNESS)
+            self.add_check(span, edge, "defined", DEFINEDNESS)
         elif edge.op != "true":
             self.add_fact("edge", edge)
 
-    def check(self, span: Span, condition: Term, kind: ObligationKind, owner: str, is_assertion: bool = False) -> None:
+    def add_check(
+        self, span: Span, condition: Term, kind: ObligationKind, owner: str, is_assertion: bool = False
+    ) -> None:
+        """Record a condition that must be proved from the facts so far, unless it is trivially true."""
         if condition.op != "true":
             self.checks.append(Condition(span, tuple(self.facts), condition, kind, owner, is_assertion))
 
-    def assign(self, variable: str, expr: ir.Expr, span: Span, is_ghost: bool) -> SymbolicValue:
+    def translate_assignment(self, variable: str, expr: ir.Expr, span: Span, is_ghost: bool) -> SymbolicValue:
         """Check that a value is defined and in the variable's range, even if it is overwritten later, and return it."""
-        known = self.latest.get(variable)
-        if known is not None and known[0] == expr:
-            return known[1]
-        self.must_be_defined(expr, span, is_ghost)
+        previous = self.latest.get(variable)
+        if previous is not None and previous[0] == expr:
+            return previous[1]
+        self.require_defined(expr, span, is_ghost)
         value = self.e.value(expr, self.env)
         declared = next(v for v in self.e.spec.variables if v.name == variable)
         if has_range(declared.type, self.e.signature):
-            self.check(span, self.e.fits(declared, value), "range", range_of(variable))
+            self.add_check(span, self.e.in_range_formula(declared, value), "range", range_subject(variable))
         self.latest[variable] = expr, value
         return value
 
-    def parameter(self, binder: ir.Binder) -> None:
+    def add_parameter(self, binder: ir.Binder) -> None:
+        """Bind a parameter or a choice to a new constant, and add the facts about its domain."""
         if binder.domain is not None:
-            self.must_be_defined(binder.domain, binder.span)
-        self.parameters[binder.name] += 1  # several choices of a path may have the same name
-        count = self.parameters[binder.name]
+            self.require_defined(binder.domain, binder.span)
+        self.parameter_counts[binder.name] += 1  # several choices of a path may have the same name
+        count = self.parameter_counts[binder.name]
         name = binder.name if count == 1 else f"{binder.name} {count}"
-        value = self.e.signature.symbol(binder.type, Parameter(binder.name, count, self.moment))
+        value = self.e.signature.unknown_value(binder.type, Parameter(binder.name, count, self.moment))
         member = self.e.member(binder, value, self.env)
         self.facts.append(Assumption(f"domain of {name}", member))
-        if (represented := self.e.represented(binder.type, value)).op != "true":
+        if (represented := self.e.representative_hint(binder.type, value)).op != "true":
             self.facts.append(Assumption(f"element for {name}", represented))
         self.env = self.env.bind(binder.uid, value)

@@ -21,12 +21,12 @@ def fixed_settings(spec: ir.Spec) -> dict[str, str]:
         if isinstance(claim, ir.Call) and claim.name in bodies:
             claims += conjuncts(bodies[claim.name])
     fixed: dict[str, str] = {}
-    while new := {n: span_text(x.span) for x in claims if (n := _fixed_name(spec, x, fixed)) and n not in fixed}:
+    while new := {n: span_text(x.span) for x in claims if (n := _name_fixed_by(spec, x, fixed)) and n not in fixed}:
         fixed |= new
     return fixed
 
 
-def _fixed_name(spec: ir.Spec, claim: ir.Expr, fixed: dict[str, str]) -> str | None:
+def _name_fixed_by(spec: ir.Spec, claim: ir.Expr, fixed: dict[str, str]) -> str | None:
     match claim:
         case ir.Read(name) | ir.Not(ir.Read(name)):
             return name

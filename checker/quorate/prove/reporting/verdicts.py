@@ -8,12 +8,12 @@ from dataclasses import replace
 from quorate.interpret.replay import span_place
 from quorate.language import ir
 from quorate.prove.counting.plan import counting_notes
-from quorate.prove.kernel import Accepted, Lack
+from quorate.prove.kernel import AcceptedProof, MissingWitness
 from quorate.prove.liveness.results import liveness_notes, liveness_results
-from quorate.prove.planning.obligations import ProofPlan, stated
+from quorate.prove.planning.obligations import ProofPlan, invariants_and_lemmas
 from quorate.prove.reporting.proof_graph import proof_graph
-from quorate.prove.reporting.remarks import Remarks
-from quorate.prove.solver.results import Discharged, result
+from quorate.prove.reporting.remarks import ProofWarnings
+from quorate.prove.solver.results import DischargeResult, to_obligation_result
 from quorate.verdict import Assurance, PropertyResult, Status, Verdict
 from quorate.verdict.notes import Note, NoteKind, note_text
 
@@ -25,28 +25,33 @@ _MAY_BE_UNDEFINED = "only until a step is undefined"
 _CONTRADICTORY = "no state satisfies all properties: they are contradictory"
 
 
-def verdict(plan: ProofPlan, remarks: Remarks, results: Sequence[Discharged], accepted: Accepted) -> Verdict:
+def build_verdict(
+    plan: ProofPlan, warnings: ProofWarnings, results: Sequence[DischargeResult], accepted: AcceptedProof
+) -> Verdict:
     """The verdict about a plan. A planned obligation without a result of its own is undecided."""
     known = {r.obligation: r for r in results}
     results = tuple(
-        known.get(o) or Discharged(o, "unknown", reason=plan.refused.get(o.about, "it has no result"))
+        known.get(o) or DischargeResult(o, "unknown", reason=plan.refused.get(o.about, "it has no result"))
         for o in plan.obligations
     )
     safety = (p for p in plan.spec.provable_claims if isinstance(p, ir.Property))
-    properties = tuple(_property(p, results, p.name in accepted.proved) for p in safety)
+    properties = tuple(_safety_property_result(p, results, p.name in accepted.proved) for p in safety)
     properties = tuple(
         replace(p, status=Status.HOLDS, message=_MAY_BE_UNDEFINED) if p.name in accepted.until_undefined else p
         for p in properties
     )
     liveness = tuple(liveness_results(plan, results, accepted))
     unproved = [p.name for p in (*properties, *liveness) if p.name not in accepted.proved]
-    reasons = [_reason([r for r in results if r.status != "proved"]), _CONTRADICTORY * remarks.is_contradictory]
-    if Lack.START in accepted.lacks.values():
+    reasons = [
+        _summarize_failures([r for r in results if r.status != "proved"]),
+        _CONTRADICTORY * warnings.is_contradictory,
+    ]
+    if MissingWitness.START in accepted.missing_witnesses.values():
         reasons[1] = _NO_START
     reason = "; ".join(filter(None, reasons))
     violated = any(p.status is Status.VIOLATED for p in properties)
     attempted = {r.obligation.about for r in results} - {r.obligation.about for r in results if r.status != "proved"}
-    vacuous = {name for name in attempted if accepted.lacks.get(name) is Lack.START}
+    vacuous = {name for name in attempted if accepted.missing_witnesses.get(name) is MissingWitness.START}
     rows = [replace(p, message=plan.refused.get(p.name, p.message)) for p in (*properties, *liveness)]
     rows = [replace(p, message="its proof may be vacuous", vacuous=True) if p.name in vacuous else p for p in rows]
     return Verdict(
@@ -54,27 +59,27 @@ def verdict(plan: ProofPlan, remarks: Remarks, results: Sequence[Discharged], ac
         "every size",
         "prover",
         Assurance.PROVED if accepted.complete else Assurance.VIOLATED if violated else Assurance.INCONCLUSIVE,
-        tuple(_within_constraints(plan, remarks.qualified(row)) for row in rows),
+        tuple(_add_constraint_caveat(plan, warnings.annotate_result(row)) for row in rows),
         reason="" if accepted.complete else reason or f"no proof of {', '.join(unproved)}",
-        obligations=tuple(map(result, results)),
+        obligations=tuple(map(to_obligation_result, results)),
         graph=proof_graph(plan.spec, results),
         notes=(
-            *_notes(plan, remarks),
+            *_warning_notes(plan, warnings),
             *_constraint_notes(plan, results),
             *liveness_notes(plan, liveness),
             *counting_notes(plan, results),
         ),
-        size_limit=remarks.size_limit,
+        size_limit=warnings.size_limit,
     )
 
 
-def _property(p: ir.Property, results: Iterable[Discharged], holds: bool) -> PropertyResult:
+def _safety_property_result(p: ir.Property, results: Iterable[DischargeResult], holds: bool) -> PropertyResult:
     mine = [r for r in results if r.obligation.about == p.name]
     failed = [r for r in mine if r.status != "proved"]
     if holds:
         message = ""
     elif failed:
-        message = _why(failed[0])
+        message = _explain_failed_obligation(failed[0])
     else:
         message = "its own obligations are proved, but it depends on properties that are not proved"
     run = next((r.failure for r in failed if r.failure is not None and r.failure.reachable), None)
@@ -86,13 +91,13 @@ def _property(p: ir.Property, results: Iterable[Discharged], holds: bool) -> Pro
     )
 
 
-def _within_constraints(plan: ProofPlan, row: PropertyResult) -> PropertyResult:
+def _add_constraint_caveat(plan: ProofPlan, row: PropertyResult) -> PropertyResult:
     if row.status is Status.HOLDS and row.name in plan.constraints.dependent:
         return replace(row, message=", and ".join(filter(None, ["only for runs within the constraint", row.message])))
     return row
 
 
-def _constraint_notes(plan: ProofPlan, results: Sequence[Discharged]) -> Iterable[str]:
+def _constraint_notes(plan: ProofPlan, results: Sequence[DischargeResult]) -> Iterable[str]:
     if names := " and ".join(f"`{name}`" for name in sorted(plan.constraints.constants)):
         yield (
             f"the proof assumes the constraint before each step, for every value of {names}. "
@@ -103,7 +108,7 @@ def _constraint_notes(plan: ProofPlan, results: Sequence[Discharged]) -> Iterabl
             yield f"the proof ignores {reason}. If only this constraint keeps a value in its range, no lemma can help"
 
 
-def _why(failed: Discharged) -> str:
+def _explain_failed_obligation(failed: DischargeResult) -> str:
     """Why a safety property is not proved, as a sentence about "it"."""
     o = failed.obligation
     match o.kind:
@@ -122,7 +127,7 @@ def _why(failed: Discharged) -> str:
     return f"it was not decided whether it {claim}" if failed.status == "unknown" else f"it {denial}"
 
 
-def _reason(failed: list[Discharged]) -> str:
+def _summarize_failures(failed: list[DischargeResult]) -> str:
     broken = sum(r.status == "refuted" for r in failed)
     refused = [r.obligation.about for r in failed if r.obligation.kind == "refused"]
     unknown = len(failed) - broken - len(refused)
@@ -136,15 +141,15 @@ def _reason(failed: list[Discharged]) -> str:
     return " and ".join(parts)
 
 
-def _notes(plan: ProofPlan, remarks: Remarks) -> Iterable[str]:
+def _warning_notes(plan: ProofPlan, warnings: ProofWarnings) -> Iterable[str]:
     if not any(p.kind == "reachable" for p in plan.spec.properties):
         advice = "the spec has no `reachable`, so the proof would also accept a protocol that does nothing"
         yield note_text(Note(NoteKind.OTHER, "", advice))
     if any(p.kind == "terminal" for p in plan.spec.properties):
         yield "a proof does not cover deadlocks or `terminal`: `quorate check` does, for an instance"
-    for name in remarks.idle:
+    for name in warnings.never_enabled:
         yield f"{name} is not enabled in any state that satisfies the properties"
-    if remarks.is_partial:
+    if warnings.is_partial:
         yield "the test for steps that are never enabled has ended at its limit of work"
-    if plan.spec.provable_claims and not stated(plan.spec) and not plan.spec.liveness:
+    if plan.spec.provable_claims and not invariants_and_lemmas(plan.spec) and not plan.spec.liveness:
         yield "there are no invariants, only step properties"

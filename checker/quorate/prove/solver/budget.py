@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from quorate.support.frozen import frozen
 
-PER_SECOND = 5_000_000
+STEPS_PER_SECOND = 5_000_000
 """The steps that count as one second of work. Z3 takes five to eight million a second on an idle core."""
 
 LITERALS_PER_SECOND = 50_000
 """The literals whose grounding counts as one second of work."""
 
-_MOST = 4_000_000_000  # what fits into the solver's counter
+_MAX_STEPS = 4_000_000_000  # what fits into the solver's counter
 
 
 @frozen
@@ -22,11 +22,11 @@ class Budget:
     suggest: float = 0.0
 
 
-def steps(seconds: float) -> int:
+def seconds_to_steps(seconds: float) -> int:
     """The number of steps for a number of seconds."""
-    return max(1, min(_MOST, int(seconds * PER_SECOND)))
+    return max(1, min(_MAX_STEPS, int(seconds * STEPS_PER_SECOND)))
 
 
-def patience(count: int) -> float:
+def hang_timeout_seconds(count: int) -> float:
     """The elapsed seconds after which a process with this many steps counts as hung, even on a busy machine."""
-    return 30.0 + 10.0 * count / PER_SECOND
+    return 30.0 + 10.0 * count / STEPS_PER_SECOND

@@ -18,32 +18,34 @@ from typing import assert_never
 from quorate.language import ir
 from quorate.language.traverse import walk_parts
 from quorate.prove.counting.cells import counts_control_states
-from quorate.prove.counting.sums import totals
+from quorate.prove.counting.sums import distinct_totals
 from quorate.prove.failures.recall import EarlierFailures, FailureStore
 from quorate.prove.failures.refutation import Refuter
 from quorate.prove.planning.obligations import Obligation, ProofPlan
 from quorate.prove.solver import phases
-from quorate.prove.solver.budget import Budget, steps
+from quorate.prove.solver.budget import Budget, seconds_to_steps
 from quorate.prove.solver.cache import CachedProofs, HintCache
 from quorate.prove.solver.finite_scope import FiniteModel
-from quorate.prove.solver.grounding import instances
-from quorate.prove.solver.phases import Action, Phase, Query
+from quorate.prove.solver.grounding import estimate_ground_size
+from quorate.prove.solver.phases import Phase, PhaseAction, Query
 from quorate.prove.solver.process.worker_pool import SolverProcess
 from quorate.prove.solver.profile import Profile
 from quorate.prove.solver.queries import FailedQueries, ObligationWork, Proof, QuerySession, QueryWriter
-from quorate.prove.solver.results import Discharged
-from quorate.prove.solver.threads import Threads, once, turns
+from quorate.prove.solver.results import DischargeResult
+from quorate.prove.solver.threads import DaemonThreadPool, call_once, ordered_turns
 from quorate.search.engine import Engine
 from quorate.search.interpreted.reference import INTERPRETER
 from quorate.support import budget as limits
 from quorate.support.frozen import frozen
 from quorate.verdict import Cut, cut_text
 
-_BATCH = 60  # the number of easy obligations that are worth a solver context, or a process, of their own
-_CHEAP = 300_000  # instances of subformulas that take about as long to ground as a few failed attempts
-_DOUBTFUL = 5.0  # seconds for an obligation that fails in a finite scope, but only in structures that are not states
-_MISGUIDED = 0.3  # seconds for one that fails there only with its hints; the scope may lack an integer
-_UNFINISHED = {"time": "out of time for the whole proof", "": "no easy query decided it"}
+_BATCH_SIZE = 60  # the number of easy obligations that are worth a solver context, or a process, of their own
+_CHEAP_SCOPE_INSTANCES = 300_000  # instances of subformulas that take about as long to ground as a few failed attempts
+_SUSPECTED_FAILURE_SECONDS = (
+    5.0  # seconds for an obligation that fails in a finite scope, but only in structures that are not states
+)
+_BAD_HINTS_SECONDS = 0.3  # seconds for one that fails there only with its hints; the scope may lack an integer
+_UNFINISHED_REASONS = {"time": "out of time for the whole proof", "": "no easy query decided it"}
 
 
 @frozen
@@ -95,36 +97,39 @@ class Discharger:
         self.plan, self.options = plan, options
         self.writer = QueryWriter(plan, options.profile)
         self.cache = CachedProofs(plan, self.writer, hints)
-        self.earlier = EarlierFailures(
+        self.earlier_failures = EarlierFailures(
             plan, self.cache, options.failures, options.timeout, options.seed, options.budget, bool(options.only)
         )
         self.refuter = Refuter(plan, options.timeout, options.budget, options.profile)
         self.checks = self.refuter.checks
-        self.counts = any(isinstance(part, ir.Size) for part in walk_parts(plan.spec))
+        self.uses_sizes = any(isinstance(part, ir.Size) for part in walk_parts(plan.spec))
         self.children = [SolverProcess(options.profile) for _ in range(options.jobs)]
         self.cut: Cut = ""
         self.stopped = False
-        self.doubt: Callable[[], None] = lambda: None
+        self.on_suspected_failure: Callable[[], None] = lambda: None
         self.is_small = False
         """Whether there are so few obligations that one thread, one process and one context do all the work."""
 
     def run(
         self,
         obligations: Iterable[Obligation],
-        report: Callable[[Discharged], None] = lambda _: None,
+        report: Callable[[DischargeResult], None] = lambda _: None,
         waiting: Callable[[], None] = lambda: None,
-        doubtful: Callable[[], None] = lambda: None,
+        on_suspected_failure: Callable[[], None] = lambda: None,
         before_scopes: Callable[[], object] = lambda: None,
-    ) -> tuple[Discharged, ...]:
+    ) -> tuple[DischargeResult, ...]:
         """The results in the order of the obligations. After an interrupt or timeout the rest is unknown, see `cut`.
 
-        `report` is called with each result, and `waiting` several times a second. `doubtful` is called once, when an
-        obligation may be false; it can end the run by an exception. `before_scopes` is called after the first answers,
-        while no obligation has used the `checks`.
+        `report` is called with each result, and `waiting` several times a second. `on_suspected_failure` is called
+        once, when an obligation may be false; it can end the run by an exception. `before_scopes` is called after the
+        first answers, while no obligation has used the `checks`.
         """
         ordered = list(obligations)
-        self.is_small, self.doubt = sum(not o.decided for o in ordered) <= _BATCH, once(doubtful)
-        schedule = _Schedule(self, report, waiting)
+        self.is_small, self.on_suspected_failure = (
+            sum(not o.decided for o in ordered) <= _BATCH_SIZE,
+            call_once(on_suspected_failure),
+        )
+        schedule = _PhaseScheduler(self, report, waiting)
         try:
             schedule.run(ordered, before_scopes)
         except limits.STOPS as stop:
@@ -132,8 +137,8 @@ class Discharger:
         finally:
             self.close()
             schedule.pool.close(discard=False)  # each batch must take its turn, and now ends at once
-        rest = _UNFINISHED.get(self.cut) or cut_text(self.cut)
-        return tuple(schedule.results.get(o) or Discharged(o, "unknown", reason=rest) for o in ordered)
+        rest = _UNFINISHED_REASONS.get(self.cut) or cut_text(self.cut)
+        return tuple(schedule.results.get(o) or DischargeResult(o, "unknown", reason=rest) for o in ordered)
 
     def close(self) -> None:
         self.stopped = True
@@ -144,111 +149,125 @@ class Discharger:
     def cheap_scopes(self) -> set[int]:
         """The sizes of the scopes in which the properties have few instances."""
         formulas = [f.formula for f in self.plan.invariants]
-        return {n for n, check in self.checks.items() if sum(instances(f, check.scope) for f in formulas) <= _CHEAP}
+        return {
+            n
+            for n, check in self.checks.items()
+            if sum(estimate_ground_size(f, check.scope) for f in formulas) <= _CHEAP_SCOPE_INSTANCES
+        }
 
-    def decide(
+    def decide_in_phase(
         self, phase: Phase, session: QuerySession, work: ObligationWork, model: FiniteModel | None
-    ) -> Discharged | None:
+    ) -> DischargeResult | None:
         """The result of the first step of a phase that has one."""
         if model is not None and phase.scope is not None:
-            self.doubt()
-            if not self.stopped and (found := self.refuter.refuted(work, model, self.checks[phase.scope])):
-                return self.keep_failure(found)
-            work.left = min(work.left, steps(_DOUBTFUL))  # the structure is not a state, so the obligation may hold
-        elif work.misguided:
-            work.left = min(work.left, steps(_MISGUIDED))
+            self.on_suspected_failure()
+            if not self.stopped and (found := self.refuter.refute_with_model(work, model, self.checks[phase.scope])):
+                return self.record_failure(found)
+            work.steps_left = min(
+                work.steps_left, seconds_to_steps(_SUSPECTED_FAILURE_SECONDS)
+            )  # the structure is not a state, so the obligation may hold
+        elif work.fails_with_hints:
+            work.steps_left = min(work.steps_left, seconds_to_steps(_BAD_HINTS_SECONDS))
         for step in phase.steps:
-            if not self.stopped and (found := self.step(step, session, work)):
+            if not self.stopped and (found := self.run_step(step, session, work)):
                 if phase.batched:  # no other thread has this property
-                    self.writer.needed[work.obligation.about].update(found.used)
+                    self.writer.used_facts_by_property[work.obligation.about].update(found.used)
                 return found
-        is_hopeless = work.misguided and model is None and phase.steps
-        return self.undecided(work, session) if is_hopeless and not self.stopped else None
+        is_hopeless = work.fails_with_hints and model is None and phase.steps
+        return self.diagnose_undecided(work, session) if is_hopeless and not self.stopped else None
 
-    def step(self, step: Query | Action, session: QuerySession, work: ObligationWork) -> Discharged | None:
+    def run_step(
+        self, step: Query | PhaseAction, session: QuerySession, work: ObligationWork
+    ) -> DischargeResult | None:
         match step:
             case Query():
-                return self.keep_proof(work, session.first_proof(work, [step])) if self.applies(step, work) else None
-            case Action.READ_CACHE:
-                return self.recalled(work, session)
-            case Action.EXPLORE_INSTANCES:
-                self.doubt()
+                return (
+                    self.record_proof(work, session.first_proof(work, [step]))
+                    if self.is_query_applicable(step, work)
+                    else None
+                )
+            case PhaseAction.READ_CACHE:
+                return self.recall_result(work, session)
+            case PhaseAction.EXPLORE_INSTANCES:
+                self.on_suspected_failure()
                 return None
-            case Action.SEARCH_OTHER_SCOPES:
-                results = takewhile(lambda _: not self.stopped, self.refuter.elsewhere(work))
-                return next(map(self.keep_failure, filter(None, results)), None)
-            case Action.RUN_PORTFOLIO:
-                proof = session.first_proof(work, phases.portfolio())
-                return self.keep_proof(work, proof) or self.undecided(work, session)
+            case PhaseAction.SEARCH_OTHER_SCOPES:
+                results = takewhile(lambda _: not self.stopped, self.refuter.search_other_scopes(work))
+                return next(map(self.record_failure, filter(None, results)), None)
+            case PhaseAction.RUN_PORTFOLIO:
+                proof = session.first_proof(work, phases.portfolio_queries())
+                return self.record_proof(work, proof) or self.diagnose_undecided(work, session)
             case _:
                 assert_never(step)
 
-    def recalled(self, work: ObligationWork, session: QuerySession) -> Discharged | None:
+    def recall_result(self, work: ObligationWork, session: QuerySession) -> DischargeResult | None:
         """The earlier proof or failure of the obligation, or a proof by the query that proved an earlier version."""
-        proof, is_same = self.cache.find(work.obligation) or (None, False)
-        if not is_same and (failed := self.earlier.find(work.obligation)):
-            self.doubt()
+        proof, is_same = self.cache.find_proof(work.obligation) or (None, False)
+        if not is_same and (failed := self.earlier_failures.find_failure(work.obligation)):
+            self.on_suspected_failure()
             return failed
         if proof is not None and not is_same:
-            proof = session.prove(work, proof.facts, proof.query, steps(proof.query.seconds))
-        return self.keep_proof(work, proof, recalled=True)
+            proof = session.prove_from_facts(work, proof.facts, proof.query, seconds_to_steps(proof.query.seconds))
+        return self.record_proof(work, proof, recalled=True)
 
-    def keep_failure(self, found: Discharged) -> Discharged:
+    def record_failure(self, found: DischargeResult) -> DischargeResult:
         """Keep a failure for later runs, unless a solver was stopped, which may have been its cause."""
         children = (*(check.child for check in self.checks.values()), *self.children)
         if not self.stopped and not any(child.losses for child in children):
-            self.earlier.keep(found)
+            self.earlier_failures.store_failure(found)
         return found
 
-    def applies(self, query: Query, work: ObligationWork) -> bool:
+    def is_query_applicable(self, query: Query, work: ObligationWork) -> bool:
         if query.only == "universal":
             return self.is_small and all(f.name in self.writer.relevance.universal for f in self.plan.invariants)
         if query.only in ("sums", "states"):
-            formulas = (work.obligation.goal, *(f.formula for f in self.writer.premises(work, query.premises)))
+            formulas = (work.obligation.goal, *(f.formula for f in self.writer.select_premises(work, query.premises)))
             if query.only == "states":
-                return self.counts and counts_control_states(formulas, self.plan.vocabulary)
-            return any(x.op == "sum" for x in totals(formulas))
+                return self.uses_sizes and counts_control_states(formulas, self.plan.vocabulary)
+            return any(x.op == "sum" for x in distinct_totals(formulas))
         return query.only in (None, "named" if work.obligation.named else "unnamed")
 
-    def keep_proof(self, work: ObligationWork, proof: Proof | None, recalled: bool = False) -> Discharged | None:
+    def record_proof(self, work: ObligationWork, proof: Proof | None, recalled: bool = False) -> DischargeResult | None:
         if proof is None:
             return None
         o = work.obligation
-        self.cache.keep(o, proof)
+        self.cache.store_proof(o, proof)
         how = proof.query.strategy
-        return Discharged(
+        return DischargeResult(
             o, "proved", how, proof.used, work.seconds, recalled=recalled, script=proof.script, query=proof.query
         )
 
-    def counterexample(self, work: ObligationWork, size: int | None) -> FiniteModel | None:
-        return None if size is None or self.stopped else self.refuter.structure(work, size)
+    def find_finite_model(self, work: ObligationWork, size: int | None) -> FiniteModel | None:
+        return None if size is None or self.stopped else self.refuter.find_falsifying_model(work, size)
 
-    def undecided(self, work: ObligationWork, session: QuerySession) -> Discharged:
+    def diagnose_undecided(self, work: ObligationWork, session: QuerySession) -> DischargeResult:
         """The result for an undecided obligation, with its likely cause."""
-        from quorate.prove.failures.diagnosis import undecided  # most proofs do not need it
+        from quorate.prove.failures.diagnosis import diagnose_obligation  # most proofs do not need it
 
-        found = undecided(self.plan, work, session, self.options.timeout)
-        return found if work.misguided else self.keep_failure(found)  # its key does not cover what the hints hide
+        found = diagnose_obligation(self.plan, work, session, self.options.timeout)
+        return (
+            found if work.fails_with_hints else self.record_failure(found)
+        )  # its key does not cover what the hints hide
 
 
-class _Schedule:
+class _PhaseScheduler:
     """Decides which obligations get which phase, on which thread, and collects the results."""
 
     def __init__(
-        self, discharger: Discharger, report: Callable[[Discharged], None], waiting: Callable[[], None]
+        self, discharger: Discharger, report: Callable[[DischargeResult], None], waiting: Callable[[], None]
     ) -> None:
         self.discharger, self.options, self.report, self.waiting = discharger, discharger.options, report, waiting
-        self.results: dict[Obligation, Discharged] = {}
+        self.results: dict[Obligation, DischargeResult] = {}
         self.idle: LifoQueue[SolverProcess] = LifoQueue()
         for child in [discharger.checks[2].child] if discharger.is_small else discharger.children:
             self.idle.put(child)
-        self.pool: Threads[None] = Threads(self.idle.qsize())
-        self.arrived: deque[Discharged] = deque()
+        self.pool: DaemonThreadPool[None] = DaemonThreadPool(self.idle.qsize())
+        self.arrived: deque[DischargeResult] = deque()
         """The results of the threads that are not recorded yet."""
 
     def run(self, obligations: list[Obligation], before_scopes: Callable[[], object]) -> None:
-        self.record(Discharged(o, "proved", how=o.decided) for o in obligations if o.decided)
-        works = [ObligationWork(o, steps(self.options.timeout)) for o in obligations if not o.decided]
+        self.record_results(DischargeResult(o, "proved", how=o.decided) for o in obligations if o.decided)
+        works = [ObligationWork(o, seconds_to_steps(self.options.timeout)) for o in obligations if not o.decided]
         works = self.run_phase(phases.DIRECT, works)
         before_scopes()
         self.options.total.check_time()
@@ -262,51 +281,53 @@ class _Schedule:
         while works:  # one obligation of each property shows which facts the others need
             first = list({work.obligation.about: work for work in reversed(works)}.values())
             left = self.run_phase(phases.SCREENING, first) if screens else first
-            if self.gives_up and 2 in self.discharger.cheap_scopes:  # or the search would be slower than a proof
+            if self.should_give_up and 2 in self.discharger.cheap_scopes:  # or the search would be slower than a proof
                 self.run_phase(phases.AFTER_FAILURE, left)
             elif left := self.run_phase(phases.SMALL_SCOPE, left):
                 next_ = phases.CORE_MINIMISATION if 3 in self.discharger.cheap_scopes else phases.LONGER_QUERIES
                 hard += self.run_phase(next_, left)
             works = self.run_phase(phases.CORE_REUSE, [work for work in works if work not in first])
         for phase in (phases.RELEVANCE_FILTER, *(phases.LARGER_SCOPES, phases.PORTFOLIO) * self.options.portfolio):
-            hard = self.run_phase(phase, [] if self.gives_up else hard)
+            hard = self.run_phase(phase, [] if self.should_give_up else hard)
 
     @property
-    def refuted(self) -> set[str]:
+    def refuted_subjects(self) -> set[str]:
         """The subjects of the obligations that have a counterexample."""
         return {o.about for o, result in self.results.items() if result.status == "refuted"}
 
     @property
-    def gives_up(self) -> bool:
-        return self.options.hasty and not self.refuted.isdisjoint(p.name for p in self.discharger.plan.spec.properties)
+    def should_give_up(self) -> bool:
+        return self.options.hasty and not self.refuted_subjects.isdisjoint(
+            p.name for p in self.discharger.plan.spec.properties
+        )
 
     @property
-    def is_useless(self) -> bool:
-        return self.options.is_abstract and not self.refuted <= {
+    def is_inheritance_impossible(self) -> bool:
+        return self.options.is_abstract and not self.refuted_subjects <= {
             p.name for p in self.discharger.plan.spec.provable_claims
         }
 
     def run_phase(self, phase: Phase, works: list[ObligationWork]) -> list[ObligationWork]:
         """Run a phase on the obligations in parallel, and return those without a result. Raises Stopped."""
-        if self.is_useless:
+        if self.is_inheritance_impossible:
             return works
         for known in self.results.values():
-            self.discharger.writer.needed[known.obligation.about].update(known.used)
+            self.discharger.writer.used_facts_by_property[known.obligation.about].update(known.used)
         alone = not phase.batched or self.discharger.is_small
-        batches = [[work] for work in works] if alone else _batches(works)
-        tasks = zip(turns(len(batches)), batches, strict=True)
+        batches = [[work] for work in works] if alone else _batch_by_property(works)
+        tasks = zip(ordered_turns(len(batches)), batches, strict=True)
         asked = {self.pool.submit(partial(self.run_batch, phase, turn, batch)) for turn, batch in tasks}
         while asked:
-            for future in self.pool.finished(asked):
+            for future in self.pool.wait_for_finished(asked):
                 asked.remove(future)
                 future.result()
-            self.record(self.arrived.popleft() for _ in range(len(self.arrived)))
+            self.record_results(self.arrived.popleft() for _ in range(len(self.arrived)))
             self.waiting()
             if asked:
                 self.options.total.check_time()
         return [work for work in works if work.obligation not in self.results]
 
-    def record(self, results: Iterable[Discharged]) -> None:
+    def record_results(self, results: Iterable[DischargeResult]) -> None:
         for result in results:
             self.results[result.obligation] = result
             self.report(result)
@@ -315,25 +336,25 @@ class _Schedule:
         """Run a phase. Batches use a finite check in turn, because it learns from each query."""
         discharger = self.discharger
         with turn:
-            models = [discharger.counterexample(work, phase.scope) for work in works]
+            models = [discharger.find_finite_model(work, phase.scope) for work in works]
         options, fresh = self.options, not discharger.is_small
         session = QuerySession(discharger.writer, self.idle.get(), options.seed, fresh, options.in_vain)
         try:
             for work, model in zip(works, models, strict=True):
-                if found := discharger.decide(phase, session, work, model):
+                if found := discharger.decide_in_phase(phase, session, work, model):
                     self.arrived.append(found)
         finally:
             self.idle.put(session.child)
 
 
-def _batches(works: list[ObligationWork]) -> list[list[ObligationWork]]:
+def _batch_by_property(works: list[ObligationWork]) -> list[list[ObligationWork]]:
     """The obligations in batches of whole properties."""
     groups: dict[str, list[ObligationWork]] = {}
     for work in works:
         groups.setdefault(work.obligation.about, []).append(work)
     batches: list[list[ObligationWork]] = []
     for members in groups.values():
-        if batches and len(batches[-1]) + len(members) <= _BATCH:
+        if batches and len(batches[-1]) + len(members) <= _BATCH_SIZE:
             batches[-1] += members
         else:
             batches.append(members)

@@ -23,35 +23,35 @@ from quorate.prove.logic.symbols import BuiltIn, Sort
 from quorate.prove.logic.terms import Term
 from quorate.prove.planning.assumptions import Assumption
 from quorate.prove.planning.obligations import ProofPlan
-from quorate.prove.solver.budget import PER_SECOND, patience, steps
-from quorate.prove.solver.grounding import YES, FiniteScope, instances
+from quorate.prove.solver.budget import STEPS_PER_SECOND, hang_timeout_seconds, seconds_to_steps
+from quorate.prove.solver.grounding import YES, FiniteScope, estimate_ground_size
 from quorate.prove.solver.process.requests import Shrink, Solve, SolverAnswer
 from quorate.prove.solver.process.worker_pool import SolverProcess
 from quorate.prove.solver.profile import Profile
-from quorate.prove.solver.slots import SlotGrounder, grounder_of
+from quorate.prove.solver.slots import SlotGrounder, make_grounder
 from quorate.support.frozen import frozen
 from quorate.support.work import PER_SECOND as UNITS_PER_SECOND
 from quorate.support.work import TooCostly
 
-_MOST_LITERALS = 8
-_MOST_ADDED = 24  # integers of a model or a counterexample
-_GROUNDING = 20.0  # seconds of work for the formulas of one query
-_MOST_ROWS = 1024  # possible members of a wide set without slots
+_MAX_LITERALS = 8
+_MAX_ADDED_INTEGERS = 24  # integers of a model or a counterexample
+_GROUNDING_SECONDS = 20.0  # seconds of work for the formulas of one query
+_MAX_ROWS = 1024  # possible members of a wide set without slots
 _MORE_ROWS = 10  # of a wide set, if a few were not enough; three nodes can each send to all
-_MOST_GUESSES, _MOST_ELEMENTS = 8, 128  # of scopes with named sizes, and of a sort in them
-_MOST_INSTANCES = 500_000  # of subformulas, which takes a few seconds
+_MAX_GUESSES, _MAX_ELEMENTS = 8, 128  # of scopes with named sizes, and of a sort in them
+_MAX_INSTANCES = 500_000  # of subformulas, which takes a few seconds
 COUNTED_SIZES = range(4, 12)  # enough for n > 3 * f with f = 3, and for n > 5 * f with f = 2
 
 
 @frozen
-class Core:
+class UnsatCore:
     """An unsat core: the positions of facts that contradict the negated goal, or each other.
 
-    `few` is a smaller core, minimized with limited work.
+    `minimized` is a smaller core, minimized with limited work.
     """
 
     facts: tuple[int, ...]
-    few: tuple[int, ...]
+    minimized: tuple[int, ...]
     seconds: float
 
 
@@ -69,7 +69,7 @@ class FiniteUnknown:
     seconds: float
 
 
-FiniteResult = Core | FiniteModel | FiniteUnknown
+FiniteResult = UnsatCore | FiniteModel | FiniteUnknown
 """`seconds` is the time that the solver worked."""
 
 
@@ -81,15 +81,15 @@ class FiniteCheck:
     """
 
     def __init__(
-        self, scope: FiniteScope, seconds: float, profile: Profile | None = None, grounding: float = _GROUNDING
+        self, scope: FiniteScope, seconds: float, profile: Profile | None = None, grounding: float = _GROUNDING_SECONDS
     ) -> None:
         self.scope, self.grounding = scope, grounding
         self.too_large: set[Term] = set()
-        self.steps = steps(seconds)
-        self.grounder = grounder_of(scope)
+        self.steps = seconds_to_steps(seconds)
+        self.grounder = make_grounder(scope)
         self.profile = profile or Profile()
         self.child = SolverProcess(self.profile)
-        self.given = 0
+        self.sent_clause_count = 0
         self.losses = 0
         self.spent = 0
         self.lock = threading.Lock()
@@ -102,7 +102,7 @@ class FiniteCheck:
     @property
     def seconds_spent(self) -> float:
         """The work of all queries so far, with their grounding."""
-        return self.spent / PER_SECOND + self.grounder.meter.spent / UNITS_PER_SECOND
+        return self.spent / STEPS_PER_SECOND + self.grounder.meter.spent / UNITS_PER_SECOND
 
     @contextmanager
     def limited_grounding(self, seconds: float) -> Iterator[None]:
@@ -126,12 +126,12 @@ class FiniteCheck:
     ) -> FiniteResult:
         """Whether the goal follows from the facts in this scope.
 
-        Without `model`, a counterexample has no literals, which saves the time to read them. `work`: a lower limit
+        With `model=False`, a counterexample has no literals, which saves the time to read them. `work`: a lower limit
         for this query, in seconds.
         """
         with self.lock:
             with self.profile.phase("grounding"):
-                given = self._assumptions(facts, goal)
+                given = self._ground_assumptions(facts, goal)
             if given is None:
                 return FiniteUnknown(0.0)
             literals, answer = given[:-1], self.solve(given, smallest, model=model, work=work)
@@ -140,42 +140,44 @@ class FiniteCheck:
             return FiniteModel(self.scope, frozenset(answer.get("model", ())), seconds)
         if answer["answer"] == "unsat":
             core, few = set(answer["core"]), set(answer["smallest"])
-            implied = {i for i, f in enumerate(facts) if _is_implied(f)}
-            return Core(
+            implied = {i for i, f in enumerate(facts) if _is_implied_by_scope(f)}
+            return UnsatCore(
                 tuple(i for i, x in enumerate(literals) if x in core),
                 tuple(i for i, x in enumerate(literals) if x in few or i in implied),
                 seconds,
             )
         return FiniteUnknown(seconds)
 
-    def _assumptions(self, facts: Sequence[Assumption], goal: Term) -> list[int] | None:
+    def _ground_assumptions(self, facts: Sequence[Assumption], goal: Term) -> list[int] | None:
         """The literals of the facts and the negated goal. None if one exceeds the limit, or has done so before."""
         facts, found = (*facts, Assumption("goal", goal)), list[int]()
         if any(fact.formula in self.too_large for fact in facts):
             return None
         try:
-            with self.grounder.limited(self.grounding):
+            with self.grounder.limit_work(self.grounding):
                 for fact in facts:
-                    found += self.literals([fact])
+                    found += self.ground_facts([fact])
         except TooCostly:
             self.too_large.add(facts[len(found)].formula)
             return None
         return [*found[:-1], -found[-1]]
 
-    def literals(self, facts: Sequence[Assumption]) -> list[int]:
+    def ground_facts(self, facts: Sequence[Assumption]) -> list[int]:
         """The literal of each fact. A scope needs none that it implies."""
-        return [YES if _is_implied(f) else self.grounder.literal(f.formula) for f in facts]
+        return [YES if _is_implied_by_scope(f) else self.grounder.ground_closed_formula(f.formula) for f in facts]
 
-    def smallest(self, facts: Sequence[Assumption], goal: Term) -> FiniteModel | None:
+    def find_small_counterexample(self, facts: Sequence[Assumption], goal: Term) -> FiniteModel | None:
         """A counterexample to the obligation in which few relations are true; None if none was found."""
         with self.lock:
-            if (given := self._assumptions(facts, goal)) is None:
+            if (given := self._ground_assumptions(facts, goal)) is None:
                 return None
-            wanted, model = list(self.grounder.truths.values()), self.grounder.variables()
-            answer = self.ask(Shrink(op="shrink", assumptions=given, facts=wanted, model=model, steps=self.steps))
+            wanted, model = list(self.grounder.truths.values()), self.grounder.symbol_variables()
+            answer = self.send_request(
+                Shrink(op="shrink", assumptions=given, facts=wanted, model=model, steps=self.steps)
+            )
         return FiniteModel(self.scope, frozenset(answer["model"])) if answer["answer"] == "sat" else None
 
-    def model(self, assumptions: Sequence[int]) -> FiniteModel | None:
+    def find_model(self, assumptions: Sequence[int]) -> FiniteModel | None:
         """A structure in which the literals are true, or None if there is none. Raises TimeoutError if undecided."""
         answer = self.solve(assumptions)
         if answer["answer"] == "unknown":
@@ -186,22 +188,22 @@ class FiniteCheck:
         self, assumptions: Sequence[int], smallest: bool = False, model: bool = True, work: float | None = None
     ) -> SolverAnswer:
         """The solver's answer for the assumptions."""
-        given, wanted = list(assumptions), self.grounder.variables() if model else []
-        limit = self.steps if work is None else min(self.steps, steps(work))
-        return self.ask(Solve(op="solve", assumptions=given, smallest=smallest, model=wanted, steps=limit))
+        given, wanted = list(assumptions), self.grounder.symbol_variables() if model else []
+        limit = self.steps if work is None else min(self.steps, seconds_to_steps(work))
+        return self.send_request(Solve(op="solve", assumptions=given, smallest=smallest, model=wanted, steps=limit))
 
-    def ask(self, request: Solve | Shrink) -> SolverAnswer:
-        limit = patience(self.steps)
-        self.grounder.circuit.define(request["assumptions"])
+    def send_request(self, request: Solve | Shrink) -> SolverAnswer:
+        limit = hang_timeout_seconds(self.steps)
+        self.grounder.circuit.add_defining_clauses(request["assumptions"])
         clauses = self.grounder.circuit.clauses
         if self.losses != self.child.losses:  # a new process has no clauses
-            self.given, self.losses = 0, self.child.losses
-        if len(clauses) > self.given:
-            sent = self.child.ask({"op": "clauses", "clauses": clauses[self.given :]}, limit)
+            self.sent_clause_count, self.losses = 0, self.child.losses
+        if len(clauses) > self.sent_clause_count:
+            sent = self.child.ask({"op": "clauses", "clauses": clauses[self.sent_clause_count :]}, limit)
             if sent["answer"] != "added":
-                self.given = 0
+                self.sent_clause_count = 0
                 return {"answer": "unknown", "reason": str(sent.get("reason", "")), "seconds": sent["seconds"]}
-            self.given = len(clauses)
+            self.sent_clause_count = len(clauses)
         answer = self.child.ask(request, limit)
         self.spent = int(answer.get("steps", self.spent))
         return answer
@@ -210,120 +212,124 @@ class FiniteCheck:
         self.child.close()
 
 
-def _is_implied(fact: Assumption) -> bool:
+def _is_implied_by_scope(fact: Assumption) -> bool:
     """Whether only a proof for every size needs the fact. A scope counts elements and follows paths itself."""
     return fact.source == COUNTING or fact.law is not None
 
 
-def scope(plan: ProofPlan, each: int) -> FiniteScope:
-    """A scope with `each` elements of every sort, quorum family and set type, and one more of every order."""
+def uniform_scope(plan: ProofPlan, size: int) -> FiniteScope:
+    """A scope with `size` elements of every sort, quorum family and set type, and one more of every order."""
     spec = plan.spec
-    sizes: dict[Sort, int] = {ty.Sort(s.name): each for s in spec.sorts}
-    sizes |= {ty.Order(o.name): each + 1 for o in spec.orders}
-    sizes |= {ty.Quorum(q.name): each for q in spec.quorums}
+    sizes: dict[Sort, int] = {ty.Sort(s.name): size for s in spec.sorts}
+    sizes |= {ty.Order(o.name): size + 1 for o in spec.orders}
+    sizes |= {ty.Quorum(q.name): size for q in spec.quorums}
     sizes |= plan.vocabulary.enums
-    sizes |= dict.fromkeys(plan.evaluator.signature.reified, each)
-    integers, rows = range(each + 2), 0 if _lists_wide_type(plan) else max(3, each + 1)
-    return FiniteScope(sizes, tuple(sorted({*integers, *_beyond(integers, spec)})), rows=rows)
+    sizes |= dict.fromkeys(plan.evaluator.signature.collection_sorts, size)
+    integers, rows = range(size + 2), 0 if _enumerates_wide_type(plan) else max(3, size + 1)
+    return FiniteScope(sizes, tuple(sorted({*integers, *_literals_outside_range(integers, spec)})), rows=rows)
 
 
-def with_integers(small: FiniteScope, integers: Iterable[int]) -> FiniteScope:
+def add_integers_to_scope(small: FiniteScope, integers: Iterable[int]) -> FiniteScope:
     """The scope with these integers too; only the least ones if there are many."""
-    added = sorted({*integers}.difference(small.integers), key=abs)[:_MOST_ADDED]
+    added = sorted({*integers}.difference(small.integers), key=abs)[:_MAX_ADDED_INTEGERS]
     return replace(small, integers=tuple(sorted((*small.integers, *added)))) if added else small
 
 
-def _lists_wide_type(plan: ProofPlan) -> bool:
+def _enumerates_wide_type(plan: ProofPlan) -> bool:
     """Whether a quantifier or a map covers all values of a wide type. Then few members are often not enough."""
     stored = [*(v.type for v in plan.spec.variables), *(c.type for c in plan.spec.constants)]
     keys = (part.key for type_ in stored for part in ty.types_in(type_, plan.spec) if isinstance(part, ty.Map))
-    return any(map(plan.evaluator.signature.is_wide, (*keys, *plan.evaluator.enumerated)))
+    return any(map(plan.evaluator.signature.is_wide, (*keys, *plan.evaluator.enumerated_types)))
 
 
-def without_slots(checks: Iterable[FiniteCheck]) -> Iterator[FiniteScope]:
+def scopes_with_more_slots(checks: Iterable[FiniteCheck]) -> Iterator[FiniteScope]:
     """The scopes with structures that these checks have missed. Wide sets get more slots, and then none if feasible."""
     for check in checks:
         if isinstance(grounder := check.grounder, SlotGrounder) and not check.is_exact and not check.too_large:
             if grounder.widest:
                 yield replace(check.scope, slots={}, rows=_MORE_ROWS)
-            if grounder.widest <= _MOST_ROWS:
+            if grounder.widest <= _MAX_ROWS:
                 yield replace(check.scope, slots={}, rows=0)
 
 
-def other_scopes(plan: ProofPlan, facts: Sequence[Assumption]) -> Iterator[FiniteScope]:
+def fallback_scopes(plan: ProofPlan, facts: Sequence[Assumption]) -> Iterator[FiniteScope]:
     """The scopes that may satisfy facts which the usual ones do not."""
     formulas = tuple({fact.formula: None for fact in facts})
-    yield from further_scopes(plan, formulas)
-    yield from counted_scopes(plan, facts)
-    two = scope(plan, 2)
+    yield from smaller_and_larger_scopes(plan, formulas)
+    yield from growing_scopes_for_counting(plan, facts)
+    two = uniform_scope(plan, 2)
     orders = [ty.Order(order.name) for order in plan.spec.orders]
     yield from (replace(two, sizes={**two.sizes, order: 1}) for order in orders)
     if orders:  # an assumption can give each element of an order its own node
         yield replace(two, sizes={**two.sizes, **dict.fromkeys(orders, 2)})
-    if objects := plan.evaluator.signature.reified:  # a formula can name more sets than there are elements
+    if objects := plan.evaluator.signature.collection_sorts:  # a formula can name more sets than there are elements
         yield from (replace(two, sizes={**two.sizes, **dict.fromkeys(objects, size)}) for size in (3, 4))
-    yield from _named_scopes(plan, formulas)
+    yield from _scopes_with_named_sizes(plan, formulas)
 
 
-def further_scopes(plan: ProofPlan, formulas: Sequence[Term]) -> Iterator[FiniteScope]:
+def smaller_and_larger_scopes(plan: ProofPlan, formulas: Sequence[Term]) -> Iterator[FiniteScope]:
     """Scopes with one element and with four, except those in which the formulas become too large."""
-    two = scope(plan, 2)
+    two = uniform_scope(plan, 2)
     alone = [replace(two, sizes={**two.sizes, ty.Sort(s.name): 1}) for s in plan.spec.sorts if not s.single]
-    for other in (scope(plan, 1), *(alone if len(alone) > 1 else ()), scope(plan, 4)):
-        if sum(instances(formula, other) for formula in formulas) <= _MOST_INSTANCES:
+    for other in (uniform_scope(plan, 1), *(alone if len(alone) > 1 else ()), uniform_scope(plan, 4)):
+        if sum(estimate_ground_size(formula, other) for formula in formulas) <= _MAX_INSTANCES:
             yield other
 
 
-def counted_scopes(plan: ProofPlan, facts: Iterable[Assumption], goal: Term = t.FALSE) -> Iterator[FiniteScope]:
+def growing_scopes_for_counting(
+    plan: ProofPlan, facts: Iterable[Assumption], goal: Term = t.FALSE
+) -> Iterator[FiniteScope]:
     """Growing scopes for the sizes that are numbers or are compared, since a threshold may matter only from some on.
 
     All other sorts stay small. The scopes end when the formulas become too large for all of them together.
     """
     formulas = {goal, *(f.formula for f in facts if f.source != COUNTING)}
     parts = [x for formula in formulas for x in t.subterms(with_axioms(formula))]
-    counted = [sort for sort in _counted(parts) if isinstance(sort, ty.Sort) and sort not in plan.vocabulary.enums]
-    small, total = scope(plan, 2), 0
+    counted = [
+        sort for sort in _counted_sorts(parts) if isinstance(sort, ty.Sort) and sort not in plan.vocabulary.enums
+    ]
+    small, total = uniform_scope(plan, 2), 0
     for size in COUNTED_SIZES if counted or size_constants(plan.spec) else ():
-        integers = tuple(dict.fromkeys((*scope(plan, size).integers, -1)))  # a spec may not say that `f >= 0`
+        integers = tuple(dict.fromkeys((*uniform_scope(plan, size).integers, -1)))  # a spec may not say that `f >= 0`
         larger = FiniteScope({**small.sizes, **dict.fromkeys(counted, size)}, integers, rows=small.rows and size)
-        total += sum(instances(formula, larger) for formula in formulas)
-        if total > _MOST_INSTANCES:
+        total += sum(estimate_ground_size(formula, larger) for formula in formulas)
+        if total > _MAX_INSTANCES:
             return
         yield larger
 
 
-def _named_scopes(plan: ProofPlan, formulas: Sequence[Term]) -> Iterator[FiniteScope]:
+def _scopes_with_named_sizes(plan: ProofPlan, formulas: Sequence[Term]) -> Iterator[FiniteScope]:
     """Scopes with sizes that the spec names: in its instances, or by literals that it compares sizes with.
 
     Sorts whose size the formulas do not use stay small. Scopes in which the formulas become too large are left out.
     """
-    small = scope(plan, 2)
+    small = uniform_scope(plan, 2)
     near: dict[ty.Sort | ty.Order, set[int]] = {}
     for comparison in (x for formula in formulas for x in t.subterms(formula) if x.op in ("eq", "le")):
         parts = list(t.subterms(comparison))
-        for sort in _counted(parts) - plan.vocabulary.enums.keys():
+        for sort in _counted_sorts(parts) - plan.vocabulary.enums.keys():
             if isinstance(sort, ty.Sort | ty.Order):
                 literals = (x.number for x in parts if x.op == "int" and x.number > 1)
                 near.setdefault(sort, set()).update(size for n in literals for size in (n, n + 1))
     declared = [tuple(dict(decl.sizes).get(sort.name, 2) for sort in near) for decl in plan.spec.instances]
-    guessed = islice(product(*(sorted(sizes) or [2] for sizes in near.values())), _MOST_GUESSES)
-    left = _MOST_INSTANCES
+    guessed = islice(product(*(sorted(sizes) or [2] for sizes in near.values())), _MAX_GUESSES)
+    left = _MAX_INSTANCES
     for sizes in dict.fromkeys((*declared, *guessed)) if near else ():
-        if max(sizes) <= _MOST_ELEMENTS:
+        if max(sizes) <= _MAX_ELEMENTS:
             chosen: dict[Sort, int] = dict(zip(near, sizes, strict=True))
-            larger = FiniteScope({**small.sizes, **chosen}, scope(plan, max(sizes)).integers, rows=small.rows)
-            if (cost := sum(instances(formula, larger) for formula in formulas)) <= left:
+            larger = FiniteScope({**small.sizes, **chosen}, uniform_scope(plan, max(sizes)).integers, rows=small.rows)
+            if (cost := sum(estimate_ground_size(formula, larger) for formula in formulas)) <= left:
                 left -= cost
                 yield larger
 
 
-def _counted(parts: Sequence[Term]) -> set[Sort]:
+def _counted_sorts(parts: Sequence[Term]) -> set[Sort]:
     """The sorts whose elements these terms count."""
     sorts = {v.sort for x in parts if x.op in t.TOTALS for v in x.bound}
     return sorts | {x.name.sort for x in parts if isinstance(x.name, BuiltIn) and x.name.kind == "size"}
 
 
-def _beyond(integers: range, spec: ir.Spec) -> set[int]:
+def _literals_outside_range(integers: range, spec: ir.Spec) -> set[int]:
     """Integer literals of the spec outside a range, with their neighbours; only the least ones if there are many."""
     named = set[int]()
     for part in walk_parts((spec.variables, spec.actions, spec.procedures, spec.definitions, spec.properties)):
@@ -332,11 +338,11 @@ def _beyond(integers: range, spec: ir.Spec) -> set[int]:
                 named.add(int(value))
             case ir.Binary("-", ir.Const(0), ir.Const(value)):  # a negative literal
                 named.add(-int(value))
-    few = sorted(named - {*integers}, key=abs)[:_MOST_LITERALS]
+    few = sorted(named - {*integers}, key=abs)[:_MAX_LITERALS]
     return {near for value in few for near in (value - 1, value, value + 1)}
 
 
-def contradiction(check: FiniteCheck, facts: Iterable[Assumption]) -> bool | None:
+def are_facts_contradictory(check: FiniteCheck, facts: Iterable[Assumption]) -> bool | None:
     """Whether the facts contradict each other in the check's scope; None if undecided."""
     outcome = check.decide(tuple(facts), t.FALSE, smallest=False, model=False)
-    return None if isinstance(outcome, FiniteUnknown) else isinstance(outcome, Core)
+    return None if isinstance(outcome, FiniteUnknown) else isinstance(outcome, UnsatCore)

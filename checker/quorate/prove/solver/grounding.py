@@ -15,17 +15,28 @@ from math import prod
 from typing import assert_never
 
 from quorate.language import types as ty
-from quorate.prove.logic.choices import Graph, candidates, graph_of, is_representative
+from quorate.prove.logic.choices import Graph, choice_candidates, graph_of, is_representative
 from quorate.prove.logic.symbols import BuiltIn, Element, Sort, Uninterpreted
-from quorate.prove.logic.terms import BOOL, INT, TOTALS, Choice, Name, Paths, Term, computed, exists, require_closed
+from quorate.prove.logic.terms import (
+    BOOL,
+    INT,
+    TOTALS,
+    Choice,
+    Name,
+    Paths,
+    Term,
+    compute_arithmetic,
+    exists,
+    require_closed,
+)
 from quorate.support.frozen import frozen
 from quorate.support.work import PER_SECOND, Meter
 
 YES = 1  # the literal that is always true; literals are DIMACS integers
 NO = -1
 
-_FEW = 8  # the most elements for which clauses cover all pairs
-_SUBFORMULA = 3  # units of work
+_MAX_PAIRWISE_ELEMENTS = 8  # the most elements for which clauses cover all pairs
+_SUBFORMULA_COST = 3  # units of work
 
 
 @dataclass
@@ -33,7 +44,8 @@ class Circuit:
     """A propositional circuit: hash-consed conjunctions of literals, and clauses that always hold.
 
     A conjunction gets clauses only when a query depends on it, and only for the direction in which it is used (the
-    encoding of Plaisted and Greenbaum). So call `define` for each literal that a solver assumes or is asked about.
+    encoding of Plaisted and Greenbaum). So call `add_defining_clauses` for each literal that a solver assumes or is
+    asked about.
     """
 
     count: int = 1
@@ -43,25 +55,25 @@ class Circuit:
     defined: set[int] = field(default_factory=set)
     meter: Meter = field(default_factory=lambda: Meter(sys.maxsize))
 
-    def define(self, literals: Iterable[int]) -> None:
+    def add_defining_clauses(self, literals: Iterable[int]) -> None:
         """Add clauses so that each of the literals implies the formula that it stands for."""
         todo = list(literals)
         while todo:
             x = todo.pop()
             if x not in self.defined and abs(x) in self.parts:
                 self.defined.add(x)
-                for clause in self._consequences(x):
+                for clause in self._implied_clauses(x):
                     self.clauses.append((-x, *clause))
                     todo += clause
 
-    def _consequences(self, x: int) -> list[list[int]]:
+    def _implied_clauses(self, x: int) -> list[list[int]]:
         """The formula of a literal as clauses. A disjunction in a conjunction needs no variable of its own."""
         parts = self.parts
         if x < 0:
             return [[-y for y in parts[-x]]]
         return [[-z for z in parts[-y]] if len(parts[x]) > 2 and -y in parts else [y] for y in parts[x]]
 
-    def fresh(self) -> int:
+    def new_variable(self) -> int:
         self.count += 1
         return self.count
 
@@ -82,30 +94,30 @@ class Circuit:
         key = tuple(sorted(parts))
         node = self.nodes.get(key)
         if node is None:
-            node = self.nodes[key] = self.fresh()
+            node = self.nodes[key] = self.new_variable()
             self.parts[node] = key
         return node
 
     def any_of(self, literals: Sequence[int]) -> int:
         return -self.all_of([-x for x in literals])
 
-    def same(self, a: int, b: int) -> int:
+    def iff(self, a: int, b: int) -> int:
         return self.all_of([self.any_of([-a, b]), self.any_of([a, -b])])
 
-    def one_of(self, count: int) -> list[int]:
+    def new_one_hot_literals(self, count: int) -> list[int]:
         """Literals of which exactly one is true."""
         if count == 1:
             return [YES]
         if count == 2:
-            x = self.fresh()
+            x = self.new_variable()
             return [x, -x]
-        if count > _FEW:  # split in halves, since the number of clauses below is quadratic
-            x, half = self.fresh(), count // 2
-            halves = ((x, self.one_of(half)), (-x, self.one_of(count - half)))
+        if count > _MAX_PAIRWISE_ELEMENTS:  # split in halves, since the number of clauses below is quadratic
+            x, half = self.new_variable(), count // 2
+            halves = ((x, self.new_one_hot_literals(half)), (-x, self.new_one_hot_literals(count - half)))
             found = [self.all_of([which, y]) for which, literals in halves for y in literals]
-            self.define([*found, *(-y for y in found)])  # their values are read from models
+            self.add_defining_clauses([*found, *(-y for y in found)])  # their values are read from models
             return found
-        found = [self.fresh() for _ in range(count)]
+        found = [self.new_variable() for _ in range(count)]
         self.clauses.append(tuple(found))
         self.clauses += [(-a, -b) for a, b in itertools.combinations(found, 2)]
         return found
@@ -133,14 +145,14 @@ class FiniteScope:
             return range(2)
         return self.integers if isinstance(sort, ty.Int) else range(self.sizes[sort])
 
-    def combinations(self, terms: Sequence[Term]) -> int:
+    def count_combinations(self, terms: Sequence[Term]) -> int:
         return prod([len(self.elements(x.sort)) for x in terms])
 
-    def leaves_out(self, formula: Term) -> bool:
+    def is_about_hidden_quorums(self, formula: Term) -> bool:
         """Whether this is a fact about hidden quorums. A scope has none, because it counts the elements of sets."""
         return any(isinstance(v.sort, ty.Quorum) and v.sort not in self.sizes for v in formula.bound)
 
-    def value(self, symbol: BuiltIn | Element, arguments: Sequence[int]) -> int:
+    def built_in_value(self, symbol: BuiltIn | Element, arguments: Sequence[int]) -> int:
         """The value of a symbol that has the same meaning in all structures of the scope; 0 or 1 for a relation."""
         if isinstance(symbol, Element):
             return symbol.number
@@ -160,17 +172,17 @@ class FiniteScope:
                 assert_never(symbol.kind)
 
 
-def binds_wide(variables: Sequence[Term]) -> bool:
+def has_wide_variables(variables: Sequence[Term]) -> bool:
     """Whether some of the variables are those of a wide type."""
     return any(v.sort == BOOL for v in variables)
 
 
-def instances(formula: Term, scope: FiniteScope) -> int:
+def estimate_ground_size(formula: Term, scope: FiniteScope) -> int:
     """An estimate of the most subformulas after all quantifiers are expanded."""
     memo: dict[Term, int] = {}
 
     def copies(x: Term) -> int:
-        return scope.rows**2 if scope.rows and binds_wide(x.bound) else scope.combinations(x.bound)
+        return scope.rows**2 if scope.rows and has_wide_variables(x.bound) else scope.count_combinations(x.bound)
 
     def results(x: Term) -> int:
         """An estimate of the number of values of a sum, or of its term."""
@@ -182,7 +194,7 @@ def instances(formula: Term, scope: FiniteScope) -> int:
         if x not in memo:
             inside = 1 + sum(map(count, x.args))
             if isinstance(x.name, Choice):
-                inside += count(exists(*candidates(x)))
+                inside += count(exists(*choice_candidates(x)))
             if isinstance(x.name, Paths):
                 inside += count(x.name.selection.member)
             if x.op == "sum" or (x.op == "count" and len(x.bound) > 1):  # each term is added to each result so far
@@ -190,7 +202,7 @@ def instances(formula: Term, scope: FiniteScope) -> int:
             memo[x] = inside * copies(x)
         return memo[x]
 
-    return 1 if scope.leaves_out(formula) else count(formula)
+    return 1 if scope.is_about_hidden_quorums(formula) else count(formula)
 
 
 class Grounder:
@@ -207,7 +219,7 @@ class Grounder:
         self.paths: dict[tuple[Graph, frozenset[tuple[Name, int]]], list[list[int]]] = {}
 
     @contextmanager
-    def limited(self, seconds: float) -> Iterator[None]:
+    def limit_work(self, seconds: float) -> Iterator[None]:
         """A block that raises TooCostly after so much work. What it has grounded stays valid."""
         self.meter.limit = self.meter.spent + int(min(seconds * PER_SECOND, sys.maxsize))
         try:
@@ -215,40 +227,40 @@ class Grounder:
         finally:
             self.meter.limit = sys.maxsize
 
-    def literal(self, formula: Term) -> int:
+    def ground_closed_formula(self, formula: Term) -> int:
         """The literal that is equivalent to a closed formula."""
         require_closed(formula)
-        return YES if self.scope.leaves_out(formula) else self.formula(formula, {})
+        return YES if self.scope.is_about_hidden_quorums(formula) else self.ground_formula(formula, {})
 
     def require(self, formula: Term) -> None:
         """Add a clause that the formula holds in every structure."""
-        literal = self.literal(formula)
-        self.circuit.define([literal])
+        literal = self.ground_closed_formula(formula)
+        self.circuit.add_defining_clauses([literal])
         self.circuit.clauses.append((literal,))
 
-    def variables(self) -> list[int]:
+    def symbol_variables(self) -> list[int]:
         """The variables that determine the values of all symbols."""
         return sorted({*self.truths.values(), *(abs(x) for cases in self.scalars.values() for x in cases.values())})
 
-    def _entry(self, x: Term, env: dict[Name, int]) -> tuple[_Table, tuple[int | None, ...]]:
+    def _memo_entry(self, x: Term, env: dict[Name, int]) -> tuple[_Table, tuple[int | None, ...]]:
         """The known results for a term, and the key of the one for these values."""
         table, names = self.memo.get(x) or self.memo.setdefault(x, ({}, tuple(x.free)))
         return table, tuple(map(env.get, names))
 
     # --- formulas
 
-    def formula(self, f: Term, env: dict[Name, int]) -> int:
+    def ground_formula(self, f: Term, env: dict[Name, int]) -> int:
         if f.op == "not":
-            return -self.formula(f.args[0], env)
-        table, key = self._entry(f, env)
+            return -self.ground_formula(f.args[0], env)
+        table, key = self._memo_entry(f, env)
         found = table.get(key)
         if found is None:
-            found = table[key] = self._formula(f, env)
+            found = table[key] = self._ground_formula_uncached(f, env)
         assert isinstance(found, int)
         return found
 
-    def _formula(self, f: Term, env: dict[Name, int]) -> int:
-        self.meter.spend(_SUBFORMULA)  # also if it is decided without a gate
+    def _ground_formula_uncached(self, f: Term, env: dict[Name, int]) -> int:
+        self.meter.spend(_SUBFORMULA_COST)  # also if it is decided without a gate
         c = self.circuit
         match f.op:
             case "var":
@@ -256,60 +268,60 @@ class Grounder:
             case "true" | "false":
                 return YES if f.op == "true" else NO
             case "and":
-                return self._junction(f.args, env, 1)
+                return self._ground_junction(f.args, env, 1)
             case "or":
-                return -self._junction(f.args, env, -1)
+                return -self._ground_junction(f.args, env, -1)
             case "iff":
-                return c.same(self.formula(f.args[0], env), self.formula(f.args[1], env))
+                return c.iff(self.ground_formula(f.args[0], env), self.ground_formula(f.args[1], env))
             case "eq":
-                return self._compare(f, env, equal=True)
+                return self._ground_comparison(f, env, equal=True)
             case "le":
-                return self._compare(f, env, equal=False)
+                return self._ground_comparison(f, env, equal=False)
             case "app":
-                return self._relation(f, env)
+                return self._ground_relation(f, env)
             case "forall":
-                return self._expand(f.bound, f.args[0], env, 1)
+                return self._expand_quantifier(f.bound, f.args[0], env, 1)
             case "exists":
-                return -self._expand(f.bound, f.args[0], env, -1)
+                return -self._expand_quantifier(f.bound, f.args[0], env, -1)
             case _:
                 raise TypeError(f"not a formula: {f.op}")
 
-    def _junction(self, args: tuple[Term, ...], env: dict[Name, int], sign: int) -> int:
+    def _ground_junction(self, args: tuple[Term, ...], env: dict[Name, int], sign: int) -> int:
         """The conjunction of the arguments, each negated if `sign` is -1. Stops at the first false one."""
         found = []
         for a in args:
-            x = sign * self.formula(a, env)
+            x = sign * self.ground_formula(a, env)
             if x == NO:
                 return NO
             if x != YES:
                 found.append(x)
         return self.circuit.all_of(found)
 
-    def _expand(self, bound: tuple[Term, ...], body: Term, env: dict[Name, int], sign: int) -> int:
+    def _expand_quantifier(self, bound: tuple[Term, ...], body: Term, env: dict[Name, int], sign: int) -> int:
         """The conjunction of the body for all values of the variables, each negated if `sign` is -1."""
         found = []
         inner = dict(env)
         names = [v.name for v in bound]
         for values in itertools.product(*(self.scope.elements(v.sort) for v in bound)):
             inner.update(zip(names, values, strict=True))
-            x = sign * self.formula(body, inner)
+            x = sign * self.ground_formula(body, inner)
             if x == NO:
                 return NO
             if x != YES:
                 found.append(x)
         return self.circuit.all_of(found)
 
-    def _compare(self, f: Term, env: dict[Name, int], equal: bool) -> int:
-        left, right = self.scalar(f.args[0], env), self.scalar(f.args[1], env)
+    def _ground_comparison(self, f: Term, env: dict[Name, int], equal: bool) -> int:
+        left, right = self.ground_scalar(f.args[0], env), self.ground_scalar(f.args[1], env)
         if equal:
             pairs = [[x, right[a]] for a, x in left.items() if a in right]
-        elif max(len(left), len(right)) <= _FEW:
+        elif max(len(left), len(right)) <= _MAX_PAIRWISE_ELEMENTS:
             pairs = [[x, y] for a, x in left.items() for b, y in right.items() if a <= b]
         else:
-            pairs = [[x, y] for x, y in self._with_greater(left, right)]
+            pairs = [[x, y] for x, y in self._pair_with_at_least(left, right)]
         return self.circuit.any_of([self.circuit.all_of(pair) for pair in pairs])
 
-    def _with_greater(self, left: Cases, right: Cases) -> Iterator[tuple[int, int]]:
+    def _pair_with_at_least(self, left: Cases, right: Cases) -> Iterator[tuple[int, int]]:
         """For each element: the literal that the left side equals it, and the one that the right side is no less."""
         greater, rest = NO, sorted(right)
         for a in sorted(left, reverse=True):
@@ -317,32 +329,35 @@ class Grounder:
                 greater = self.circuit.any_of([greater, right[rest.pop()]])
             yield left[a], greater
 
-    def _relation(self, f: Term, env: dict[Name, int]) -> int:
+    def _ground_relation(self, f: Term, env: dict[Name, int]) -> int:
         found = []
         if isinstance(f.name, Choice):
-            return -self._expand(*candidates(f), env, -1)
+            return -self._expand_quantifier(*choice_candidates(f), env, -1)
         if isinstance(f.name, Paths):
-            paths, ends = self._paths(graph_of(f), env), self.arguments(f.args[-2:], env)
+            paths, ends = self._path_literals(graph_of(f), env), self.argument_combinations(f.args[-2:], env)
             return self.circuit.any_of([self.circuit.all_of([guard, paths[a][b]]) for (a, b), guard in ends])
         if isinstance(f.name, BuiltIn):
-            return self.circuit.any_of([y for at, y in self.arguments(f.args, env) if self.scope.value(f.name, at)])
+            return self.circuit.any_of(
+                [y for at, y in self.argument_combinations(f.args, env) if self.scope.built_in_value(f.name, at)]
+            )
         self.sorts[f.name] = tuple([a.sort for a in f.args])
-        for values, guard in self.arguments(f.args, env):
+        for values, guard in self.argument_combinations(f.args, env):
             key = (f.name, values)
             x = self.truths.get(key)
             if x is None:
-                x = self.truths[key] = self.circuit.fresh()
+                x = self.truths[key] = self.circuit.new_variable()
             found.append(x if guard == YES else self.circuit.all_of([guard, x]))
         return self.circuit.any_of(found)
 
-    def _paths(self, graph: Graph, env: dict[Name, int]) -> list[list[int]]:
+    def _path_literals(self, graph: Graph, env: dict[Name, int]) -> list[list[int]]:
         """For each two elements, the literal that a path leads from one to the other, by Warshall's algorithm."""
         key = graph, frozenset((name, env[name]) for a in graph.arguments for name in a.free)
         if key not in self.paths:
             c, edges, elements = self.circuit, graph.edges, self.scope.elements(graph.sort)
             x, y = (v.name for v in edges.variables)
             found = [
-                [YES if a == b else self.formula(edges.member, env | {x: a, y: b}) for b in elements] for a in elements
+                [YES if a == b else self.ground_formula(edges.member, env | {x: a, y: b}) for b in elements]
+                for a in elements
             ]
             for via, a, b in itertools.product(elements, repeat=3):
                 if via not in (a, b):
@@ -352,68 +367,75 @@ class Grounder:
 
     # --- scalars
 
-    def scalar(self, x: Term, env: dict[Name, int]) -> Cases:
+    def ground_scalar(self, x: Term, env: dict[Name, int]) -> Cases:
         if x.op == "var":
             return {env[x.name]: YES}
         if x.op == "int":
             return {x.number: YES}
         if isinstance(x.sort, ty.Bool):
-            truth = self.formula(x, env)
+            truth = self.ground_formula(x, env)
             return {1: truth, 0: -truth} if truth not in (YES, NO) else {int(truth == YES): YES}
-        table, key = self._entry(x, env)
+        table, key = self._memo_entry(x, env)
         found = table.get(key)
         if found is None:
-            found = table[key] = self._scalar(x, env)
+            found = table[key] = self._ground_scalar_uncached(x, env)
         assert isinstance(found, dict)
         return found
 
-    def _scalar(self, x: Term, env: dict[Name, int]) -> Cases:
+    def _ground_scalar_uncached(self, x: Term, env: dict[Name, int]) -> Cases:
         if x.op == "ite":
-            condition = self.formula(x.args[0], env)
+            condition = self.ground_formula(x.args[0], env)
             if condition in (YES, NO):
-                return self.scalar(x.args[1 if condition == YES else 2], env)
-            weighted = [(condition, self.scalar(x.args[1], env)), (-condition, self.scalar(x.args[2], env))]
-            return self._merged((v, [c, y]) for c, cases in weighted for v, y in cases.items())
+                return self.ground_scalar(x.args[1 if condition == YES else 2], env)
+            weighted = [
+                (condition, self.ground_scalar(x.args[1], env)),
+                (-condition, self.ground_scalar(x.args[2], env)),
+            ]
+            return self._merge_cases((v, [c, y]) for c, cases in weighted for v, y in cases.items())
         if x.op in ("add", "sub", "mul", "div", "mod"):
-            left, right = self.scalar(x.args[0], env), self.scalar(x.args[1], env)
-            return self._merged((computed(x.op, a, b), [p, q]) for a, p in left.items() for b, q in right.items())
+            left, right = self.ground_scalar(x.args[0], env), self.ground_scalar(x.args[1], env)
+            return self._merge_cases(
+                (compute_arithmetic(x.op, a, b), [p, q]) for a, p in left.items() for b, q in right.items()
+            )
         if x.op in TOTALS:
-            return self._total(x, env)
+            return self._ground_total(x, env)
         if x.op != "app":
             raise TypeError(f"not a scalar: {x.op}")
         if isinstance(x.name, Choice):
-            return self._choice(x, x.name, env)
+            return self._ground_choice(x, x.name, env)
         if isinstance(x.name, BuiltIn | Element):
-            return self._merged((self.scope.value(x.name, at), [y]) for at, y in self.arguments(x.args, env))
+            return self._merge_cases(
+                (self.scope.built_in_value(x.name, at), [y]) for at, y in self.argument_combinations(x.args, env)
+            )
         self.sorts[x.name] = tuple([a.sort for a in x.args])
-        return self._merged(
+        return self._merge_cases(
             (v, [guard, y])
-            for values, guard in self.arguments(x.args, env)
-            for v, y in self.unknown(x.name, values, x.sort).items()
+            for values, guard in self.argument_combinations(x.args, env)
+            for v, y in self.symbol_cases(x.name, values, x.sort).items()
         )
 
-    def _choice(self, x: Term, choice: Choice, env: dict[Name, int]) -> Cases:
+    def _ground_choice(self, x: Term, choice: Choice, env: dict[Name, int]) -> Cases:
         """The first candidate. If there is none, it is the first element, or a representative outside of the scope."""
         assert choice.variable is not None
-        variables, is_candidate = candidates(x)
+        variables, is_candidate = choice_candidates(x)
         names, none_yet = [v.name for v in variables], YES
         cases: list[tuple[int, list[int]]] = []
         for values in itertools.product(*(self.scope.elements(v.sort) for v in variables)):
-            here = self.formula(is_candidate, env | dict(zip(names, values, strict=True)))
+            here = self.ground_formula(is_candidate, env | dict(zip(names, values, strict=True)))
             cases.append((values[choice.variable], [none_yet, here]))
             none_yet = self.circuit.all_of([none_yet, -here])
         if not is_representative(x):
             cases.append((self.scope.elements(x.sort)[0], [none_yet]))
-        return self._merged(iter(cases))
+        return self._merge_cases(iter(cases))
 
-    def _total(self, x: Term, env: dict[Name, int]) -> Cases:
+    def _ground_total(self, x: Term, env: dict[Name, int]) -> Cases:
         found, names = {0: YES}, [v.name for v in x.bound]
         for values in itertools.product(*(self.scope.elements(v.sort) for v in x.bound)):
-            cases = sorted(self.scalar(x.args[0], env | dict(zip(names, values, strict=True))).items())
-            found = self._merged((n + k, [y, z]) for n, y in found.items() for k, z in cases)
+            cases = sorted(self.ground_scalar(x.args[0], env | dict(zip(names, values, strict=True))).items())
+            found = self._merge_cases((n + k, [y, z]) for n, y in found.items() for k, z in cases)
         return found
 
-    def _merged(self, pairs: Iterator[tuple[int, list[int]]]) -> Cases:
+    def _merge_cases(self, pairs: Iterator[tuple[int, list[int]]]) -> Cases:
         found: dict[int, list[int]] = {}
         for value, literals in pairs:
             x = self.circuit.all_of(literals)
@@ -423,9 +445,11 @@ class Grounder:
         certain = [value for value, x in merged.items() if x == YES]
         return {certain[0]: YES} if certain else merged
 
-    def arguments(self, args: tuple[Term, ...], env: dict[Name, int]) -> Iterator[tuple[tuple[int, ...], int]]:
+    def argument_combinations(
+        self, args: tuple[Term, ...], env: dict[Name, int]
+    ) -> Iterator[tuple[tuple[int, ...], int]]:
         """All combinations of values of the arguments, each with its condition."""
-        cases = [self.scalar(a, env) for a in args]
+        cases = [self.ground_scalar(a, env) for a in args]
         if all(len(c) == 1 for c in cases):
             yield tuple([next(iter(c)) for c in cases]), self.circuit.all_of([x for c in cases for x in c.values()])
             return
@@ -434,12 +458,12 @@ class Grounder:
             if guard != NO:
                 yield tuple([v for v, _ in combination]), guard
 
-    def unknown(self, name: Name, values: tuple[int, ...], sort: Sort) -> Cases:
+    def symbol_cases(self, name: Name, values: tuple[int, ...], sort: Sort) -> Cases:
         """The unknown value of a symbol of the spec for concrete arguments."""
         key = (name, values, sort)
         if key not in self.scalars:
             elements = self.scope.elements(sort)
             if isinstance(name, Uninterpreted) and name.path[-1:] == ("queued",):  # each position must be in the scope
                 elements = [*itertools.takewhile(elements.__contains__, itertools.count())]
-            self.scalars[key] = dict(zip(elements, self.circuit.one_of(len(elements)), strict=True))
+            self.scalars[key] = dict(zip(elements, self.circuit.new_one_hot_literals(len(elements)), strict=True))
         return self.scalars[key]

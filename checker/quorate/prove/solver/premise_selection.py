@@ -7,12 +7,12 @@ from functools import cache
 
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.choices import with_axioms
-from quorate.prove.logic.normal_forms import negation_normal
+from quorate.prove.logic.normal_forms import negation_normal_form
 from quorate.prove.logic.symbols import BuiltIn
 from quorate.prove.logic.terms import Choice, Symbol, Term
 from quorate.prove.planning.assumptions import Assumption
 
-_MUCH = 0.5  # the proportion of common symbols from which two formulas count as similar
+_MIN_SIMILARITY = 0.5  # the proportion of common symbols from which two formulas count as similar
 
 
 class Relevance:
@@ -22,17 +22,17 @@ class Relevance:
         self.clauses = tuple(clauses)
         whole = {f.name: with_axioms(f.formula) for f in self.clauses}
         self.symbols = {name: _symbols(formula) for name, formula in whole.items()}
-        self.universal = frozenset(f.name for f in self.clauses if not states_existence(f.formula))
+        self.universal = frozenset(f.name for f in self.clauses if not has_existential(f.formula))
         """The clauses without existential quantifiers. They never introduce new elements, so a query can have many."""
-        self.near = cache(self._near)
+        self.similar_clauses = cache(self._find_similar_clauses)
 
-    def _near(self, source: str) -> frozenset[str]:
+    def _find_similar_clauses(self, source: str) -> frozenset[str]:
         """The clauses that are similar to a clause of the property `source`."""
         own = [self.symbols[f.name] for f in self.clauses if f.source == source]
         return frozenset(
             name
             for name, symbols in self.symbols.items()
-            if any(len(symbols & mine) >= _MUCH * len(symbols | mine) for mine in own)
+            if any(len(symbols & mine) >= _MIN_SIMILARITY * len(symbols | mine) for mine in own)
         )
 
 
@@ -43,6 +43,6 @@ def _symbols(formula: Term) -> frozenset[Symbol]:
     )
 
 
-def states_existence(formula: Term) -> bool:
-    parts = t.subterms(negation_normal(formula))
+def has_existential(formula: Term) -> bool:
+    parts = t.subterms(negation_normal_form(formula))
     return any(x.op in ("exists", *t.TOTALS) or isinstance(x.name, Choice) for x in parts)

@@ -10,7 +10,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from functools import lru_cache, partial
 from typing import Literal, NamedTuple
 
-from quorate.prove.counting.sums import totals
+from quorate.prove.counting.sums import distinct_totals
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.choices import is_constant, with_axioms
 from quorate.prove.logic.symbols import Auxiliary, LogicVariable
@@ -34,9 +34,11 @@ class ProductLaw(NamedTuple):
     trigger: tuple[Term, ...]
 
 
-def needs_laws(formulas: Sequence[Term], constants: frozenset[str]) -> bool:
+def needs_product_laws(formulas: Sequence[Term], constants: frozenset[str]) -> bool:
     """Whether the formulas multiply or divide a number that varies, and have no sum, which needs other laws."""
-    return any(_has_products(each, constants) for each in formulas) and all(x.op != "sum" for x in totals(formulas))
+    return any(_has_products(each, constants) for each in formulas) and all(
+        x.op != "sum" for x in distinct_totals(formulas)
+    )
 
 
 @lru_cache(maxsize=1024)
@@ -48,7 +50,7 @@ def _is_nonlinear(x: Term) -> bool:
     return x.op in _KINDS and all(a.op != "int" for a in (x.args if x.op == "mul" else x.args[1:]))
 
 
-def linear(formula: Term) -> Term:
+def linearize(formula: Term) -> Term:
     """The formula with the functions in place of the operations. A constant factor comes second, like a divisor."""
     made: dict[Term, Term] = {}
 
@@ -63,8 +65,8 @@ def linear(formula: Term) -> Term:
     return walk(formula)
 
 
-def laws() -> Iterator[ProductLaw]:
-    """The laws with the real operations, for `linear`."""
+def product_laws() -> Iterator[ProductLaw]:
+    """The laws with the real operations, for `linearize`."""
     a, b, d = (t.var(LogicVariable("a", i), t.INT) for i in range(3))
     quotient, remainder = t.arithmetic("div", a, d), t.arithmetic("mod", a, d)
 

@@ -54,7 +54,7 @@ class Profile:
         finally:
             self.add(name, thread_time() - start)
 
-    def table(self) -> str:
+    def format_table(self) -> str:
         """The phases as lines of text, the longest first, and then the steps."""
         rows = sorted(self.phases.items(), key=lambda row: -row[1][0])
         return "\n".join(

@@ -16,7 +16,7 @@ _STATUS = {"proved": Status.HOLDS, "refuted": Status.VIOLATED, "unknown": Status
 
 
 @frozen
-class Discharged:
+class DischargeResult:
     """The result of one obligation.
 
     `used`: the facts in the unsat core of the successful query. `failure`: a counterexample. `seconds`: the time that
@@ -37,7 +37,7 @@ class Discharged:
     query: Query | None = field(default=None, repr=False)
 
 
-def result(r: Discharged) -> ObligationResult:
+def to_obligation_result(r: DischargeResult) -> ObligationResult:
     """The result of one obligation, in the form that verdicts use."""
     o = r.obligation
     return ObligationResult(

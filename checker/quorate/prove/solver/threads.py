@@ -15,7 +15,7 @@ from quorate.support import host
 R = TypeVar("R")
 
 
-def turns(count: int) -> list[AbstractContextManager[None]]:
+def ordered_turns(count: int) -> list[AbstractContextManager[None]]:
     """Contexts that threads enter in this order: each waits until the one before it has been left."""
 
     @contextmanager
@@ -31,7 +31,7 @@ def turns(count: int) -> list[AbstractContextManager[None]]:
     return [turn(*pair) for pair in pairwise(events)]
 
 
-def once(function: Callable[[], None]) -> Callable[[], None]:
+def call_once(function: Callable[[], None]) -> Callable[[], None]:
     """A function that calls `function` the first time. Other threads wait until that call has ended."""
     lock, waiting = Lock(), [function]
 
@@ -43,14 +43,17 @@ def once(function: Callable[[], None]) -> Callable[[], None]:
     return call
 
 
-class Threads(Generic[R]):
-    """A pool of `count` threads. In a browser there are none, and `finished` does the work, one item at a time."""
+class DaemonThreadPool(Generic[R]):
+    """A pool of `count` threads.
+
+    In a browser there are none, and `wait_for_finished` does the work, one item at a time.
+    """
 
     def __init__(self, count: int) -> None:
         self.count = 0 if host.IN_BROWSER else count
         self.waiting: SimpleQueue[tuple[Future[R], Callable[[], R]] | None] = SimpleQueue()
         for _ in range(self.count):
-            Thread(target=self._work, daemon=True).start()
+            Thread(target=self._run_worker, daemon=True).start()
 
     def submit(self, work: Callable[[], R]) -> Future[R]:
         """The future result of `work`."""
@@ -58,7 +61,7 @@ class Threads(Generic[R]):
         self.waiting.put((future, work))
         return future
 
-    def finished(self, futures: Iterable[Future[R]]) -> set[Future[R]]:
+    def wait_for_finished(self, futures: Iterable[Future[R]]) -> set[Future[R]]:
         """The futures that are done, after a short wait for the first one."""
         if not self.count and not self.waiting.empty() and (task := self.waiting.get()) is not None:
             future, work = task
@@ -73,7 +76,7 @@ class Threads(Generic[R]):
         for _ in range(self.count):
             self.waiting.put(None)
 
-    def _work(self) -> None:
+    def _run_worker(self) -> None:
         while (task := self.waiting.get()) is not None:
             future, work = task
             try:

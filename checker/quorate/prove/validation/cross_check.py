@@ -27,8 +27,8 @@ from quorate.language.traverse import walk_parts
 from quorate.source import SpecError
 from quorate.support.host import IN_BROWSER, thread_time
 
-_LEAST_STATES, _MOST_STATES = 50, 500  # for each instance
-_MOST_INITIAL = 100  # leaves room for their successors
+_MIN_STATES, _MAX_STATES = 50, 500  # for each instance
+_MAX_INITIAL = 100  # leaves capacity for their successors
 _TOO_MANY_SUBSETS = "Q0612"  # a limit of the interpreter, which proofs do not have
 
 
@@ -42,7 +42,7 @@ def cross_check(spec: ir.Spec, proved: Sequence[ir.Property], seconds: float, *,
     The instances are those of the spec, the smallest first, and one with a few elements of each sort. `complete`: all
     obligations are proved, so no operation may be undefined either. Raises FalseProof.
     """
-    instances, end, checked = _instances(with_symbolic_bounds(spec)), thread_time() + seconds, False
+    instances, end, checked = _instance_factories(with_symbolic_bounds(spec)), thread_time() + seconds, False
     for done, instance in enumerate(instances):
         begin, waiting = thread_time(), len(instances) - done
         if waiting == 1 and not checked:  # a pause of the garbage collector can have used up the time
@@ -50,19 +50,19 @@ def cross_check(spec: ir.Spec, proved: Sequence[ir.Property], seconds: float, *,
         left = end - begin
         # Each instance gets an equal share, but a large spec may need most of the time to reach its first states.
         with suppress(_OutOfTime, SpecError, RecursionError), _time_limit(left if waiting == 1 else 0.8 * left):
-            for count, _ in enumerate(_Comparison(Interpreter(instance()), proved, complete).states()):
+            for count, _ in enumerate(_PropertyTester(Interpreter(instance()), proved, complete).check_first_states()):
                 checked = True
-                if thread_time() > (end if count < _LEAST_STATES else begin + left / waiting):
+                if thread_time() > (end if count < _MIN_STATES else begin + left / waiting):
                     break
     return checked
 
 
-def _instances(spec: ir.Spec) -> list[Callable[[], Instance]]:
+def _instance_factories(spec: ir.Spec) -> list[Callable[[], Instance]]:
     declared = sorted(spec.instances, key=lambda decl: sum(size for _, size in decl.sizes))
     return [*(partial(instantiate, spec, decl) for decl in declared), partial(_small_instance, spec)]
 
 
-class _Comparison:
+class _PropertyTester:
     """Compares the proved properties with their values in one instance."""
 
     def __init__(self, interpreter: Interpreter, proved: Sequence[ir.Property], complete: bool) -> None:
@@ -70,21 +70,21 @@ class _Comparison:
         self.invariants = [(p.name, interpreter.predicate(p.clauses)) for p in proved if p.kind != "step"]
         self.steps = [(p.name, interpreter.step_predicate(p.clauses)) for p in proved if p.kind == "step"]
 
-    def states(self) -> Iterator[State]:
+    def check_first_states(self) -> Iterator[State]:
         """The first states in breadth-first order, each as soon as the properties are true in it."""
-        found = list(islice(self.interpreter.initial(), _MOST_INITIAL))
+        found = list(islice(self.interpreter.initial(), _MAX_INITIAL))
         seen = set(found)
         for state in found:  # grows
             for name, holds in self.invariants:
-                self.require(name, holds, state)
+                self.require_holds(name, holds, state)
             yield state
             expansion = self.interpreter.expand(state)
             if expansion.has_error and self.complete and self.has_undefined_step(state):
-                raise self.difference("all steps were proved to be defined, but one is undefined or out of range")
+                raise self.make_error("all steps were proved to be defined, but one is undefined or out of range")
             for _, after in expansion.steps:
                 for name, keeps in self.steps:
-                    self.require(name, keeps, state, after)
-                if after not in seen and len(found) < _MOST_STATES:
+                    self.require_holds(name, keeps, state, after)
+                if after not in seen and len(found) < _MAX_STATES:
                     seen.add(after)
                     found.append(after)
 
@@ -92,15 +92,15 @@ class _Comparison:
         steps = (*self.interpreter.steps(state), *self.interpreter.constraint_cut_steps(state))
         return any(isinstance(step, FailedStep) and step.error.code != _TOO_MANY_SUBSETS for step in steps)
 
-    def require(self, name: str, holds: Callable[..., bool], *states: State) -> None:
+    def require_holds(self, name: str, holds: Callable[..., bool], *states: State) -> None:
         try:
             if not holds(*states):
-                raise self.difference(f"`{name}` was proved, but is violated")
+                raise self.make_error(f"`{name}` was proved, but is violated")
         except EvaluationError as error:
             if self.complete and error.code != _TOO_MANY_SUBSETS:
-                raise self.difference(f"`{name}` was proved, but is undefined") from None
+                raise self.make_error(f"`{name}` was proved, but is undefined") from None
 
-    def difference(self, what: str) -> FalseProof:
+    def make_error(self, what: str) -> FalseProof:
         instance = self.interpreter.instance
         sizes = ", ".join(f"{name} = {size}" for name, size in instance.sizes)
         return FalseProof(f"{what} in the instance `{instance.decl.name}`" + (f" ({sizes})" if sizes else ""))
@@ -114,7 +114,7 @@ def _small_instance(spec: ir.Spec) -> Instance:
     assumed = tuple(p for p in spec.properties if p.kind == "assume")
     named = (int(e.value) for e in walk_parts(assumed) if isinstance(e, ir.Const) and isinstance(e.type, ty.Int))
     lows = dict.fromkeys((2, 0, *(near for number in named for near in (number, number - 1, -number - 1))))
-    choices = [dict.fromkeys(with_integers(c, low, low + 1) for low in lows) for c in spec.constants]
+    choices = [dict.fromkeys(bound_integer_constant(c, low, low + 1) for low in lows) for c in spec.constants]
     for constants, size in product(islice(product(*choices), 100), (2, 3, 1, 4)):
         sizes = {s.name: size for s in spec.sorts} | {o.name: size + 1 for o in spec.orders} | spec.fixed_sizes
         with suppress(SpecError):
@@ -123,20 +123,20 @@ def _small_instance(spec: ir.Spec) -> Instance:
     return instantiate(spec, default_instance(spec))
 
 
-def with_integers(constant: ir.ConstantDecl, low: int, high: int) -> ir.ConstantDecl:
+def bound_integer_constant(constant: ir.ConstantDecl, low: int, high: int) -> ir.ConstantDecl:
     """The constant with a range in place of the type Int, so that its values can be listed."""
     ends = (ir.Const(n, type=ty.Int(), span=constant.span) for n in (low, high))
-    return replace(constant, type=_bounded(constant.type, ty.Range(*ends)))
+    return replace(constant, type=_replace_int_with_range(constant.type, ty.Range(*ends)))
 
 
-def _bounded(type_: ty.Type, integers: ty.Range) -> ty.Type:
+def _replace_int_with_range(type_: ty.Type, integers: ty.Range) -> ty.Type:
     match type_:
         case ty.Int():
             return integers
         case ty.Option(item) | ty.Set(item) | ty.Seq(_, item):
-            return replace(type_, item=_bounded(item, integers))
+            return replace(type_, item=_replace_int_with_range(item, integers))
         case ty.Map(key, value):
-            return ty.Map(key, _bounded(value, integers))
+            return ty.Map(key, _replace_int_with_range(value, integers))
         case ty.Bool() | ty.Range() | ty.Sort() | ty.Order() | ty.Quorum() | ty.Enum():
             return type_
         case ty.Record() | ty.Message() | ty.Bag() | ty.Queue():

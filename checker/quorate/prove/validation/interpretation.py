@@ -16,20 +16,20 @@ from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import State
 from quorate.language import types as ty
 from quorate.prove.logic.symbols import (
+    CollectionSort,
     FieldName,
-    Folded,
+    FoldedDefinition,
     Membership,
-    Objects,
     Owner,
     Part,
     Presence,
     Sort,
-    Stored,
+    SpecVariable,
     Uninterpreted,
     instance_sorts,
 )
 from quorate.prove.logic.terms import Symbol
-from quorate.prove.validation.reference import Reference
+from quorate.prove.validation.reference import ReferenceInterpreter
 from quorate.prove.validation.samples import NoValue, Sampler
 from quorate.support.work import TooCostly
 
@@ -41,7 +41,7 @@ _Writer: TypeAlias = Callable[[Row, Value], None]
 _Key: TypeAlias = tuple[tuple[Presence, ...], Row]
 _OneArgument = ty.Bool | ty.Int | ty.Range | ty.Sort | ty.Order | ty.Quorum | ty.Enum | ty.Set | ty.Map | ty.Seq
 
-_MOST_OBJECTS = 32  # of a type whose values are all listed; of a larger one, only those that occur are elements
+_MAX_OBJECTS = 32  # of a type whose values are all listed; of a larger one, only those that occur are elements
 
 
 class Interpretation:
@@ -51,11 +51,11 @@ class Interpretation:
     A folded definition gets its value for some arguments when that is first read.
     """
 
-    reference: Reference
+    reference: ReferenceInterpreter
     domains: Domains
     state: State
 
-    def __init__(self, sampler: Sampler, reified: Sequence[Objects], is_wide: Callable[[ty.Type], bool]) -> None:
+    def __init__(self, sampler: Sampler, reified: Sequence[CollectionSort], is_wide: Callable[[ty.Type], bool]) -> None:
         self._is_wide = is_wide
         self.sampler, self.spec, self.meter = sampler, sampler.spec, sampler.meter
         self.tables: defaultdict[Symbol, Table] = defaultdict(dict)
@@ -64,24 +64,24 @@ class Interpretation:
         self.integers: set[int] = set()
         self._unfolded: set[tuple[Uninterpreted, Row]] = set()
         self._sorts = {sort.type: sort for sort in reified}
-        self._loaded: Reference | None = None
+        self._loaded: ReferenceInterpreter | None = None
         self._values: dict[Owner, tuple[ty.Type, Value]] = {}
-        self._listed: dict[Objects, bool] = {}
+        self._listed: dict[CollectionSort, bool] = {}
         self._owned: defaultdict[Owner, list[Table]] = defaultdict(list)
         self._writers: dict[tuple[Uninterpreted, ty.Type], _Writer] = {}
 
-    def load(self, reference: Reference, state: State) -> None:
+    def load(self, reference: ReferenceInterpreter, state: State) -> None:
         """Take the sorts and constants of an instance, and the variables of a state. Other symbols are unspecified."""
-        if reference is not self._loaded or sum(map(len, self.objects.values())) > _MOST_OBJECTS:
-            self._start(reference)
+        if reference is not self._loaded or sum(map(len, self.objects.values())) > _MAX_OBJECTS:
+            self._load_instance(reference)
         self.state = state
         for owner in {call[0].owner for call in self._unfolded}:
-            self._forget(owner)
+            self._clear_tables_of(owner)
         self._unfolded.clear()
         for v, value in zip(self.spec.variables, state, strict=False):
-            self.assign(Stored(v.name), v.type, value)
+            self.assign(SpecVariable(v.name), v.type, value)
 
-    def _start(self, reference: Reference) -> None:
+    def _load_instance(self, reference: ReferenceInterpreter) -> None:
         self.meter.spend(20 + len(self.tables) // 8)
         self.reference, self.domains, self._loaded = reference, reference.domains, None
         for table in self.tables.values():
@@ -97,33 +97,33 @@ class Interpretation:
             rows = ((element, quorum) for quorum, members in enumerate(family) for element in sorted(members))
             self.tables[Membership(ty.Quorum(name))].update(dict.fromkeys(rows, True))
         for c in spec.constants:
-            self.assign(Stored(c.name), c.type, reference.instance.valuations[0].constants[c.name])
+            self.assign(SpecVariable(c.name), c.type, reference.instance.valuations[0].constants[c.name])
         self._loaded = reference
 
     def assign(self, owner: Owner, type_: ty.Type, value: Value) -> None:
         """Give a value to the symbols of an owner."""
         self.meter.spend(3)
         if self._values.get(owner) != (type_, value):
-            self._forget(owner)
+            self._clear_tables_of(owner)
             self.write(Uninterpreted(owner), (), type_, value)
             self._values[owner] = type_, value
 
-    def _forget(self, owner: Owner) -> None:
+    def _clear_tables_of(self, owner: Owner) -> None:
         self._values.pop(owner, None)
         for table in self._owned[owner]:
             table.clear()
 
     def write(self, symbol: Uninterpreted, row: Row, type_: ty.Type, value: Value) -> None:
         """Enter a value into the tables of a symbol and its parts, for these first arguments."""
-        self._writer(symbol, type_)(row, value)
+        self._cached_writer(symbol, type_)(row, value)
 
-    def on_demand(self, symbol: Uninterpreted, row: Row) -> int:
+    def folded_entry(self, symbol: Uninterpreted, row: Row) -> int:
         """An entry of a folded definition, which the interpreter computes. It is zero where that is undefined."""
-        assert isinstance(symbol.owner, Folded)
+        assert isinstance(symbol.owner, FoldedDefinition)
         self.meter.spend(10)
         definition = next(d for d in self.spec.definitions if d.name == symbol.owner.name)
         options, scalars = [*reversed(symbol.path)], [*reversed(row)]
-        names = {b.uid: self._whole_argument(b.type, options, scalars) for b in definition.parameters}
+        names = {b.uid: self._decode_argument(b.type, options, scalars) for b in definition.parameters}
         call = (
             Uninterpreted(symbol.owner, symbol.path[: len(symbol.path) - len(options)]),
             row[: len(row) - len(scalars)],
@@ -136,7 +136,7 @@ class Interpretation:
 
     # --- elements
 
-    def occurring(self, sort: Sort) -> int:
+    def object_count(self, sort: Sort) -> int:
         """The number of objects of a sort so far."""
         return len(self.objects[sort])
 
@@ -144,25 +144,25 @@ class Interpretation:
         """Elements of a sort, and whether these are all."""
         if isinstance(sort, ty.Int):
             return sorted(self.integers), False
-        if not isinstance(sort, Objects):
+        if not isinstance(sort, CollectionSort):
             return range(self.sizes[sort]), True
         if sort not in self._listed:
             self._listed[sort] = self._list_objects(sort)
         return range(len(self.objects[sort])), self._listed[sort]
 
-    def _list_objects(self, sort: Objects) -> bool:
+    def _list_objects(self, sort: CollectionSort) -> bool:
         """Add the values of small types as elements. Returns whether the sort has no others."""
         small = [
             each
             for each in self.sampler.types
-            if ty.erase_ranges(each) == sort.type and self.domains.size(each) <= _MOST_OBJECTS
+            if ty.erase_ranges(each) == sort.type and self.domains.size(each) <= _MAX_OBJECTS
         ]
         for type_ in small:
             for value in self.domains.values(type_, self.spec.span):
-                self._object(sort, value)
+                self._intern_object(sort, value)
         return bool(small) and not any(isinstance(x, ty.Int | ty.Range) for x in ty.types_in(sort.type, self.spec))
 
-    def _object(self, sort: Objects, value: Value) -> int:
+    def _intern_object(self, sort: CollectionSort, value: Value) -> int:
         known = self.objects[sort]
         if value not in known:
             with self.meter.in_one_piece():
@@ -170,15 +170,15 @@ class Interpretation:
                 self.write(Uninterpreted(sort), (known[value],), sort.type, value)
         return known[value]
 
-    def _sort(self, type_: ty.Set | ty.Map | ty.Seq) -> Objects:
+    def _collection_sort(self, type_: ty.Set | ty.Map | ty.Seq) -> CollectionSort:
         """The sort of objects for a type. One that no formula mentions gets a number of its own."""
         erased = ty.erase_ranges(type_)
         assert isinstance(erased, ty.Set | ty.Map | ty.Seq)
-        return self._sorts.get(erased) or self._sorts.setdefault(erased, Objects(erased, -1 - len(self._sorts)))
+        return self._sorts.get(erased) or self._sorts.setdefault(erased, CollectionSort(erased, -1 - len(self._sorts)))
 
     # --- keys and elements of sets, as arguments
 
-    def _key(self, type_: ty.Type, value: Value) -> _Key:
+    def _encode_key(self, type_: ty.Type, value: Value) -> _Key:
         """The pattern of the options in a value, and its scalars."""
         match type_:
             case ty.Bool() | ty.Sort() | ty.Order() | ty.Quorum() | ty.Enum():
@@ -188,65 +188,73 @@ class Interpretation:
                 return (), (value,)
             case ty.Record() | ty.Message():
                 self.meter.spend(3 * len(value))
-                keys = [self._key(f, each) for (_, f), each in zip(self.domains.fields(type_), value, strict=True)]
+                keys = [
+                    self._encode_key(f, each) for (_, f), each in zip(self.domains.fields(type_), value, strict=True)
+                ]
                 return sum((options for options, _ in keys), ()), sum((row for _, row in keys), ())
             case ty.Option(item):
-                options, row = ((), ()) if value is None else self._key(item, value)
+                options, row = ((), ()) if value is None else self._encode_key(item, value)
                 return ("absent" if value is None else "present", *options), row
             case ty.Set() | ty.Map() | ty.Seq():
-                return (), (self._object(self._sort(type_), value),)
+                return (), (self._intern_object(self._collection_sort(type_), value),)
             case ty.Bag() | ty.Queue():
                 raise TypeError("a key cannot contain a bag or a queue")
             case _:
                 assert_never(type_)
 
-    def _wide_key(self, type_: ty.Type, value: Value) -> Row:
+    def _encode_wide_key(self, type_: ty.Type, value: Value) -> Row:
         """The scalars of a value, with a flag for each option. Inside an absent one, all are 0."""
         match type_:
             case ty.Record() | ty.Message():
                 fields = self.domains.fields(type_)
                 self.meter.spend(3 * len(fields))
-                return tuple([x for i, (_, f) in enumerate(fields) for x in self._wide_key(f, value and value[i])])
+                return tuple(
+                    [x for i, (_, f) in enumerate(fields) for x in self._encode_wide_key(f, value and value[i])]
+                )
             case ty.Option(item):
-                return value is not None, *self._wide_key(item, value)
-            case ty.Set() | ty.Map() | ty.Seq() if value is None and not self.occurring(self._sort(type_)):
-                return self._key(type_, self.sampler.value(self.domains, type_))[1]  # the object 0 must exist
+                return value is not None, *self._encode_wide_key(item, value)
+            case ty.Set() | ty.Map() | ty.Seq() if value is None and not self.object_count(
+                self._collection_sort(type_)
+            ):
+                return self._encode_key(type_, self.sampler.random_value(self.domains, type_))[
+                    1
+                ]  # the object 0 must exist
             case _ if isinstance(type_, _OneArgument):
-                return (0,) if value is None else self._key(type_, value)[1]
+                return (0,) if value is None else self._encode_key(type_, value)[1]
             case _:
                 raise TypeError(f"{ty.show(type_)} cannot be in a key")
 
-    def _whole_argument(self, type_: ty.Type, options: list[Part], scalars: list[int]) -> Value:
+    def _decode_argument(self, type_: ty.Type, options: list[Part], scalars: list[int]) -> Value:
         if not self._is_wide(type_):
-            return self._argument(type_, options, scalars)
+            return self._decode_key(type_, options, scalars)
         options.pop()
-        return self._wide_argument(type_, scalars)
+        return self._decode_wide_key(type_, scalars)
 
-    def _wide_argument(self, type_: ty.Type, scalars: list[int], is_present: bool = True) -> Value:
-        """The inverse of `_wide_key`."""
+    def _decode_wide_key(self, type_: ty.Type, scalars: list[int], is_present: bool = True) -> Value:
+        """The inverse of `_encode_wide_key`."""
         match type_:
             case ty.Record() | ty.Message():
-                return tuple([self._wide_argument(f, scalars, is_present) for _, f in self.domains.fields(type_)])
+                return tuple([self._decode_wide_key(f, scalars, is_present) for _, f in self.domains.fields(type_)])
             case ty.Option(item):
                 is_present &= bool(scalars.pop())
-                inside = self._wide_argument(item, scalars, is_present)
+                inside = self._decode_wide_key(item, scalars, is_present)
                 return inside if is_present else None
             case _ if isinstance(type_, _OneArgument):
-                return self._argument(type_, [], scalars) if is_present else scalars.pop()
+                return self._decode_key(type_, [], scalars) if is_present else scalars.pop()
             case _:
                 raise TypeError(f"{ty.show(type_)} cannot be in a key")
 
-    def _argument(self, type_: ty.Type, options: list[Part], scalars: list[int]) -> Value:
-        """The inverse of `_key`. It takes options and scalars from the ends of the lists."""
+    def _decode_key(self, type_: ty.Type, options: list[Part], scalars: list[int]) -> Value:
+        """The inverse of `_encode_key`. It takes options and scalars from the ends of the lists."""
         match type_:
             case ty.Record() | ty.Message():
-                return tuple([self._argument(field, options, scalars) for _, field in self.domains.fields(type_)])
+                return tuple([self._decode_key(field, options, scalars) for _, field in self.domains.fields(type_)])
             case ty.Option(item):
-                return self._argument(item, options, scalars) if options.pop() == "present" else None
+                return self._decode_key(item, options, scalars) if options.pop() == "present" else None
             case ty.Set() | ty.Map() | ty.Seq():
                 if (number := scalars.pop()) < 0:
                     raise TooCostly  # the value occurs nowhere
-                return [*self.objects[self._sort(type_)]][number]
+                return [*self.objects[self._collection_sort(type_)]][number]
             case ty.Bool() | ty.Int() | ty.Range() | ty.Sort() | ty.Order() | ty.Quorum() | ty.Enum():
                 return scalars.pop()
             case ty.Bag() | ty.Queue():
@@ -256,7 +264,7 @@ class Interpretation:
 
     # --- values, as entries of tables
 
-    def _writer(self, symbol: Uninterpreted, type_: ty.Type) -> _Writer:
+    def _cached_writer(self, symbol: Uninterpreted, type_: ty.Type) -> _Writer:
         found = self._writers.get((symbol, type_))
         if found is None:
             found = self._writers[symbol, type_] = self._new_writer(symbol, type_)
@@ -267,7 +275,9 @@ class Interpretation:
             case ty.Bool() | ty.Int() | ty.Range() | ty.Sort() | ty.Order() | ty.Quorum() | ty.Enum():
                 return self._scalar_writer(symbol, type_)
             case ty.Record() | ty.Message():
-                return _each([self._writer(symbol.part(FieldName(f)), t) for f, t in self.domains.fields(type_)])
+                return _tuple_writer(
+                    [self._cached_writer(symbol.extend_path(FieldName(f)), t) for f, t in self.domains.fields(type_)]
+                )
             case ty.Option(item):
                 return self._option_writer(symbol, item)
             case ty.Set(item):
@@ -282,10 +292,10 @@ class Interpretation:
                 return self._sequence_writer(symbol, type_)
             case ty.Bag(item):
                 parts = (
-                    self._writer(symbol.part("bag"), ty.Set(item)),
-                    self._entry_writer(symbol.part("copies"), item, ty.Int()),
+                    self._cached_writer(symbol.extend_path("bag"), ty.Set(item)),
+                    self._entry_writer(symbol.extend_path("copies"), item, ty.Int()),
                 )
-                return lambda row, value: _each(parts)(row, (dict(value), value))
+                return lambda row, value: _tuple_writer(parts)(row, (dict(value), value))
             case ty.Queue(kinds):
                 return lambda row, value: self._write_queue(symbol, row, kinds, value)
             case _:
@@ -304,7 +314,10 @@ class Interpretation:
         return write
 
     def _option_writer(self, symbol: Uninterpreted, item: ty.Type) -> _Writer:
-        flag, inside = self._writer(symbol.part("flag"), ty.Bool()), self._writer(symbol.part("value"), item)
+        flag, inside = (
+            self._cached_writer(symbol.extend_path("flag"), ty.Bool()),
+            self._cached_writer(symbol.extend_path("value"), item),
+        )
 
         def write(row: Row, value: Value) -> None:
             flag(row, value is not None)
@@ -323,15 +336,18 @@ class Interpretation:
         def write(row: Row, entries: Value) -> None:
             for each, value in entries:
                 self.meter.spend(4)
-                options, scalars = (wide, self._wide_key(key, each)) if wide else self._key(key, each)
+                options, scalars = (wide, self._encode_wide_key(key, each)) if wide else self._encode_key(key, each)
                 if options not in writers:
-                    writers[options] = self._writer(symbol.part(*options), item)
+                    writers[options] = self._cached_writer(symbol.extend_path(*options), item)
                 writers[options](row + scalars, value)
 
         return write
 
     def _sequence_writer(self, symbol: Uninterpreted, type_: ty.Seq) -> _Writer:
-        length, item = self._writer(symbol.part("length"), type_.index), self._writer(symbol.part("item"), type_.item)
+        length, item = (
+            self._cached_writer(symbol.extend_path("length"), type_.index),
+            self._cached_writer(symbol.extend_path("item"), type_.item),
+        )
 
         def write(row: Row, value: Value) -> None:
             self.meter.spend(2 + 2 * len(value))
@@ -347,18 +363,18 @@ class Interpretation:
     def _write_queue(self, symbol: Uninterpreted, link: Row, kinds: Sequence[str], queue: Value) -> None:
         self.meter.spend(2 * len(kinds) + 4 * len(queue))
         for kind in kinds:
-            lane, places = symbol.part(FieldName(kind)), [i for i, (of, _) in enumerate(queue) if of == kind]
-            self.write(lane.part("queued"), link, ty.Int(), len(places))
+            lane, places = symbol.extend_path(FieldName(kind)), [i for i, (of, _) in enumerate(queue) if of == kind]
+            self.write(lane.extend_path("queued"), link, ty.Int(), len(places))
             for number, place in enumerate(places, start=1):
-                self.write(lane.part("item"), (*link, number), ty.Message(kind), queue[place][1])
-                self.write(lane.part("age"), (*link, number), ty.Int(), len(queue) - 1 - place)
+                self.write(lane.extend_path("item"), (*link, number), ty.Message(kind), queue[place][1])
+                self.write(lane.extend_path("age"), (*link, number), ty.Int(), len(queue) - 1 - place)
 
     def _write_random(self, write: _Writer, row: Row, type_: ty.Type) -> None:
         with suppress(NoValue):
-            write(row, self.sampler.value(self.domains, type_))
+            write(row, self.sampler.random_value(self.domains, type_))
 
 
-def _each(writers: Sequence[_Writer]) -> _Writer:
+def _tuple_writer(writers: Sequence[_Writer]) -> _Writer:
     def write(row: Row, value: Value) -> None:
         for part, each in zip(writers, value, strict=True):
             part(row, each)

@@ -9,12 +9,12 @@ from quorate.interpret.closures import Env
 from quorate.interpret.domains import Value
 from quorate.interpret.interpreter import State
 from quorate.language import ir
-from quorate.prove.liveness.claim import Claim
-from quorate.prove.validation.reference import Reference
+from quorate.prove.liveness.claim import LivenessClaim
+from quorate.prove.validation.reference import ReferenceInterpreter
 from quorate.support.frozen import frozen
 
 
-class Help(Enum):
+class Helpfulness(Enum):
     """What a fair step does. A proof must count one that `SHRINKS` as helpful, and must not count one with `NO`."""
 
     SHRINKS = auto()  # it is enabled, and each outcome takes an element out of a set
@@ -26,23 +26,23 @@ class Help(Enum):
 class RankingValues:
     """A property for these values of its `names`. All methods raise EvaluationError, CutOff and TooCostly."""
 
-    claim: Claim
-    reference: Reference
+    claim: LivenessClaim
+    reference: ReferenceInterpreter
     names: Env
 
-    def true(self, formula: ir.Expr | None, state: State) -> bool:
+    def is_true(self, formula: ir.Expr | None, state: State) -> bool:
         """Whether a formula is true. A missing one is."""
         return formula is None or bool(self.reference.value(formula, state, self.names))
 
-    def is_open(self, state: State) -> bool:
-        return self.true(self.claim.condition, state) and not self.true(self.claim.clause.goal, state)
+    def is_goal_pending(self, state: State) -> bool:
+        return self.is_true(self.claim.condition, state) and not self.is_true(self.claim.clause.goal, state)
 
-    def is_assumed(self, state: State) -> bool:
-        return all(self.true(formula, state) for formula in self.claim.liveness.assumed)
+    def satisfies_assumptions(self, state: State) -> bool:
+        return all(self.is_true(formula, state) for formula in self.claim.liveness.assumed)
 
-    def is_pending(self, state: State) -> bool:
+    def needs_progress(self, state: State) -> bool:
         """Whether the proof has to show progress."""
-        return self.is_open(state) and self.is_assumed(state)
+        return self.is_goal_pending(state) and self.satisfies_assumptions(state)
 
     def bindings(
         self, binders: Sequence[ir.Binder], state: State, names: Env, *, of_step: bool = False
@@ -51,27 +51,29 @@ class RankingValues:
         if not binders:
             yield names
             return
-        for value in (self.reference.arguments if of_step else self.reference.choices)(binders[0], state, names):
+        for value in (self.reference.parameter_values if of_step else self.reference.binder_values)(
+            binders[0], state, names
+        ):
             yield from self.bindings(binders[1:], state, {**names, binders[0].uid: value}, of_step=of_step)
 
     # --- sets
 
-    def elements(self, each: ir.RankingSet, state: State) -> set[tuple[Value, ...]]:
+    def set_elements(self, each: ir.RankingSet, state: State) -> set[tuple[Value, ...]]:
         return {
             tuple(names[b.uid] for b in each.binders)
             for names in self.bindings(each.binders, state, self.names)
             if each.where is None or self.reference.value(each.where, state, names)
         }
 
-    def shrinks(self, sets: Sequence[ir.RankingSet], before: State, after: State) -> bool:
-        return any(self.elements(each, before) - self.elements(each, after) for each in sets)
+    def loses_element(self, sets: Sequence[ir.RankingSet], before: State, after: State) -> bool:
+        return any(self.set_elements(each, before) - self.set_elements(each, after) for each in sets)
 
     def is_before(self, hint: ir.Least, state: State, a: Value, b: Value) -> bool:
         return bool(self.reference.value(hint.order, state, {**self.names, hint.least.uid: a, hint.other.uid: b}))
 
     def has_least_elements(self, state: State) -> bool:
         for hint in self.claim.ranking.least:
-            values = self.reference.choices(hint.least, state, self.names)
+            values = self.reference.binder_values(hint.least, state, self.names)
             if values and not any(all(self.is_before(hint, state, a, b) for b in values) for a in values):
                 return False
         return True
@@ -84,37 +86,39 @@ class RankingValues:
         numbered, excluded = enumerate(self.reference.spec.actions), self.claim.liveness.excluded
         return [i for i, action in numbered if action.is_fair_alone and action.qualified not in excluded]
 
-    def number(self, action: str) -> int:
+    def action_index(self, action: str) -> int:
         return [each.qualified for each in self.reference.spec.actions].index(action)
 
-    def arguments(self, strong: ir.StrongStep, state: State) -> tuple[Value, ...]:
+    def strong_step_arguments(self, strong: ir.StrongStep, state: State) -> tuple[Value, ...]:
         return tuple(self.reference.value(argument, state, self.names) for argument in strong.arguments)
 
-    def outcomes(self, action: int, arguments: Sequence[Value], state: State) -> list[State | None]:
+    def fair_step_outcomes(self, action: int, arguments: Sequence[Value], state: State) -> list[State | None]:
         """The states after a fair step, or None past the end of an order. Empty if it does not count as enabled."""
         decl, names = self.reference.spec.actions[action], dict[int, Value]()
         for binder, value in zip(decl.parameters, arguments, strict=True):
-            if value not in self.reference.arguments(binder, state, names):
+            if value not in self.reference.parameter_values(binder, state, names):
                 return []
             names[binder.uid] = value
-        found = self.reference.outcomes(action, state, names)
+        found = self.reference.all_outcomes(action, state, names)
         where = None if decl.fairness is None else decl.fairness.where
         return found if not found or where is None or self.reference.value(where, state, names) else []
 
-    def helps(self, action: int, arguments: Sequence[Value], state: State) -> Help:
-        outcomes = self.outcomes(action, arguments, state)
+    def classify_helpfulness(self, action: int, arguments: Sequence[Value], state: State) -> Helpfulness:
+        outcomes = self.fair_step_outcomes(action, arguments, state)
         others = [
-            after for after in outcomes if after is None or not self.shrinks(self.claim.ranking.sets, state, after)
+            after
+            for after in outcomes
+            if after is None or not self.loses_element(self.claim.ranking.sets, state, after)
         ]
-        if not outcomes or not all(after is None or self.true(self.claim.clause.goal, after) for after in others):
-            return Help.NO
-        return Help.MAYBE if others else Help.SHRINKS
+        if not outcomes or not all(after is None or self.is_true(self.claim.clause.goal, after) for after in others):
+            return Helpfulness.NO
+        return Helpfulness.MAYBE if others else Helpfulness.SHRINKS
 
     def can_progress(self, state: State) -> bool:
         """Whether some fair step may count as helpful."""
         for action in self.fair_actions:
             parameters = self.reference.spec.actions[action].parameters
             for names in self.bindings(parameters, state, {}, of_step=True):
-                if self.helps(action, [names[b.uid] for b in parameters], state) is not Help.NO:
+                if self.classify_helpfulness(action, [names[b.uid] for b in parameters], state) is not Helpfulness.NO:
                     return True
         return False

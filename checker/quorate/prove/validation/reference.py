@@ -21,23 +21,23 @@ from quorate.interpret.interpreter import EnabledStep, FailedStep, State, cutoff
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.prove.liveness.ends import ending_orders
-from quorate.prove.planning.known_start import is_step_known, with_known_start
+from quorate.prove.planning.known_start import drop_unknown_start_conditions, is_step_known
 from quorate.prove.validation.samples import NoValue, Sampler
 from quorate.support.work import TooCostly
 
 Choices: TypeAlias = tuple[tuple[ir.Binder, Value], ...]
 
-_MOST_CHOICES = 40  # for one parameter or `pick`; of more, a sample is taken
-_COMPILING, _ITERATION, _CHOICE = 8, 1, 6  # units of work
+_MAX_CHOICES = 40  # for one parameter or `pick`; of more, a sample is taken
+_COMPILE_COST, _ITERATION_COST, _CHOICE_COST = 8, 1, 6  # units of work
 
 
-class Reference:
-    """An instance with one world. All methods raise TooCostly if the sampler's meter runs out."""
+class ReferenceInterpreter:
+    """An instance with one valuation. All methods raise TooCostly if the sampler's meter runs out."""
 
     def __init__(self, instance: Instance, sampler: Sampler) -> None:
         self.instance, self.spec, self.domains = instance, instance.spec, instance.valuations[0].domains
         self._meter = sampler.meter
-        self._evaluator = _Metered(instance, sampler)
+        self._evaluator = _MeteredEvaluator(instance, sampler)
         self._executor = Executor(self._evaluator, self.spec)
         self._expressions: dict[int, tuple[ir.Expr, Eval]] = {}
         self._domains: dict[int, tuple[ir.Binder, Eval]] = {}
@@ -50,7 +50,7 @@ class Reference:
             self._expressions[id(expr)] = expr, cutoff_as_error(self._evaluator.compile(expr))
         return self._expressions[id(expr)][1](state, {**(names or {}), OLD: old})
 
-    def truth(self, clause: ir.Expr, state: State, old: State | None = None) -> bool | None:
+    def clause_truth(self, clause: ir.Expr, state: State, old: State | None = None) -> bool | None:
         """Whether a clause is true in a state, or for the step from `old` to it. None if it is undefined."""
         try:
             return bool(self.value(clause, state, old=old))
@@ -58,18 +58,18 @@ class Reference:
             return None
 
     @cached_property
-    def assumed(self) -> bool | None:
+    def satisfies_assumptions(self) -> bool | None:
         """Whether the instance satisfies the assumptions. None if the first one that is not true is undefined."""
         nothing = (*(None for _ in self.spec.variables), 0)
         clauses = (clause for p in self.spec.properties if p.kind == "assume" for clause in p.clauses)
-        return next((value for clause in clauses if not (value := self.truth(clause, nothing))), True)
+        return next((value for clause in clauses if not (value := self.clause_truth(clause, nothing))), True)
 
     @cached_property
-    def start(self) -> ir.Spec:
+    def known_start_spec(self) -> ir.Spec:
         """The spec with the initial values and formulas that can be evaluated."""
-        return with_known_start(self.spec)
+        return drop_unknown_start_conditions(self.spec)
 
-    def choices(self, binder: ir.Binder, state: State, names: Env) -> Sequence[Value]:
+    def binder_values(self, binder: ir.Binder, state: State, names: Env) -> Sequence[Value]:
         """All values of a binder. Raises EvaluationError and CutOff."""
         if id(binder) not in self._domains:
             self._domains[id(binder)] = binder, self._evaluator.choices(binder)
@@ -79,21 +79,21 @@ class Reference:
     def with_initial_values(self, state: State) -> State:
         """The state with all declared initial values. Raises EvaluationError if one is undefined or out of range."""
         values = list(state)
-        for i, v in enumerate(self.start.variables):
+        for i, v in enumerate(self.known_start_spec.variables):
             if v.initial is not None:
                 values[i], outside = self.value(v.initial, state), self.domains.range_checker(v.type)
                 if found := outside and outside(values[i]):
                     raise range_error(v.name, found, v)
         return tuple(values)
 
-    def steps(self, action: int, state: State, first: Choices = ()) -> Iterator[EnabledStep | FailedStep]:
+    def random_steps(self, action: int, state: State, first: Choices = ()) -> Iterator[EnabledStep | FailedStep]:
         """Steps of an action in random order, and undefined ones. Values in `first` are tried before others.
 
         The choices of an undefined step include those of its `pick`s.
         """
         if not is_step_known(self.spec, self.spec.actions[action]):
             return iter(())
-        decl, (parameters, body) = self.spec.actions[action], self._action(action)
+        decl, (parameters, body) = self.spec.actions[action], self._compiled_action(action)
         trail: list[tuple[ir.Binder, Value]] = []
 
         def outcomes(position: int, env: Env) -> Iterator[BodyEnd]:
@@ -116,14 +116,16 @@ class Reference:
             if not isinstance(end, CutOff)
         )
 
-    def outcomes(self, action: int, state: State, parameters: Env) -> list[State | None]:
+    def all_outcomes(self, action: int, state: State, parameters: Env) -> list[State | None]:
         """The states after all steps with these parameters; None for one past the end of an order.
 
         Raises EvaluationError.
         """
-        self._meter.spend(2 * _CHOICE)
+        self._meter.spend(2 * _CHOICE_COST)
         found: list[State | None] = []
-        for end in run_body(self._action(action)[1], list(state), {**parameters, OLD: state, _TRAIL: [], _FIRST: None}):
+        for end in run_body(
+            self._compiled_action(action)[1], list(state), {**parameters, OLD: state, _TRAIL: [], _FIRST: None}
+        ):
             if isinstance(end, EvaluationError):
                 raise end
             if isinstance(end, tuple):
@@ -132,10 +134,10 @@ class Reference:
                 found.append(None)
         return found
 
-    def arguments(self, parameter: ir.Binder, state: State, names: Env) -> Sequence[Value]:
+    def parameter_values(self, parameter: ir.Binder, state: State, names: Env) -> Sequence[Value]:
         """Like `choices`, for a parameter of a step. It has none if its domain passes a real end."""
         try:
-            return self.choices(parameter, state, names)
+            return self.binder_values(parameter, state, names)
         except CutOff as end:
             if end.bound in self._real_ends:
                 return ()
@@ -145,11 +147,11 @@ class Reference:
     def _real_ends(self) -> set[EndOf]:
         return {*map(EndOf, ending_orders(self.spec))}
 
-    def _action(self, action: int) -> tuple[Sequence[Eval], CompiledBody]:
+    def _compiled_action(self, action: int) -> tuple[Sequence[Eval], CompiledBody]:
         if action not in self._actions:
             decl = self.spec.actions[action]
             self._actions[action] = (
-                [*map(self._evaluator.shuffled, decl.parameters)],
+                [*map(self._evaluator.shuffled_choices, decl.parameters)],
                 self._executor.compile_action(decl),
             )
         return self._actions[action]
@@ -159,7 +161,7 @@ class Reference:
 _TRAIL, _FIRST = next(OTHER_KEYS), next(OTHER_KEYS)
 
 
-class _Metered(Evaluator):
+class _MeteredEvaluator(Evaluator):
     """Counts the work of compilation and of each loop."""
 
     def __init__(self, instance: Instance, sampler: Sampler) -> None:
@@ -167,11 +169,11 @@ class _Metered(Evaluator):
         self.sampler, self.spend = sampler, sampler.meter.spend
 
     def _compile(self, expr: ir.Expr) -> Eval:
-        self.spend(_COMPILING)
+        self.spend(_COMPILE_COST)
         if isinstance(expr, ir.Closure) and isinstance(expr.binder.type, ty.Sort | ty.Order | ty.Enum):
             return super()._compile(expr)  # it visits each of a few elements once
         # Proofs do not support these, and their work has no bound.
-        return _unbounded if isinstance(expr, ir.Closure | ir.Recursive) else super()._compile(expr)
+        return _raise_too_costly if isinstance(expr, ir.Closure | ir.Recursive) else super()._compile(expr)
 
     def _compile_call(self, name: str, arguments: list[Eval]) -> Eval:
         call, spend = super()._compile_call(name, arguments), self.spend
@@ -187,11 +189,11 @@ class _Metered(Evaluator):
 
     def choices(self, binder: ir.Binder) -> Callable[[StateValues, Env], Sequence[Value]]:
         if binder.domain is not None:
-            return self._counted(super().choices(binder))
+            return self._meter_choices(super().choices(binder))
         spend, size, listed = self.spend, self.domains.size(binder.type), list[Value]()
 
         def values(s: StateValues, e: Env) -> Sequence[Value]:
-            spend(1 + _ITERATION * size)
+            spend(1 + _ITERATION_COST * size)
             if not listed:
                 listed.extend(self.domains.values(binder.type, binder.span))
             return listed
@@ -219,54 +221,54 @@ class _Metered(Evaluator):
 
         return counted
 
-    def _counted(self, choices: Eval) -> Eval:
+    def _meter_choices(self, choices: Eval) -> Eval:
         spend = self.spend
 
         def values(s: StateValues, e: Env) -> Any:
             found = choices(s, e)
-            spend(1 + _ITERATION * len(found))
+            spend(1 + _ITERATION_COST * len(found))
             return found
 
         return values
 
     def pick_choices(self, pick: ir.Pick) -> Eval:
-        return self.shuffled(pick.binder, super().pick_choices(pick))
+        return self.shuffled_choices(pick.binder, super().pick_choices(pick))
 
-    def shuffled(self, binder: ir.Binder, choices: Eval | None = None) -> Eval:
+    def shuffled_choices(self, binder: ir.Binder, choices: Eval | None = None) -> Eval:
         """The closure for some values of a binder in random order. Each is on the trail while it is being tried."""
         sampler, domains, listed = self.sampler, self.domains, choices or self.choices(binder)
-        is_large = binder.domain is None and domains.size(binder.type) > _MOST_CHOICES
+        is_large = binder.domain is None and domains.size(binder.type) > _MAX_CHOICES
 
         def sample(s: StateValues, e: Env) -> list[Value]:
             if e[_FIRST] is None:
                 return [*listed(s, e)]
-            first = [value for b, value in e[_FIRST] if is_alike(b, binder)]
+            first = [value for b, value in e[_FIRST] if has_same_name_and_type(b, binder)]
             if is_large:
                 first = [value for value in first if domains.contains_value(binder.type, value)]
-                return first + self._drawn(binder.type)
+                return first + self._draw_values(binder.type)
             values = listed(s, e)
-            some = sampler.chance.sample(values, min(len(values), _MOST_CHOICES))
+            some = sampler.rng.sample(values, min(len(values), _MAX_CHOICES))
             return [*(value for value in first if value in values), *some]
 
         def tried(values: Iterable[Value], trail: list[tuple[ir.Binder, Value]]) -> Iterator[Value]:
             for value in values:
-                self.spend(_CHOICE)
+                self.spend(_CHOICE_COST)
                 trail.append((binder, value))
                 yield value
                 trail.pop()
 
         return lambda s, e: tried(sample(s, e), e[_TRAIL])
 
-    def _drawn(self, type_: ty.Type) -> list[Value]:
+    def _draw_values(self, type_: ty.Type) -> list[Value]:
         try:
-            return [self.sampler.value(self.domains, type_) for _ in range(_MOST_CHOICES // 4)]
+            return [self.sampler.random_value(self.domains, type_) for _ in range(_MAX_CHOICES // 4)]
         except NoValue:
             return []
 
 
-def is_alike(a: ir.Binder, b: ir.Binder) -> bool:
+def has_same_name_and_type(a: ir.Binder, b: ir.Binder) -> bool:
     return a.name == b.name and a.type == b.type
 
 
-def _unbounded(s: StateValues, e: Env) -> Value:
+def _raise_too_costly(s: StateValues, e: Env) -> Value:
     raise TooCostly

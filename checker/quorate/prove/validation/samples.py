@@ -22,11 +22,11 @@ from quorate.prove.logic.evaluate import counted_type
 from quorate.source import SpecError
 from quorate.support.work import Meter
 
-MOST_ELEMENTS = 5
+MAX_ELEMENTS = 5
 
-_SIZES = (1, 1, 2, 2, 2, 3, 3, 3, 4, MOST_ELEMENTS)
-_MOST_KEYS = 2_000  # of a map
-_LONGEST = 5  # sequence
+_SIZES = (1, 1, 2, 2, 2, 3, 3, 3, 4, MAX_ELEMENTS)
+_MAX_KEYS = 2_000  # of a map
+_MAX_SEQUENCE_LENGTH = 5  # sequence
 
 
 class NoValue(Exception):
@@ -36,16 +36,16 @@ class NoValue(Exception):
 class Sampler:
     """Draws instances, values and states. `integers` are small numbers, and the spec's literals with their neighbours.
 
-    `types` are the sets, maps and sequences that the spec mentions. `counts`: it mentions a size.
+    `types` are the sets, maps and sequences that the spec mentions. `uses_sizes`: it mentions a size.
     """
 
     def __init__(self, spec: ir.Spec, chance: Random, meter: Meter) -> None:
-        self.spec, self.chance, self.meter = spec, chance, meter
+        self.spec, self.rng, self.meter = spec, chance, meter
         parts = [*walk_parts(replace(spec, instances=()))]
         literals = {int(e.value) for e in parts if isinstance(e, ir.Const) and isinstance(e.type, ty.Int | ty.Range)}
         self.integers = sorted({*range(-2, 8), *(n + near for n in literals for near in (-1, 0, 1))})
         self.types = [*dict.fromkeys(part for part in parts if isinstance(part, ty.Set | ty.Map | ty.Seq))]
-        self.counts = any(isinstance(part, ir.SizeOf) or counted_type(part) for part in parts)
+        self.uses_sizes = any(isinstance(part, ir.SizeOf) or counted_type(part) for part in parts)
         self.unions = {each.name: ty.case_layouts(each) for each in spec.records if isinstance(each, ir.UnionDecl)}
         self._ranges = [*dict.fromkeys(part for part in parts if isinstance(part, ty.Range))]
         self._recorded = [
@@ -55,27 +55,27 @@ class Sampler:
 
     # --- instances
 
-    def sizes(self) -> dict[str, int]:
-        """From one to `MOST_ELEMENTS` elements for each sort and order."""
-        chosen = {each.name: self.chance.choice(_SIZES) for each in (*self.spec.sorts, *self.spec.orders)}
+    def random_sizes(self) -> dict[str, int]:
+        """From one to `MAX_ELEMENTS` elements for each sort and order."""
+        chosen = {each.name: self.rng.choice(_SIZES) for each in (*self.spec.sorts, *self.spec.orders)}
         return chosen | self.spec.fixed_sizes
 
-    def instance(self, sizes: Mapping[str, int]) -> Instance | None:
-        """An instance with one world of random quorums and constants, or None if the attempt fails.
+    def random_instance(self, sizes: Mapping[str, int]) -> Instance | None:
+        """An instance with one valuation of random quorums and constants, or None if the attempt fails.
 
-        The world need not satisfy `assume`: a translation must be right without it.
+        The valuation need not satisfy `assume`: a translation must be right without it.
         """
         spec = self.spec
         self.meter.spend(50 + 20 * len(self._ranges))
-        self._density = self.chance.choice((1, 2, 4, 8))
-        families = {q.name: self._family(sizes[ty.show(q.of)]) for q in spec.quorums}
+        self._density = self.rng.choice((1, 2, 4, 8))
+        families = {q.name: self._random_quorum_family(sizes[ty.show(q.of)]) for q in spec.quorums}
         for q in spec.quorums:
             for other in q.meets:
-                families[q.name] = _meeting(families[q.name], families[other])
+                families[q.name] = _extend_to_intersect(families[q.name], families[other])
 
         @cache
         def constant(name: str) -> Value:
-            return self.value(domains, next(c.type for c in spec.constants if c.name == name))
+            return self.random_value(domains, next(c.type for c in spec.constants if c.name == name))
 
         @cache
         def bounds(range_: ty.Range) -> tuple[int, int]:
@@ -87,30 +87,30 @@ class Sampler:
         domains = Domains(spec, sizes, families, bounds)
         evaluator = Evaluator(domains, {c.name: read(c.name) for c in spec.constants})
         try:
-            world = Valuation({c.name: constant(c.name) for c in spec.constants}, domains)
+            valuation = Valuation({c.name: constant(c.name) for c in spec.constants}, domains)
             for range_ in self._ranges:
                 bounds(range_)
         except (SpecError, NoValue, EvaluationError, CutOff):
             return None
         decl = replace(default_instance(spec), name="random", sizes=tuple(sizes.items()))
-        return Instance(spec, decl, (world,), frozenset(world.constants)) if self.is_small(domains) else None
+        return Instance(spec, decl, (valuation,), frozenset(valuation.constants)) if self.is_small(domains) else None
 
     def is_small(self, domains: Domains) -> bool:
         """Whether the keys of all maps can be listed."""
-        return all(domains.size(each.key) <= _MOST_KEYS for each in self.types if isinstance(each, ty.Map))
+        return all(domains.size(each.key) <= _MAX_KEYS for each in self.types if isinstance(each, ty.Map))
 
-    def _family(self, size: int) -> tuple[frozenset[int], ...]:
+    def _random_quorum_family(self, size: int) -> tuple[frozenset[int], ...]:
         """A few sets. Most families have only majorities."""
-        least = self.chance.choice((1, size // 2 + 1, size // 2 + 1))
-        counts = [self.chance.choice((least, self.chance.randint(least, size))) for _ in range(3)]
-        return tuple(dict.fromkeys(frozenset(self.chance.sample(range(size), count)) for count in counts))
+        least = self.rng.choice((1, size // 2 + 1, size // 2 + 1))
+        counts = [self.rng.choice((least, self.rng.randint(least, size))) for _ in range(3)]
+        return tuple(dict.fromkeys(frozenset(self.rng.sample(range(size), count)) for count in counts))
 
     # --- values
 
-    def value(self, domains: Domains, type_: ty.Type) -> Value:
+    def random_value(self, domains: Domains, type_: ty.Type) -> Value:
         """A value of the type. Raises NoValue."""
         self.meter.spend(3)
-        chance = self.chance
+        chance = self.rng
         match type_:
             case ty.Sort() | ty.Order() | ty.Quorum() | ty.Enum():
                 return int(chance.random() * domains.size(type_))
@@ -119,62 +119,64 @@ class Sampler:
             case ty.Int():
                 return chance.choice(self.integers) if chance.random() < 0.5 else chance.randrange(3)
             case ty.Range():
-                return self._number(*domains.bounds(type_))
+                return self._random_integer(*domains.bounds(type_))
             case ty.Record(name) if name in self.unions:
                 case = chance.randrange(len(self.unions[name]))
-                return (case, *(item and self.value(domains, item) for item in self.unions[name][case]))
+                return (case, *(item and self.random_value(domains, item) for item in self.unions[name][case]))
             case ty.Record() | ty.Message():
-                return tuple([self.value(domains, field) for _, field in domains.fields(type_)])
+                return tuple([self.random_value(domains, field) for _, field in domains.fields(type_)])
             case ty.Option(item):
-                return None if chance.random() < 0.35 else self.value(domains, item)
+                return None if chance.random() < 0.35 else self.random_value(domains, item)
             case ty.Set(ty.Sort() | ty.Order() | ty.Enum() as item):
                 size = domains.size(item)
                 return frozenset(chance.sample(range(size), chance.randint(0, size)))
             case ty.Set(item):
-                return frozenset([self.value(domains, item) for _ in range(chance.randint(0, self._density))])
+                return frozenset([self.random_value(domains, item) for _ in range(chance.randint(0, self._density))])
             case ty.Bag(item):
-                messages = sorted(self.value(domains, ty.Set(item)), key=domains.optional_sort_key(item))
+                messages = sorted(self.random_value(domains, ty.Set(item)), key=domains.optional_sort_key(item))
                 return tuple((message, chance.choice((1, 1, 2, 3))) for message in messages)
             case ty.Map(sender, ty.Map(receiver, ty.Queue(kinds))):
                 senders, receivers = (domains.values(end, self.spec.span) for end in (sender, receiver))
                 used = self._density / (1 + len(senders) * len(receivers))
-                return tuple(tuple(self._queue(domains, kinds, (a, b), used) for b in receivers) for a in senders)
+                return tuple(
+                    tuple(self._random_queue(domains, kinds, (a, b), used) for b in receivers) for a in senders
+                )
             case ty.Map(key, item):
-                return tuple([self.value(domains, item) for _ in range(domains.size(key))])
+                return tuple([self.random_value(domains, item) for _ in range(domains.size(key))])
             case ty.Seq(_, item):
-                length = self._number(0, min(_LONGEST, domains.max_length(type_)))
-                return tuple([self.value(domains, item) for _ in range(length)])
+                length = self._random_integer(0, min(_MAX_SEQUENCE_LENGTH, domains.max_length(type_)))
+                return tuple([self.random_value(domains, item) for _ in range(length)])
             case ty.Queue():
                 raise TypeError("a queue needs a sender and a receiver")
             case _:
                 assert_never(type_)
 
-    def _queue(self, domains: Domains, kinds: Sequence[str], link: Value, used: float) -> Value:
+    def _random_queue(self, domains: Domains, kinds: Sequence[str], link: Value, used: float) -> Value:
         """A queue of messages with this sender and receiver. It is empty, except with the probability `used`."""
         self.meter.spend(1)
-        chosen = self.chance.choices(kinds, k=self.chance.randint(0, 4) if self.chance.random() < used else 0)
-        return tuple((kind, (*self.value(domains, ty.Message(kind))[:-2], *link)) for kind in chosen)
+        chosen = self.rng.choices(kinds, k=self.rng.randint(0, 4) if self.rng.random() < used else 0)
+        return tuple((kind, (*self.random_value(domains, ty.Message(kind))[:-2], *link)) for kind in chosen)
 
-    def _number(self, low: int, high: int) -> int:
+    def _random_integer(self, low: int, high: int) -> int:
         """An integer of a range. Its ends and the literals of the spec are more likely than others."""
         if high < low:
             raise NoValue
-        luck = self.chance.random()
+        luck = self.rng.random()
         named = [n for n in self.integers if low <= n <= high] if luck < 0.3 else ()
         if named:
-            return self.chance.choice(named)
-        return self.chance.choice((low, high)) if luck < 0.6 else self.chance.randint(low, high)
+            return self.rng.choice(named)
+        return self.rng.choice((low, high)) if luck < 0.6 else self.rng.randint(low, high)
 
-    def changed(self, domains: Domains, type_: ty.Type, value: Value) -> Value:
+    def mutate_value(self, domains: Domains, type_: ty.Type, value: Value) -> Value:
         """The value with one small part replaced."""
-        chance = self.chance
+        chance = self.rng
         parts: Sequence[ty.Type] = ()
         match type_:
             case ty.Set(item) if value and chance.random() < 0.6:
                 some = chance.choice(sorted(value, key=domains.optional_sort_key(item)))
-                return value - {some} if chance.random() < 0.5 else value | {self.changed(domains, item, some)}
+                return value - {some} if chance.random() < 0.5 else value | {self.mutate_value(domains, item, some)}
             case ty.Set(item):
-                return value | {self.value(domains, item)}
+                return value | {self.random_value(domains, item)}
             case ty.Map(_, ty.Map(_, ty.Queue())):
                 pass
             case ty.Map(_, item) | ty.Seq(_, item) if isinstance(type_, ty.Map) or chance.random() < 0.5:
@@ -182,26 +184,26 @@ class Sampler:
             case ty.Record(name) | ty.Message(name) if name not in self.unions:
                 parts = [field for _, field in domains.fields(type_)]
         if not parts:
-            return self.value(domains, type_)
+            return self.random_value(domains, type_)
         i = chance.randrange(len(parts))
-        return (*value[:i], self.changed(domains, parts[i], value[i]), *value[i + 1 :])
+        return (*value[:i], self.mutate_value(domains, parts[i], value[i]), *value[i + 1 :])
 
     # --- states
 
-    def state(self, domains: Domains) -> State:
-        """A state of the only world of an instance. Raises NoValue."""
-        self._density = self.chance.choice((1, 2, 4, 8))
-        return self._with_sent([*(self.value(domains, v.type) for v in self.spec.variables), 0])
+    def random_state(self, domains: Domains) -> State:
+        """A state of the only valuation of an instance. Raises NoValue."""
+        self._density = self.rng.choice((1, 2, 4, 8))
+        return self._mark_in_transit_as_sent([*(self.random_value(domains, v.type) for v in self.spec.variables), 0])
 
-    def near(self, domains: Domains, state: State) -> State:
+    def mutate_state(self, domains: Domains, state: State) -> State:
         """A state that differs from this one in one to three places."""
         values, variables = list(state), self.spec.variables
-        for _ in range(self.chance.randint(1, 3) if variables else 0):
-            i = self.chance.randrange(len(variables))
-            values[i] = self.changed(domains, variables[i].type, values[i])
-        return self._with_sent(values)
+        for _ in range(self.rng.randint(1, 3) if variables else 0):
+            i = self.rng.randrange(len(variables))
+            values[i] = self.mutate_value(domains, variables[i].type, values[i])
+        return self._mark_in_transit_as_sent(values)
 
-    def _with_sent(self, values: list[Value]) -> State:
+    def _mark_in_transit_as_sent(self, values: list[Value]) -> State:
         """The state in which each message in transit was sent."""
         variables = self.spec.variables
         for store, sent in self._recorded:
@@ -221,6 +223,8 @@ def messages_in(type_: ty.Type, value: Value) -> list[tuple[str, Value]]:
             return [each for row in value for queue in row for each in queue]
 
 
-def _meeting(family: Sequence[frozenset[int]], other: Sequence[frozenset[int]]) -> tuple[frozenset[int], ...]:
+def _extend_to_intersect(
+    family: Sequence[frozenset[int]], other: Sequence[frozenset[int]]
+) -> tuple[frozenset[int], ...]:
     """The family with the members that it needs to meet the other one. Rejection would leave few small quorums."""
     return tuple(dict.fromkeys(a.union(min(b) for b in other if not a & b) for a in family))

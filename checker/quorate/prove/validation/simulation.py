@@ -1,7 +1,7 @@
 """The test that the spec of a proof, whose network is a set of messages, simulates the spec as it is declared.
 
 What the interpreter does in a declared state, it must do in each image of it. The states are random and need not be
-reachable. Even a step that changes nothing in the image must exist there, because `step` properties are about it.
+reachable. Even a step that changes nothing in the image must exist there, because step properties are about it.
 """
 
 from __future__ import annotations
@@ -20,9 +20,9 @@ from quorate.interpret.interpreter import EnabledStep, FailedStep, State
 from quorate.language import ir
 from quorate.prove.planning.known_start import counts_copies, is_start_known, is_step_known
 from quorate.prove.validation.cross_check import FalseProof
-from quorate.prove.validation.images import Images
-from quorate.prove.validation.reference import Choices, Reference, is_alike
-from quorate.prove.validation.rules import alarm
+from quorate.prove.validation.images import ImageRelation
+from quorate.prove.validation.reference import Choices, ReferenceInterpreter, has_same_name_and_type
+from quorate.prove.validation.rules import mismatch_error
 from quorate.prove.validation.samples import NoValue, Sampler
 from quorate.support.work import Meter, TooCostly
 
@@ -30,35 +30,39 @@ T = TypeVar("T")
 _Pair: TypeAlias = tuple[State, State]  # a declared state and an image of it
 _Clause: TypeAlias = tuple[ir.Property, ir.Expr, ir.Expr]  # as it is declared, and in the proof
 
-_LEAST, _PER_PART = 80_000, 2_000  # units of work, and more for each action and property
-_ONE_TEST, _INSTANCE = 8_000, 100  # the most units for a comparison, and the least for an instance
-_STATES, _PARTS, _STEPS = 20, 4, 3  # in one instance: states, and actions and clauses; steps of an action in a state
+_BASE_WORK, _WORK_PER_PART = 80_000, 2_000  # units of work, and more for each action and property
+_WORK_PER_TEST, _INSTANCE_COST = 8_000, 100  # the most units for a comparison, and the least for an instance
+_STATES_PER_INSTANCE, _PARTS_PER_INSTANCE, _STEPS_PER_ACTION = (
+    20,
+    4,
+    3,
+)  # in one instance: states, and actions and clauses; steps of an action in a state
 
 
 def validate_network(declared: ir.Spec, proof: ir.Spec, seed: int = 0, work: int | None = None) -> int:
     """Compare the two elaborations of a spec, and return the number of steps that agree. Raises FalseProof."""
-    meter = Meter(work or _LEAST + _PER_PART * (len(declared.actions) + len(declared.properties)))
+    meter = Meter(work or _BASE_WORK + _WORK_PER_PART * (len(declared.actions) + len(declared.properties)))
     sampler, steps, has_start = Sampler(proof, Random(seed), meter), 0, is_start_known(proof)
     left_out = {action.qualified for action in proof.actions if not is_step_known(proof, action)}
-    actions = _in_turn([i for i, a in enumerate(declared.actions) if a.qualified not in left_out], sampler.chance)
-    clauses = _in_turn([*_clauses(declared, proof)], sampler.chance)
-    while meter.left > _INSTANCE:
-        meter.spend(_INSTANCE)
+    actions = _cycle_in_batches([i for i, a in enumerate(declared.actions) if a.qualified not in left_out], sampler.rng)
+    clauses = _cycle_in_batches([*_comparable_clauses(declared, proof)], sampler.rng)
+    while meter.left > _INSTANCE_COST:
+        meter.spend(_INSTANCE_COST)
         with suppress(TooCostly, NoValue, RecursionError):
-            if instance := sampler.instance(sampler.sizes()):
+            if instance := sampler.random_instance(sampler.random_sizes()):
                 for count in _Simulation(declared, instance, sampler, next(clauses)).run(next(actions), has_start):
                     steps += count
     return steps
 
 
-def _in_turn(parts: Sequence[T], chance: Random) -> Iterator[list[T]]:
+def _cycle_in_batches(parts: Sequence[T], chance: Random) -> Iterator[list[T]]:
     """A few parts for each instance, because each has to be compiled for it."""
-    endless = cycle(chance.sample(parts, len(parts)))
+    cycling = cycle(chance.sample(parts, len(parts)))
     while True:
-        yield [*islice(endless, min(_PARTS, len(parts)))]
+        yield [*islice(cycling, min(_PARTS_PER_INSTANCE, len(parts)))]
 
 
-def _clauses(declared: ir.Spec, proof: ir.Spec) -> Iterator[_Clause]:
+def _comparable_clauses(declared: ir.Spec, proof: ir.Spec) -> Iterator[_Clause]:
     """The clauses that a proof can claim. Those that read a bag or a queue have no value there."""
     theirs = {p.name: p.clauses for p in proof.provable_claims if isinstance(p, ir.Property)}
     for p in declared.properties:
@@ -71,49 +75,49 @@ class _Simulation:
 
     def __init__(self, declared: ir.Spec, instance: Instance, sampler: Sampler, clauses: list[_Clause]) -> None:
         self.sampler, self.meter, self.clauses = sampler, sampler.meter, clauses
-        world = replace(instance.valuations[0], domains=replace(instance.valuations[0].domains, spec=declared))
-        self.declared = Reference(replace(instance, spec=declared, valuations=(world,)), sampler)
-        self.proof, self.images = Reference(instance, sampler), Images(world.domains, sampler)
+        valuation = replace(instance.valuations[0], domains=replace(instance.valuations[0].domains, spec=declared))
+        self.declared = ReferenceInterpreter(replace(instance, spec=declared, valuations=(valuation,)), sampler)
+        self.proof, self.images = ReferenceInterpreter(instance, sampler), ImageRelation(valuation.domains, sampler)
         self.numbers = {action.qualified: i for i, action in enumerate(instance.spec.actions)}
 
     def run(self, actions: list[int], has_start: bool) -> Iterator[int]:
         """Compare random states and some of their successors. Yields the number of steps from each."""
-        chance, after = self.sampler.chance, list[_Pair]()
-        for done in range(_STATES):
+        chance, after = self.sampler.rng, list[_Pair]()
+        for done in range(_STATES_PER_INSTANCE):
             if after and chance.random() < 0.25:
                 pair = chance.choice(after)
             else:
-                image = self.sampler.state(self.proof.domains)
-                pair = self.images.declared(image), image
+                image = self.sampler.random_state(self.proof.domains)
+                pair = self.images.random_preimage(image), image
             if has_start and done % 8 == 0:
-                with self.meter.at_most(_ONE_TEST):
-                    pair = self.initial(*pair)
-            self.properties(pair)
+                with self.meter.at_most(_WORK_PER_TEST):
+                    pair = self.compare_initial_states(*pair)
+            self.compare_properties(pair)
             after = []
             for action in actions:
-                with self.meter.at_most(_ONE_TEST):
-                    for step in islice(self.declared.steps(action, pair[0]), _STEPS):
-                        after += self.step(*pair, step)
+                with self.meter.at_most(_WORK_PER_TEST):
+                    for step in islice(self.declared.random_steps(action, pair[0]), _STEPS_PER_ACTION):
+                        after += self.match_step(*pair, step)
             if after:
-                self.properties(chance.choice(after), pair)
+                self.compare_properties(chance.choice(after), pair)
             yield len(after)
 
-    def initial(self, state: State, image: State) -> _Pair:
+    def compare_initial_states(self, state: State, image: State) -> _Pair:
         """Compare the states with their initial values. Returns these if they are initial, and else the arguments."""
-        ours, theirs = _started(self.declared, state), _started(self.proof, image)
+        ours, theirs = _to_initial_state(self.declared, state), _to_initial_state(self.proof, image)
         if isinstance(theirs, EvaluationError) or ours is None:
             return state, image
         if isinstance(ours, EvaluationError):
-            raise self._alarm(f"an initial state is undefined ({ours.message}), but not in the proof", state)
+            raise self._mismatch_error(f"an initial state is undefined ({ours.message}), but not in the proof", state)
         if theirs is None or not self.images.is_image(ours, theirs):
-            raise self._alarm("an initial state is missing in the proof", ours)
+            raise self._mismatch_error("an initial state is missing in the proof", ours)
         return ours, theirs
 
-    def step(self, state: State, image: State, step: EnabledStep | FailedStep) -> list[_Pair]:
+    def match_step(self, state: State, image: State, step: EnabledStep | FailedStep) -> list[_Pair]:
         """Find the step in the proof. Returns the states after it, if it is defined."""
         name = self.declared.spec.actions[step.action].qualified
-        others = self.proof.steps(self.numbers[name], image, step.choices) if name in self.numbers else ()
-        for other in (each for each in others if _agree(step.choices, each.choices)):
+        others = self.proof.random_steps(self.numbers[name], image, step.choices) if name in self.numbers else ()
+        for other in (each for each in others if _do_choices_agree(step.choices, each.choices)):
             if isinstance(step, FailedStep) and isinstance(other, FailedStep):
                 return []
             if (
@@ -123,28 +127,30 @@ class _Simulation:
             ):
                 return [(step.state, other.state)]
         what = "is missing" if isinstance(step, EnabledStep) else f"is undefined ({step.error.message}), but not"
-        raise self._alarm(f"a step of `{name}` {what} in the proof", state, step.choices)
+        raise self._mismatch_error(f"a step of `{name}` {what} in the proof", state, step.choices)
 
-    def properties(self, now: _Pair, old: _Pair | tuple[None, None] = (None, None)) -> None:
+    def compare_properties(self, now: _Pair, old: _Pair | tuple[None, None] = (None, None)) -> None:
         """Compare the clauses about a state, or those about the step from `old`."""
         for p, ours, theirs in self.clauses:
             if (p.kind == "step") == (old[0] is not None):
-                with self.meter.at_most(_ONE_TEST):
-                    is_claimed = self.proof.truth(theirs, now[1], old=old[1])
-                    if is_claimed and not self.declared.truth(ours, now[0], old=old[0]):
-                        raise self._alarm(f"`{p.name}` is true only in the proof", old[0] or now[0])
+                with self.meter.at_most(_WORK_PER_TEST):
+                    is_claimed = self.proof.clause_truth(theirs, now[1], old=old[1])
+                    if is_claimed and not self.declared.clause_truth(ours, now[0], old=old[0]):
+                        raise self._mismatch_error(f"`{p.name}` is true only in the proof", old[0] or now[0])
 
-    def _alarm(self, what: str, state: State, choices: Choices = ()) -> FalseProof:
-        return alarm(what, self.declared, state, choices, "the network of the proof differs from the declared one")
+    def _mismatch_error(self, what: str, state: State, choices: Choices = ()) -> FalseProof:
+        return mismatch_error(
+            what, self.declared, state, choices, "the network of the proof differs from the declared one"
+        )
 
 
-def _agree(ours: Choices, theirs: Choices) -> bool:
+def _do_choices_agree(ours: Choices, theirs: Choices) -> bool:
     """Whether two steps make the same choices. Each may have some that only its network needs."""
-    alike = ((value, [other for b, other in theirs if is_alike(b, binder)]) for binder, value in ours)
+    alike = ((value, [other for b, other in theirs if has_same_name_and_type(b, binder)]) for binder, value in ours)
     return all(value in others for value, others in alike if others)
 
 
-def _started(reference: Reference, state: State) -> State | EvaluationError | None:
+def _to_initial_state(reference: ReferenceInterpreter, state: State) -> State | EvaluationError | None:
     """The state with the initial values and messages, or None if it violates `initially`.
 
     Initial messages that depend on the state are given by an equation, which few random states would satisfy.

@@ -70,20 +70,20 @@ class Situations:
         self._added = {id(plan.offered), id(plan.invariants)}
         for o in plan.obligations:
             if o.kind not in ("inherited", "refused", "counting") and o.about not in liveness:
-                self._add(o, self.assumed if o.about in assumptions else self._situation(o))
+                self._add_obligation(o, self.assumed if o.about in assumptions else self._situation_of(o))
 
-    def _situation(self, o: Obligation) -> Situation:
+    def _situation_of(self, o: Obligation) -> Situation:
         if o.path is not None:
             return self._of_path.get(id(o.path)) or Situation()  # a path that is left out has no formulas
         return self.start if o.initial else self.state
 
-    def _add(self, o: Obligation, situation: Situation) -> None:
+    def _add_obligation(self, o: Obligation, situation: Situation) -> None:
         (situation.goals if o.about in self.properties else situation.checks).append(o)
         self._add_facts(situation, o.givens if o.about in self.properties else filter(is_premise, o.givens))
         if id(o.hypotheses) not in self._added:
             self._add_facts(situation, o.hypotheses)
         if o.unguided is not None:
-            self._add(o.unguided, situation)
+            self._add_obligation(o.unguided, situation)
 
     def _add_facts(self, situation: Situation, facts: Iterable[Assumption]) -> None:
         for fact in facts:

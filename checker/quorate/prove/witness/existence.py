@@ -19,7 +19,7 @@ from quorate.prove.logic.symbols import (
     LogicVariable,
     Membership,
     Sort,
-    Stored,
+    SpecVariable,
     Uninterpreted,
     instance_sorts,
 )
@@ -27,11 +27,11 @@ from quorate.prove.logic.terms import Term
 from quorate.prove.planning.assumptions import Assumption, Basis
 from quorate.prove.planning.known_start import is_start_known
 from quorate.prove.planning.obligations import ProofPlan
-from quorate.prove.planning.quorums import intersections
+from quorate.prove.planning.quorums import quorum_intersection_axioms
 from quorate.prove.planning.transitions import DEFINEDNESS
-from quorate.prove.solver.budget import patience, steps
+from quorate.prove.solver.budget import hang_timeout_seconds, seconds_to_steps
 from quorate.prove.solver.process.worker_pool import SolverProcess
-from quorate.prove.solver.smtlib import Style, Writer
+from quorate.prove.solver.smtlib import ScriptWriter, Style
 from quorate.prove.solver.strategies import QueryEncoding
 
 _SECONDS = 2.0
@@ -40,35 +40,43 @@ _ARITHMETIC = ("add", "sub", "mul", "div", "mod")
 _SORTS = (ty.Bool, ty.Int, ty.Sort, ty.Order, ty.Quorum, ty.Enum)
 
 
-def exists(plan: ProofPlan, facts: Sequence[Assumption], least: Mapping[str, int]) -> bool:
-    """Whether the solver shows that an instance with at `least` so many elements of some sorts satisfies the facts."""
-    facts = _needed(plan, (*facts, *_definedness(plan, facts)))
+def solver_finds_witness(plan: ProofPlan, facts: Sequence[Assumption], min_sizes: Mapping[str, int]) -> bool:
+    """Whether the solver shows that an instance with at least the `min_sizes` satisfies the facts."""
+    facts = _drop_redundant_facts(plan, (*facts, *_definedness_facts(plan, facts)))
     parts = {x for fact in facts for x in t.subterms(fact.formula)}
     counted = {x.name.sort for x in parts if isinstance(x.name, BuiltIn) and x.name.kind == "size"}
     used = {each.sort for x in parts for each in (x, *x.bound)} - plan.vocabulary.enums.keys()
     is_whole = is_start_known(plan.spec) and not plan.refused
     if not (is_whole and all(map(_is_exact, parts)) and counted.isdisjoint(used) and not _reads_transit(plan, parts)):
         return False
-    large = (_at_least(s, least[s.name], s in counted) for s in instance_sorts(plan.spec) if s.name in least)
-    writer = Writer(replace(plan.vocabulary, endless=frozenset()), Style("int", marks=False, witnesses=False))
-    script, limit = writer.script((*facts, Assumption("sizes", t.and_(*large))), t.FALSE), steps(_SECONDS)
+    large = (
+        _min_size_formula(s, min_sizes[s.name], s in counted) for s in instance_sorts(plan.spec) if s.name in min_sizes
+    )
+    writer = ScriptWriter(replace(plan.vocabulary, unbounded=frozenset()), Style("int", marks=False, witnesses=False))
+    script, limit = (
+        writer.write_script((*facts, Assumption("sizes", t.and_(*large))), t.FALSE),
+        seconds_to_steps(_SECONDS),
+    )
     with closing(SolverProcess()) as child:
-        request = QueryEncoding(writer.style, mbqi=True, simple=False).request(script, limit, fresh=True)
-        return child.ask(request, patience(limit))["answer"] == "sat"
+        request = QueryEncoding(writer.style, mbqi=True, simple=False).make_request(script, limit, fresh=True)
+        return child.ask(request, hang_timeout_seconds(limit))["answer"] == "sat"
 
 
-def _definedness(plan: ProofPlan, facts: Sequence[Assumption]) -> list[Assumption]:
+def _definedness_facts(plan: ProofPlan, facts: Sequence[Assumption]) -> list[Assumption]:
     """The conditions that the assumptions and initial conditions have a value. The solver's operations are total."""
     partial = {fact.source for fact in facts if fact.basis is Basis.ASSUMED or fact.source == DEFINEDNESS}
     found = (o for o in plan.obligations if o.kind == "defined" and o.about in partial)
     return [Assumption(o.name, o.goal) for o in found if o.initial or o.about != DEFINEDNESS]
 
 
-def _needed(plan: ProofPlan, facts: Sequence[Assumption]) -> list[Assumption]:
+def _drop_redundant_facts(plan: ProofPlan, facts: Sequence[Assumption]) -> list[Assumption]:
     """The facts without consequences of others. Unless the spec restricts them, quorums can be all nodes."""
     own = [fact for fact in facts if fact.basis is not Basis.COUNTING]
-    axioms = {t.renamed(fact.formula) for fact in intersections(plan.spec, plan.evaluator.signature)}
-    rest = [fact for fact in own if t.renamed(fact.formula) not in axioms]
+    axioms = {
+        t.renumber_bound_variables(fact.formula)
+        for fact in quorum_intersection_axioms(plan.spec, plan.evaluator.signature)
+    }
+    rest = [fact for fact in own if t.renumber_bound_variables(fact.formula) not in axioms]
     return own if any(isinstance(x.sort, ty.Quorum) for fact in rest for x in t.subterms(fact.formula)) else rest
 
 
@@ -84,11 +92,11 @@ def _is_exact(x: Term) -> bool:
 def _reads_transit(plan: ProofPlan, parts: set[Term]) -> bool:
     """Whether the terms read a bag or a queue, of which the facts have only some laws."""
     owners = {x.name.owner for x in parts if isinstance(x.name, Uninterpreted)}
-    types = (v.type for v in plan.spec.variables if Stored(v.name) in owners)
+    types = (v.type for v in plan.spec.variables if SpecVariable(v.name) in owners)
     return any(isinstance(part, ty.Bag | ty.Queue) for type_ in types for part in ty.types_in(type_, plan.spec))
 
 
-def _at_least(sort: Sort, size: int, is_counted: bool) -> Term:
+def _min_size_formula(sort: Sort, size: int, is_counted: bool) -> Term:
     if is_counted:
         return t.le(t.integer(size), t.built_in("size", sort))
     elements = [t.var(LogicVariable("a", i), sort) for i in range(size)]

@@ -3,7 +3,7 @@
 If the states are few, one fair run must have both (`fairness`).
 
 The interpreter searches some instances breadth first. If their states are too many, it is enough to have a state in
-which the premise, `assuming` and all invariants are true. For endless orders, see `liveness.ends`.
+which the premise, `assuming` and all invariants are true. For unbounded orders, see `liveness.ends`.
 """
 
 from __future__ import annotations
@@ -24,26 +24,32 @@ from quorate.language import types as ty
 from quorate.language.analyses.ranges import nonempty_type_conditions
 from quorate.language.ir import build
 from quorate.language.passes.pipelines import prepare_for_fair_graphs
-from quorate.prove.kernel import Lack
-from quorate.prove.liveness.ends import Ends, conditions_of, premise_of
+from quorate.prove.kernel import MissingWitness
+from quorate.prove.liveness.ends import OrderEndAnalysis, clause_conditions, premise_of
 from quorate.prove.logic.environment import Environment
 from quorate.prove.logic.values import SymbolicValue
 from quorate.prove.planning.assumptions import Assumption
-from quorate.prove.planning.obligations import stated
-from quorate.prove.witness.existence import exists
+from quorate.prove.planning.obligations import invariants_and_lemmas
+from quorate.prove.witness.existence import solver_finds_witness
 from quorate.prove.witness.fairness import has_fair_run
-from quorate.prove.witness.proposals import UNCONFIRMED, Proposal, declared, from_scopes, small
-from quorate.prove.witness.start import Starts
+from quorate.prove.witness.proposals import (
+    CONFIRMATION_ERRORS,
+    Proposal,
+    declared_proposals,
+    proposals_from_scopes,
+    small_proposals,
+)
+from quorate.prove.witness.start import InitialStateSearch
 from quorate.search.answer import TooManyStates
 from quorate.search.liveness.questions import Undefined
 from quorate.support.work import PER_SECOND, Meter
 
-_WORK = PER_SECOND // 2  # for each instance
-_PER_STATE = 20
-_WORLDS = 64
+_WORK_PER_INSTANCE = PER_SECOND // 2  # for each instance
+_WORK_PER_STATE = 20
+_MAX_VALUATIONS = 64
 
 
-class _Found(Enum):
+class _SearchOutcome(Enum):
     """The result of the search in one instance."""
 
     FAIR_RUN = auto()
@@ -54,59 +60,68 @@ class _Found(Enum):
     REJECTED = auto()  # the interpreter found no values of the constants
 
 
-def lack_of_run(starts: Starts, property_: ir.Liveness) -> Lack | None:
+def find_missing_run_witness(starts: InitialStateSearch, property_: ir.Liveness) -> MissingWitness | None:
     """What is missing from a witness for the property, in a spec that has an initial state; None if there is one."""
     search, spec = _RunSearch(starts, property_), starts.plan.spec
-    instances, guessed = declared(spec), small(spec, {})
-    if any(search.result(each) in (_Found.FAIR_RUN, _Found.RUN) for each in instances):
+    instances, guessed = declared_proposals(spec), small_proposals(spec, {})
+    if any(search.outcome_for(each) in (_SearchOutcome.FAIR_RUN, _SearchOutcome.RUN) for each in instances):
         return None
     is_unfair = False  # if so, only a fair run is better evidence
-    for each in chain(instances, guessed, [*starts.found], search.states()):
-        found = search.result(each)
-        if found is _Found.FAIR_RUN or (found is _Found.RUN and not is_unfair):
+    for each in chain(instances, guessed, [*starts.witnesses], search.witness_state_proposals()):
+        found = search.outcome_for(each)
+        if found is _SearchOutcome.FAIR_RUN or (found is _SearchOutcome.RUN and not is_unfair):
             return None
-        is_unfair |= found is _Found.NO_FAIR_RUN
+        is_unfair |= found is _SearchOutcome.NO_FAIR_RUN
     if is_unfair:
-        return Lack.FAIR_RUN
-    first = instances or [each for each in guessed if search.result(each) is not _Found.REJECTED][:1]
-    is_open = not first or any(search.result(each) is not _Found.NO_RUN for each in first)
-    return None if is_open and search.has_state() else Lack.RUN
+        return MissingWitness.FAIR_RUN
+    first = instances or [each for each in guessed if search.outcome_for(each) is not _SearchOutcome.REJECTED][:1]
+    is_open = not first or any(search.outcome_for(each) is not _SearchOutcome.NO_RUN for each in first)
+    return None if is_open and search.has_witness_state() else MissingWitness.RUN
 
 
 class _RunSearch:
-    def __init__(self, starts: Starts, property_: ir.Liveness) -> None:
-        self.starts, self.plan, self.property_, self.ends = starts, starts.plan, property_, Ends(starts.plan.spec)
+    def __init__(self, starts: InitialStateSearch, property_: ir.Liveness) -> None:
+        self.starts, self.plan, self.property_, self.ends = (
+            starts,
+            starts.plan,
+            property_,
+            OrderEndAnalysis(starts.plan.spec),
+        )
         self.clause = property_.clauses[0]
-        self.results: dict[int, tuple[Proposal, _Found]] = {}
+        self.results: dict[int, tuple[Proposal, _SearchOutcome]] = {}
 
-    def result(self, proposal: Proposal) -> _Found:
+    def outcome_for(self, proposal: Proposal) -> _SearchOutcome:
         if id(proposal) not in self.results:
-            self.results[id(proposal)] = proposal, self._searched(proposal)
+            self.results[id(proposal)] = proposal, self._search_instance(proposal)
         return self.results[id(proposal)][1]
 
-    def _searched(self, proposal: Proposal) -> _Found:
-        meter, failure = Meter(_WORK), _Found.REJECTED
-        with suppress(*UNCONFIRMED):
+    def _search_instance(self, proposal: Proposal) -> _SearchOutcome:
+        meter, failure = Meter(_WORK_PER_INSTANCE), _SearchOutcome.REJECTED
+        with suppress(*CONFIRMATION_ERRORS):
             spec = prepare_for_fair_graphs(self.plan.spec, proposal.decl)
-            interpreter = proposal.interpreter(spec, meter, _WORLDS)
-            failure = _Found.UNDECIDED
+            interpreter = proposal.make_interpreter(spec, meter, _MAX_VALUATIONS)
+            failure = _SearchOutcome.UNDECIDED
             is_assumed = interpreter.predicate(self.property_.assumed)
-            for state, has_begun in self._states(interpreter, meter):
+            for state, has_begun in self._explore_states(interpreter, meter):
                 if has_begun and is_assumed(state):
-                    return self._fairness(Interpreter(interpreter.instance))
-            return _Found.NO_RUN if len(interpreter.instance.valuations) < _WORLDS else _Found.UNDECIDED
+                    return self._check_fairness(Interpreter(interpreter.instance))
+            return (
+                _SearchOutcome.NO_RUN
+                if len(interpreter.instance.valuations) < _MAX_VALUATIONS
+                else _SearchOutcome.UNDECIDED
+            )
         return failure
 
-    def _states(self, interpreter: Interpreter, meter: Meter) -> Iterator[tuple[State, bool]]:
+    def _explore_states(self, interpreter: Interpreter, meter: Meter) -> Iterator[tuple[State, bool]]:
         """The states of the runs that are also runs without an end, each with whether the premise has been true."""
-        spec, is_spare = interpreter.spec, _spare(interpreter, self.ends.spared)
-        begins = interpreter.predicate((premise_of(self.plan.spec, self.clause, self.ends.spared),))
+        spec, is_spare = interpreter.spec, _make_headroom_test(interpreter, self.ends.spared_orders)
+        begins = interpreter.predicate((premise_of(self.plan.spec, self.clause, self.ends.spared_orders),))
         blind = {n for n, action in enumerate(spec.actions) if not self.ends.is_observed_in(action, spec)}
         found: list[tuple[State, bool]] = []
         seen: set[tuple[State, bool]] = set()
 
         def entered(state: State, has_begun: bool) -> Iterator[tuple[State, bool]]:
-            meter.spend(_PER_STATE)
+            meter.spend(_WORK_PER_STATE)
             if (state, has_begun) not in seen and is_spare(state):
                 seen.add((state, has_begun))
                 found.append((state, has_begun))
@@ -120,66 +135,84 @@ class _RunSearch:
                     is_begun = has_begun or (self.clause.premise is not None and begins(step.state))
                     yield from entered(step.state, is_begun)
 
-    def _fairness(self, interpreter: Interpreter) -> _Found:
+    def _check_fairness(self, interpreter: Interpreter) -> _SearchOutcome:
         if not self.property_.assumed and not self.property_.excluded:
-            return _Found.FAIR_RUN
-        with suppress(TooManyStates, Undefined, *UNCONFIRMED):
-            begun = (state for state, has_begun in self._states(interpreter, Meter(_WORK)) if has_begun)
-            room = _spare(interpreter, self.ends.endless)
-            if has_fair_run(interpreter, self.property_, begun, room):
-                return _Found.FAIR_RUN
-            return _Found.NO_FAIR_RUN if any(map(room, interpreter.initial())) else _Found.UNDECIDED
-        return _Found.RUN
+            return _SearchOutcome.FAIR_RUN
+        with suppress(TooManyStates, Undefined, *CONFIRMATION_ERRORS):
+            begun = (
+                state for state, has_begun in self._explore_states(interpreter, Meter(_WORK_PER_INSTANCE)) if has_begun
+            )
+            has_headroom = _make_headroom_test(interpreter, self.ends.unbounded)
+            if has_fair_run(interpreter, self.property_, begun, has_headroom):
+                return _SearchOutcome.FAIR_RUN
+            return (
+                _SearchOutcome.NO_FAIR_RUN
+                if any(map(has_headroom, interpreter.initial()))
+                else _SearchOutcome.UNDECIDED
+            )
+        return _SearchOutcome.RUN
 
     # --- single states
 
-    def has_state(self) -> bool:
+    def has_witness_state(self) -> bool:
         """Whether a single state can take the place of a run that is too long, or whose states are too large."""
         spec, clause = self.plan.spec, self.clause
-        if self.ends.observed:
+        if self.ends.observed_orders:
             return False  # the state may need an end
         has_names = not any(
             b.domain is not None or nonempty_type_conditions(b.type, spec, b.span) for b in clause.binders
         )
-        is_trivial = has_names and all(map(_is_true, (*conditions_of(spec, clause), *self.property_.assumed)))
-        if is_trivial and not self.ends.spared:
+        is_trivial = has_names and all(map(_is_true, (*clause_conditions(spec, clause), *self.property_.assumed)))
+        if is_trivial and not self.ends.spared_orders:
             return True  # each initial state is one
-        if self._state is None:
-            return not self.ends.spared and exists(self.plan, (*self._facts, *self.plan.initial), {})
-        return self.result(self._state) in (_Found.UNDECIDED, _Found.REJECTED) and self.starts.confirm(self._state)
+        if self._witness_state is None:
+            return not self.ends.spared_orders and solver_finds_witness(
+                self.plan, (*self._witness_facts, *self.plan.initial), {}
+            )
+        return self.outcome_for(self._witness_state) in (
+            _SearchOutcome.UNDECIDED,
+            _SearchOutcome.REJECTED,
+        ) and self.starts.confirm_proposal(self._witness_state)
 
-    def states(self) -> Iterator[Proposal]:
+    def witness_state_proposals(self) -> Iterator[Proposal]:
         """A confirmed state from a finite scope, if there is one. Its instance has the sizes that the formulas need."""
-        if self._state is not None:
-            yield self._state
+        if self._witness_state is not None:
+            yield self._witness_state
 
     @cached_property
-    def _state(self) -> Proposal | None:
-        return next(filter(self._is_state, from_scopes(self.plan, self._facts, self._symbolic, {})), None)
+    def _witness_state(self) -> Proposal | None:
+        return next(
+            filter(
+                self._is_witness_state, proposals_from_scopes(self.plan, self._witness_facts, self._symbolic_state, {})
+            ),
+            None,
+        )
 
     @property
-    def _symbolic(self) -> Mapping[str, SymbolicValue]:
+    def _symbolic_state(self) -> Mapping[str, SymbolicValue]:
         """The state of the formulas. For a clause with `initially`, it is an initial state."""
         return self.plan.state if self.clause.initially is None else self.plan.start
 
     @cached_property
-    def _facts(self) -> tuple[Assumption, ...]:
+    def _witness_facts(self) -> tuple[Assumption, ...]:
         plan, formula = self.plan, build.all_of((premise_of(self.plan.spec, self.clause), *self.property_.assumed))
-        wanted = Assumption("wanted", plan.evaluator.truth(formula, Environment({}, self._symbolic.__getitem__)))
+        wanted = Assumption("wanted", plan.evaluator.truth(formula, Environment({}, self._symbolic_state.__getitem__)))
         state = (*plan.ranges, *plan.invariants) if self.clause.initially is None else plan.initial
         return (*plan.axioms, *state, wanted)
 
-    def _is_state(self, proposal: Proposal) -> bool:
+    def _is_witness_state(self, proposal: Proposal) -> bool:
         spec, is_first = self.plan.spec, self.clause.initially is not None
-        invariants = (clause for p in stated(spec) if p.name not in self.plan.refused for clause in p.clauses)
-        premise = premise_of(self.plan.spec, self.clause, self.ends.spared)
+        invariants = (
+            clause for p in invariants_and_lemmas(spec) if p.name not in self.plan.refused for clause in p.clauses
+        )
+        premise = premise_of(self.plan.spec, self.clause, self.ends.spared_orders)
         formulas = (*(spec.initially if is_first else invariants), premise, *self.property_.assumed)
-        with suppress(*UNCONFIRMED):
-            interpreter = proposal.interpreter(replace(spec, actions=()), Meter(4 * _WORK))
-            state = proposal.state(interpreter, initial=is_first)
+        with suppress(*CONFIRMATION_ERRORS):
+            interpreter = proposal.make_interpreter(replace(spec, actions=()), Meter(4 * _WORK_PER_INSTANCE))
+            state = proposal.proposed_state(interpreter, initial=is_first)
             return (
                 state is not None
-                and _spare(interpreter, self.ends.spared)(state)
+                and _make_headroom_test(interpreter, self.ends.spared_orders)(state)
                 and interpreter.holds(formulas, state)
             )
         return False
@@ -189,23 +222,24 @@ def _is_true(formula: ir.Expr) -> bool:
     return isinstance(formula, ir.Const) and formula.value is True
 
 
-def _spare(interpreter: Interpreter, orders: AbstractSet[str]) -> Callable[[State], bool]:
-    """The test that a state and its world leave the last elements of some orders unused."""
+def _make_headroom_test(interpreter: Interpreter, orders: AbstractSet[str]) -> Callable[[State], bool]:
+    """The test that a state and its valuation leave the last elements of some orders unused."""
     spec = interpreter.spec
 
-    def is_spare(state: State) -> bool:
-        world = interpreter.instance.valuations[state[-1]]
-        values = [(c.type, world.constants[c.name]) for c in spec.constants]
+    def has_headroom(state: State) -> bool:
+        valuation = interpreter.instance.valuations[state[-1]]
+        values = [(c.type, valuation.constants[c.name]) for c in spec.constants]
         values += [(v.type, value) for v, value in zip(spec.variables, state, strict=False)]
         return all(
-            world.domains.sizes[name] > 1 and not any(_has_last(world.domains, name, *each) for each in values)
+            valuation.domains.sizes[name] > 1
+            and not any(_contains_last_element(valuation.domains, name, *each) for each in values)
             for name in orders
         )
 
-    return is_spare if orders else lambda _: True
+    return has_headroom if orders else lambda _: True
 
 
-def _has_last(domains: Domains, order: str, type_: ty.Type, value: Value) -> bool:
+def _contains_last_element(domains: Domains, order: str, type_: ty.Type, value: Value) -> bool:
     """Whether the last element of the order is a part of the value, other than as a key or in the entry at that key.
 
     The members of a set of elements count as keys.
@@ -231,4 +265,4 @@ def _has_last(domains: Domains, order: str, type_: ty.Type, value: Value) -> boo
             return True  # the first have no element of an order, and proofs of liveness have no bag or queue
         case _:
             assert_never(type_)
-    return any(_has_last(domains, order, *each) for each in parts)
+    return any(_contains_last_element(domains, order, *each) for each in parts)

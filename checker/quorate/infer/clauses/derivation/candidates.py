@@ -21,7 +21,7 @@ from quorate.language.analyses.transit import in_transit_set, transit_variables
 from quorate.language.ir import build
 from quorate.language.load import reload_with_warnings
 from quorate.language.traverse import free_uids, with_fresh_uids
-from quorate.prove.planning.known_start import with_known_steps
+from quorate.prove.planning.known_start import disable_unknown_steps
 
 _ROUNDS = 2
 """The rounds of chaining. In each, a fact can pass through at least one more message or variable."""
@@ -49,7 +49,7 @@ def derived_clauses(terms: Terms, admits: _Test, fitted: Iterable[Fact], at_star
         spec := terms.spec
     ):  # what is true when a message is sent may stay true while it is in transit
         remembered = {v.message for v in spec.variables if v.kind == "sent"}
-        simple = with_known_steps(reload_with_warnings(spec, "set").written)
+        simple = disable_unknown_steps(reload_with_warnings(spec, "set").written)
         sets = {v.name: v.message for v in simple.variables if v.kind == "flying" or v.message not in remembered}
         sets = {name: kind for name, kind in sets.items() if kind in kinds}
         of_steps = _Derivation(

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from quorate.prove.solver.instantiation.expressions import Expression, Expressions, parts
+from quorate.prove.solver.instantiation.expressions import Expression, ExpressionTable, subexpressions
 from quorate.support.frozen import frozen, frozen_by_identity
 
 
@@ -35,20 +35,24 @@ class Clause:
     reads: tuple[Expression, ...]
 
 
-def clause(
-    number: int, variables: Sequence[Expression], body: Expression, triggers: Sequence[Expression], pool: Expressions
+def prepare_clause(
+    number: int,
+    variables: Sequence[Expression],
+    body: Expression,
+    triggers: Sequence[Expression],
+    pool: ExpressionTable,
 ) -> Clause:
     """The clause for a formula. A variable to which a premise gives a value is replaced by that value."""
     literals, arguments = list(body.args if body.head == "or" else [body]), tuple(variables)
-    while not triggers and (found := next(_definitions(literals), None)):
+    while not triggers and (found := next(_variable_definitions(literals), None)):
         premise, values = found
         literals = [pool.substitute(x, values) for x in literals if x is not premise]
         arguments = tuple(pool.substitute(x, values) for x in arguments)
     sources = [*triggers, *(x for x in _premises(literals) if x.declared)]
     left = [v for v in variables if v in arguments]
-    cheapest = sorted(literals, key=_novelty)
-    joins = tuple(_joins(left, sources, cheapest))
-    reads = tuple(x for x in parts([*sources, *literals]) if x.declared)
+    cheapest = sorted(literals, key=_count_new_terms)
+    joins = tuple(_plan_joins(left, sources, cheapest))
+    reads = tuple(x for x in subexpressions([*sources, *literals]) if x.declared)
     body = pool.apply("or", tuple(cheapest))
     return Clause(number, arguments, tuple(v for join in joins for v in join.variables), body, joins, reads)
 
@@ -57,19 +61,19 @@ def _premises(literals: Sequence[Expression]) -> list[Expression]:
     return [x.args[0] for x in literals if x.head == "not"]
 
 
-def _definitions(literals: Sequence[Expression]) -> Iterator[tuple[Expression, dict[Expression, Expression]]]:
+def _variable_definitions(literals: Sequence[Expression]) -> Iterator[tuple[Expression, dict[Expression, Expression]]]:
     for x in literals:
         if x.head == "not" and x.args[0].head == "=":
             a, b = x.args[0].args
             yield from ((x, {v: value}) for v, value in ((a, b), (b, a)) if v in v.free and v not in value.free)
 
 
-def _novelty(literal: Expression) -> int:
+def _count_new_terms(literal: Expression) -> int:
     """The number of terms that an instance may add. The first true literal is the relevant one."""
-    return sum(x.declared and bool(x.free) for x in parts([literal])) - (literal.head == "not")
+    return sum(x.declared and bool(x.free) for x in subexpressions([literal])) - (literal.head == "not")
 
 
-def _joins(
+def _plan_joins(
     variables: Sequence[Expression], sources: Sequence[Expression], literals: Sequence[Expression]
 ) -> Iterator[Join]:
     left = set(variables)

@@ -10,7 +10,7 @@ from typing import Any
 _TOKEN = re.compile(r"\|[^|]*\||[()]|[^\s()]+")
 
 
-def read(text: str) -> list[Any]:
+def parse_s_expressions(text: str) -> list[Any]:
     """The S-expressions of a text, as nested lists."""
     stack: list[list[Any]] = [[]]
     for token in _TOKEN.findall(text):
@@ -40,7 +40,7 @@ class Expression:
         return f"({self.head} {' '.join(map(str, self.args))})" if self.args else self.head
 
 
-def parts(expressions: Iterable[Expression]) -> Iterator[Expression]:
+def subexpressions(expressions: Iterable[Expression]) -> Iterator[Expression]:
     """All subexpressions, the outermost first."""
     found = list(expressions)
     seen = set(found)
@@ -50,19 +50,19 @@ def parts(expressions: Iterable[Expression]) -> Iterator[Expression]:
         seen.update(x.args)
 
 
-class Expressions:
+class ExpressionTable:
     """The expressions over some declarations. `comparisons`: the relations of the orders."""
 
     def __init__(self, declarations: str, comparisons: Iterable[str]) -> None:
         self.comparisons = frozenset(comparisons)
-        self.known: dict[tuple[str, tuple[Expression, ...]], Expression] = {}
+        self.interned: dict[tuple[str, tuple[Expression, ...]], Expression] = {}
         self.variables: dict[tuple[str, str], Expression] = {}
         self.sorts: dict[str, str] = {}
         self.elements: list[Expression] = []
         """The ground applications of declared functions, since the list was last cleared."""
         self.constants = [self.apply("false"), self.apply("true")]
         """The values of Booleans and enums."""
-        for command, name, *rest in read(declarations):
+        for command, name, *rest in parse_s_expressions(declarations):
             if command == "declare-datatypes":
                 self.sorts |= {value: name[0][0] for (value,) in rest[0][0]}
                 self.constants += [self.apply(value) for (value,) in rest[0][0]]
@@ -75,10 +75,12 @@ class Expressions:
         return found
 
     def apply(self, head: str, args: tuple[Expression, ...] = (), generation: int = 0) -> Expression:
-        found = self.known.get((head, args))
+        found = self.interned.get((head, args))
         if found is None:
-            found = Expression(head, args, self._sort(head, args), head in self.sorts and head not in self.comparisons)
-            self.known[head, args], found.generation = found, generation
+            found = Expression(
+                head, args, self._result_sort(head, args), head in self.sorts and head not in self.comparisons
+            )
+            self.interned[head, args], found.generation = found, generation
             for a in args:
                 if a.free:
                     found.free |= a.free
@@ -86,16 +88,16 @@ class Expressions:
                 self.elements.append(found)
         return found
 
-    def _sort(self, head: str, args: tuple[Expression, ...]) -> str:
+    def _result_sort(self, head: str, args: tuple[Expression, ...]) -> str:
         if head == "ite":
             return args[1].sort
         return self.sorts.get(head) or ("Int" if head in ("+", "-", "*", "div", "mod") or head.isdigit() else "Bool")
 
-    def of(self, tree: Any, variables: Mapping[str, Expression]) -> Expression:
+    def from_s_expression(self, tree: Any, variables: Mapping[str, Expression]) -> Expression:
         """The expression for an S-expression without quantifiers."""
         if isinstance(tree, str):
             return variables.get(tree) or self.apply(tree)
-        return self.apply(tree[0], tuple([self.of(a, variables) for a in tree[1:]]))
+        return self.apply(tree[0], tuple([self.from_s_expression(a, variables) for a in tree[1:]]))
 
     def substitute(self, x: Expression, values: dict[Expression, Expression], generation: int = 0) -> Expression:
         """The expression with the `values` of its variables. They also memoise its parts."""

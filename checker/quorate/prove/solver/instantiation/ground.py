@@ -12,7 +12,7 @@ from collections.abc import Sequence
 import z3  # type: ignore[import-untyped]
 
 from quorate.prove.solver.process.requests import SolverAnswer
-from quorate.prove.solver.process.z3_answers import check_assuming, taken
+from quorate.prove.solver.process.z3_answers import check_assuming, total_steps
 
 _SORT = re.compile(r"\(declare-sort (\|[^|]*\|) 0\)")
 _COMPARISON = re.compile(r"\(declare-fun (\|le [^|]*\|) \((\|[^|]*\|) \2\) Bool\)")
@@ -34,7 +34,7 @@ class GroundSolver:
         self.arbitrary = {f"|some {sort[1:]}": sort for sort in _SORT.findall(declarations)}
         self.declarations = declarations + "".join(f"(declare-const {x} {sort})" for x, sort in self.arbitrary.items())
         self.comparisons: dict[str, str] = dict(_COMPARISON.findall(declarations))
-        opened = enumerate(_opened(text) for _, text in assertions)
+        opened = enumerate(_split_universal(text) for _, text in assertions)
         self.formulas = {i: f for i, f in opened if "(forall " not in f[1] and "(exists " not in f[1]}
         self.labels = [label for label, _ in assertions]
         self.switches = {label: f"core {i}" for i, label in enumerate(self.labels)}
@@ -46,7 +46,7 @@ class GroundSolver:
         self.solver = z3.SimpleSolver(ctx=context)
         self.solver.set(auto_config=False, relevancy=0, random_seed=seed)
         self.solver.set("arith.solver", 2)  # the simplex solver finds models faster than the default
-        self.taken = taken(self.solver)
+        self.steps_taken = total_steps(self.solver)
         self.parser = z3.ParserContext(context)
         text = _COMPARISON.sub(r"(define-fun \1 ((a Int) (b Int)) Bool (<= a b))", self.declarations)
         for order in self.comparisons.values():
@@ -54,7 +54,7 @@ class GroundSolver:
         self.with_integers = text
         self.parser.from_string(text + "".join(f"(declare-const |{name}| Bool)" for name in self.switches.values()))
 
-    def add(self, number: int, terms: Sequence[str]) -> None:
+    def add_instance(self, number: int, terms: Sequence[str]) -> None:
         """Assume an assertion with these terms for its variables."""
         variables, body = self.formulas[number]
         pairs = list(zip(variables, terms, strict=True))
@@ -69,10 +69,10 @@ class GroundSolver:
         self.solver.add(self.parser.from_string(f"(assert (and true {' '.join(self.waiting)}))"))
         self.waiting.clear()
         self.result = check_assuming(self.solver, self.assumed, steps)
-        before, self.taken = self.taken, taken(self.solver)
-        return self.taken - before
+        before, self.steps_taken = self.steps_taken, total_steps(self.solver)
+        return self.steps_taken - before
 
-    def answer(self, export: bool = False) -> SolverAnswer:
+    def build_answer(self, export: bool = False) -> SolverAnswer:
         """Whether the assertions are refuted. Raises Z3Exception if a term does not have the sort of its variable.
 
         With `export`, the answer has a text with which another solver checks both the sorts and the refutation.
@@ -91,6 +91,6 @@ class GroundSolver:
         return {"answer": "unsat", "used": used, "text": "\n".join(lines)}
 
 
-def _opened(formula: str) -> tuple[list[tuple[str, str]], str]:
+def _split_universal(formula: str) -> tuple[list[tuple[str, str]], str]:
     found = _UNIVERSAL.fullmatch(formula)
     return (_BINDER.findall(found["binders"]), found["annotated"] or found["body"]) if found else ([], formula)

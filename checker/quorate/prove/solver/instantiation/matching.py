@@ -13,13 +13,16 @@ from operator import not_
 from quorate.prove.solver.instantiation.clauses import Clause, Join
 from quorate.prove.solver.instantiation.expressions import Expression
 from quorate.prove.solver.instantiation.model import PartialModel, Point
-from quorate.prove.solver.instantiation.operators import applied
+from quorate.prove.solver.instantiation.operators import apply_to_rows
 from quorate.support.frozen import frozen
 from quorate.support.work import Meter
 
-_BATCH = 500  # rows that are evaluated at once
-_FOUND, _COMPARED = 200, 40  # violations after which the search ends, and those of them that get terms
-_COLUMN, _JOIN, _VIOLATION = 15, 100, 60  # solver steps that take as long; one row of a column takes one
+_BATCH_ROWS = 500  # rows that are evaluated at once
+_MAX_FOUND_VIOLATIONS, _MAX_COMPARED_VIOLATIONS = (
+    200,
+    40,
+)  # violations after which the search ends, and those of them that get terms
+_COLUMN_COST, _JOIN_COST, _VIOLATION_COST = 15, 100, 60  # solver steps that take as long; one row of a column takes one
 
 
 @frozen
@@ -31,19 +34,19 @@ class Violation:
     new_terms: int
 
 
-def violations(clause: Clause, model: PartialModel, meter: Meter) -> list[Violation]:
+def find_violated_instances(clause: Clause, model: PartialModel, meter: Meter) -> list[Violation]:
     """Some false instances, if there are any. Those with few new terms and old arguments are first."""
     elements = [model.elements[v.sort] for v in clause.variables]
 
     def generations(row: Point) -> list[int]:
         return [terms[value].generation for terms, value in zip(elements, row, strict=True)]
 
-    false = islice(_Rows(model, (), [()], meter).falsifying(clause.joins), _FOUND)
-    if not (oldest := sorted(false, key=lambda row: sum(generations(row)))[:_COMPARED]):
+    false = islice(_Rows(model, (), [()], meter).find_falsifying_rows(clause.joins), _MAX_FOUND_VIOLATIONS)
+    if not (oldest := sorted(false, key=lambda row: sum(generations(row)))[:_MAX_COMPARED_VIOLATIONS]):
         return []
-    meter.spend(_VIOLATION * len(oldest))
+    meter.spend(_VIOLATION_COST * len(oldest))
     rows, found = _Rows(model, clause.variables, oldest, meter), []
-    entries = [(x, list(map(model.terms[x.head].get, rows.points(x.args)))) for x in reversed(clause.reads)]
+    entries = [(x, list(map(model.terms[x.head].get, rows.argument_tuples(x.args)))) for x in reversed(clause.reads)]
     for i, row in enumerate(oldest):
         terms, new = {v: each[value] for v, each, value in zip(clause.variables, elements, row, strict=True)}, 0
         for x, existing in entries:
@@ -62,37 +65,37 @@ class _Rows:
         self.model, self.variables, self.rows, self.meter = model, variables, rows, meter
         self.columns: dict[Expression, Sequence[int]] = dict(zip(variables, zip(*rows, strict=True), strict=False))
 
-    def points(self, args: Sequence[Expression]) -> Iterator[Point]:
-        return zip(*map(self.column, args), strict=True) if args else repeat((), len(self.rows))
+    def argument_tuples(self, args: Sequence[Expression]) -> Iterator[Point]:
+        return zip(*map(self.evaluate_column, args), strict=True) if args else repeat((), len(self.rows))
 
-    def column(self, x: Expression) -> Sequence[int]:
+    def evaluate_column(self, x: Expression) -> Sequence[int]:
         if x not in self.columns:
-            self.meter.spend(_COLUMN + len(self.rows))
+            self.meter.spend(_COLUMN_COST + len(self.rows))
             if x.declared:
                 table, default = self.model.tables[x.head], self.model.defaults[x.sort]
-                self.columns[x] = list(map(table.get, self.points(x.args), repeat(default)))
+                self.columns[x] = list(map(table.get, self.argument_tuples(x.args), repeat(default)))
             else:
-                self.columns[x] = applied(x.head, self.points(x.args))
+                self.columns[x] = apply_to_rows(x.head, self.argument_tuples(x.args))
         return self.columns[x]
 
-    def falsifying(self, joins: Sequence[Join]) -> Iterator[Point]:
+    def find_falsifying_rows(self, joins: Sequence[Join]) -> Iterator[Point]:
         """The extensions of the rows in which all literals of the joins are false."""
         if not joins:
             yield from self.rows
             return
-        variables, extended = (*self.variables, *joins[0].variables), self._extended(joins[0])
-        while batch := list(islice(extended, _BATCH)):
-            self.meter.spend(_JOIN + len(batch))
+        variables, extended = (*self.variables, *joins[0].variables), self._extend_rows(joins[0])
+        while batch := list(islice(extended, _BATCH_ROWS)):
+            self.meter.spend(_JOIN_COST + len(batch))
             rows = _Rows(self.model, variables, batch, self.meter)
             for literal in joins[0].literals:
-                if not (batch := list(compress(batch, map(not_, rows.column(literal))))):
+                if not (batch := list(compress(batch, map(not_, rows.evaluate_column(literal))))):
                     break
                 if len(batch) < len(rows.rows):
                     rows = _Rows(self.model, variables, batch, self.meter)
             else:
-                yield from rows.falsifying(joins[1:])
+                yield from rows.find_falsifying_rows(joins[1:])
 
-    def _extended(self, join: Join) -> Iterator[Point]:
+    def _extend_rows(self, join: Join) -> Iterator[Point]:
         if (source := join.source) is None:
             every = list(product(*(self.model.elements[v.sort] for v in join.variables)))
             return (row + values for row in self.rows for values in every)
@@ -102,5 +105,5 @@ class _Rows:
         for point, value in self.model.tables[source.head].items():
             if value or source.sort != "Bool":
                 index[tuple([point[i] for i in known])].append(tuple([point[i] for i in new]))
-        keys = self.points([source.args[i] for i in known])
+        keys = self.argument_tuples([source.args[i] for i in known])
         return (row + values for row, key in zip(self.rows, keys, strict=True) for values in index[key])

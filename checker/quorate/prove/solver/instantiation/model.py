@@ -10,12 +10,12 @@ import z3  # type: ignore[import-untyped]
 
 from quorate.prove.solver.instantiation.expressions import Expression
 from quorate.prove.solver.instantiation.ground import GroundSolver
-from quorate.prove.solver.instantiation.operators import meaning
+from quorate.prove.solver.instantiation.operators import operator_evaluator
 
 Point = tuple[int, ...]
 
 
-class Reader:
+class ModelReader:
     """Reads values from the models of a solver, through the C interface, because Python's objects take longer."""
 
     def __init__(self, ground: GroundSolver) -> None:
@@ -27,7 +27,7 @@ class Reader:
 
     def value(self, model: z3.ModelRef, x: Expression) -> int:
         """The value of a ground term. Elements of sorts and enums are numbered as they appear."""
-        z3.Z3_model_eval(self.context, model.model, self._term(x).ast, True, self.result)
+        z3.Z3_model_eval(self.context, model.model, self._to_z3_term(x).ast, True, self.result)
         found = self.result[0]
         if found.value not in self.values:
             kept = z3.AstRef(z3.Ast(found.value), self.ground.context)
@@ -40,10 +40,10 @@ class Reader:
             self.values[found.value] = number, kept
         return self.values[found.value][0]
 
-    def _term(self, x: Expression) -> z3.AstRef:
+    def _to_z3_term(self, x: Expression) -> z3.AstRef:
         if x not in self.terms:
             if x.declared and x.head in self.symbols:
-                args = (z3.Ast * len(x.args))(*(self._term(a).ast for a in x.args))
+                args = (z3.Ast * len(x.args))(*(self._to_z3_term(a).ast for a in x.args))
                 made = z3.Z3_mk_app(self.context, self.symbols[x.head].ast, len(args), args)
                 self.terms[x] = z3.AstRef(made, self.ground.context)
             else:
@@ -58,7 +58,7 @@ class PartialModel:
     `elements`: the relevant values of each sort, each with its oldest term. `completions` counts work.
     """
 
-    def __init__(self, reader: Reader) -> None:
+    def __init__(self, reader: ModelReader) -> None:
         self.reader, self.model = reader, reader.ground.solver.model()
         self.values: dict[Expression, int] = {}
         self.completions = 0
@@ -82,19 +82,19 @@ class PartialModel:
         found = self.values.get(x)
         if found is None:
             if not x.declared:
-                found = meaning(x.head)(map(self.value, x.args))
+                found = operator_evaluator(x.head)(map(self.value, x.args))
             elif (found := self.read.get(key := (x.head, tuple(map(self.value, x.args))))) is None:
                 found = self.read[key] = self.reader.value(self.model, x)
             self.values[x] = found
         return found
 
-    def include(self, x: Expression) -> None:
+    def mark_relevant(self, x: Expression) -> None:
         """Make a ground term relevant, with the parts that determine its value."""
         if x in self.relevant:
             return
         self.relevant.add(x)
-        for reason in self._reasons(x):
-            self.include(reason)
+        for reason in self._deciding_arguments(x):
+            self.mark_relevant(reason)
         if x.declared:
             point, terms = tuple(map(self.value, x.args)), self.terms[x.head]
             if point not in terms or x.generation < terms[point].generation:
@@ -104,26 +104,30 @@ class PartialModel:
             if value not in elements or x.generation < elements[value].generation:
                 elements[value] = x
 
-    def include_instances(self, waiting: Sequence[tuple[Sequence[Expression], Expression]]) -> None:
+    def mark_relevant_instances(self, waiting: Sequence[tuple[Sequence[Expression], Expression]]) -> None:
         """Make each formula relevant if the terms beside it are, unless the defaults make it true."""
         rest = []
         for terms, formula in waiting:
-            if self.relevant.issuperset(terms) and not self._completed(formula):
-                self.include(formula)
+            if self.relevant.issuperset(terms) and not self._value_with_defaults(formula):
+                self.mark_relevant(formula)
             else:
                 rest.append((terms, formula))
         if len(rest) < len(waiting):
-            self.include_instances(rest)
+            self.mark_relevant_instances(rest)
 
-    def _completed(self, x: Expression) -> int:
+    def _value_with_defaults(self, x: Expression) -> int:
         """The value of a ground term by the tables so far and the defaults."""
         if x in self.relevant:
             return self.value(x)
         self.completions += 1
-        args = map(self._completed, x.args)
-        return self.tables[x.head].get(tuple(args), self.defaults[x.sort]) if x.declared else meaning(x.head)(args)
+        args = map(self._value_with_defaults, x.args)
+        return (
+            self.tables[x.head].get(tuple(args), self.defaults[x.sort])
+            if x.declared
+            else operator_evaluator(x.head)(args)
+        )
 
-    def _reasons(self, x: Expression) -> tuple[Expression, ...]:
+    def _deciding_arguments(self, x: Expression) -> tuple[Expression, ...]:
         if x.head == "ite":
             return x.args[0], x.args[1 if self.value(x.args[0]) else 2]
         if x.head in ("and", "or"):

@@ -28,12 +28,12 @@ def _operator(head: str) -> Callable[..., int]:
 
 
 @cache
-def meaning(head: str) -> Callable[[Iterable[int]], int]:
+def operator_evaluator(head: str) -> Callable[[Iterable[int]], int]:
     """The value for some arguments. `and` and `or` take only those that they need."""
     function = _operator(head)
     return _JUNCTIONS.get(head) or (lambda args: function(*args))
 
 
-def applied(head: str, rows: Iterable[Sequence[int]]) -> list[int]:
+def apply_to_rows(head: str, rows: Iterable[Sequence[int]]) -> list[int]:
     """The value for each row of arguments."""
     return list(map(_JUNCTIONS[head], rows) if head in _JUNCTIONS else starmap(_operator(head), rows))

@@ -13,7 +13,7 @@ from functools import lru_cache
 import z3  # type: ignore[import-untyped]
 
 from quorate.prove.solver.process.requests import Prove, SolverAnswer
-from quorate.prove.solver.process.z3_answers import answer_of, check_assuming, in_core, taken
+from quorate.prove.solver.process.z3_answers import answer_of, check_assuming, keys_in_core, total_steps
 from quorate.support.frozen import frozen_by_identity
 
 _BY_RELEVANCE = 3  # Z3 then splits no cases in formulas that are switched off
@@ -30,7 +30,7 @@ class _Switch:
 
 
 class IncrementalSolver:
-    """Parses each formula once. The universal ones, whose preparation takes longest, are `kept` in the solver."""
+    """Parses each formula once. The universal ones, whose preparation takes longest, are `resident` in the solver."""
 
     def __init__(self, context: z3.Context, options: Mapping[str, int]) -> None:
         self.context, self.options, self.boolean = context, options, z3.BoolSort(context)
@@ -41,53 +41,53 @@ class IncrementalSolver:
     def _restart(self) -> None:
         self.solver = z3.SimpleSolver(ctx=self.context)
         self.solver.set(case_split=_BY_RELEVANCE, **self.options)
-        self.kept: dict[_Switch, None] = {}
+        self.resident: dict[_Switch, None] = {}
 
     def check(self, request: Prove) -> SolverAnswer:
         """The answer to a query. It needs no search if the query contains an earlier unsat core."""
-        switches = self._switches(request["declarations"], [text for _, text in request["assertions"]])
+        switches = self._ensure_switches(request["declarations"], [text for _, text in request["assertions"]])
         labels: dict[_Switch, str] = {}
         for switch, (label, _) in zip(switches, request["assertions"], strict=True):
             labels.setdefault(switch, label)
         if (core := next(filter(set(labels).issuperset, self.cores), None)) is not None:
-            answer: SolverAnswer = {"answer": "unsat", "steps": taken(self.solver)}
+            answer: SolverAnswer = {"answer": "unsat", "steps": total_steps(self.solver)}
         else:
-            answer, core = self._search(labels, request["steps"])
+            answer, core = self._solve_with_switches(labels, request["steps"])
         return answer if core is None else answer | {"used": sorted({labels[x] for x in core})}
 
-    def _search(self, wanted: Collection[_Switch], steps: int) -> tuple[SolverAnswer, set[_Switch] | None]:
-        new = [x for x in wanted if x.is_universal and x not in self.kept]
-        self._add(new)
-        self.kept |= dict.fromkeys(new)
+    def _solve_with_switches(self, wanted: Collection[_Switch], steps: int) -> tuple[SolverAnswer, set[_Switch] | None]:
+        new = [x for x in wanted if x.is_universal and x not in self.resident]
+        self._assert_implications(new)
+        self.resident |= dict.fromkeys(new)
         self.solver.push()
-        self._add([x for x in wanted if not x.is_universal])
-        assumed = [*(x.off for x in self.kept if x not in wanted), *(x.on for x in wanted)]
+        self._assert_implications([x for x in wanted if not x.is_universal])
+        assumed = [*(x.off for x in self.resident if x not in wanted), *(x.on for x in wanted)]
         result = check_assuming(self.solver, assumed, steps)
         answer, core = answer_of(self.solver, result), None
         if result == z3.unsat:
-            self.cores.append(core := set(in_core(self.solver, {x: x.on for x in wanted})))
+            self.cores.append(core := set(keys_in_core(self.solver, {x: x.on for x in wanted})))
         if result == z3.unknown and "incomplete" not in answer["reason"]:
             self._restart()  # no proof may depend on what an interrupted search has left behind
         else:
             self.solver.pop()
         return answer, core
 
-    def _add(self, switches: Sequence[_Switch]) -> None:
+    def _assert_implications(self, switches: Sequence[_Switch]) -> None:
         for x in switches:
             z3.Z3_solver_assert(self.context.ref(), self.solver.solver, x.implication.ast)
 
-    def _switches(self, declarations: str, texts: Sequence[str]) -> list[_Switch]:
+    def _ensure_switches(self, declarations: str, texts: Sequence[str]) -> list[_Switch]:
         """The switch of each formula. Equal texts are the same formula only if their names are declared alike."""
-        declared = _declared(declarations)
-        keys = [(text, *[declared.get(name, "") for name in _names(text)]) for text in texts]
+        declared = _declarations_by_name(declarations)
+        keys = [(text, *[declared.get(name, "") for name in _quoted_names(text)]) for text in texts]
         if new := {key: key[0] for key in keys if key not in self.switches}:
             script = declarations + "".join(f"(assert {text})" for text in new.values())
             formulas = z3.parse_smt2_string(script, ctx=self.context)
             for i, key in enumerate(new):
-                self.switches[key] = self._switch(z3.Z3_ast_vector_get(self.context.ref(), formulas.vector, i))
+                self.switches[key] = self._make_switch(z3.Z3_ast_vector_get(self.context.ref(), formulas.vector, i))
         return [self.switches[key] for key in keys]
 
-    def _switch(self, formula: z3.Ast) -> _Switch:
+    def _make_switch(self, formula: z3.Ast) -> _Switch:
         context = self.context.ref()
         on = z3.AstRef(z3.Z3_mk_fresh_const(context, "switch", self.boolean.ast), self.context)
         off = z3.AstRef(z3.Z3_mk_not(context, on.ast), self.context)
@@ -95,17 +95,17 @@ class IncrementalSolver:
         return _Switch(on, off, implication, z3.Z3_is_quantifier_forall(context, formula))
 
 
-def _declared(declarations: str) -> dict[str, str]:
+def _declarations_by_name(declarations: str) -> dict[str, str]:
     """For each name, the line that declares it, followed by the lines of the sorts in it."""
     found: dict[str, str] = {}
     for line in declarations.split("\n"):
-        whole = line + "".join([found.get(name, "") for name in _names(line)])
-        for name in _names(line):
+        whole = line + "".join([found.get(name, "") for name in _quoted_names(line)])
+        for name in _quoted_names(line):
             found.setdefault(name, whole)
     return found
 
 
 @lru_cache(4096)
-def _names(text: str) -> tuple[str, ...]:
+def _quoted_names(text: str) -> tuple[str, ...]:
     """The names in a text. `smtlib_names` quotes all of them."""
     return tuple(dict.fromkeys(re.findall(r"\|[^|]*\|", text)))

@@ -21,7 +21,7 @@ import z3  # type: ignore[import-untyped]
 
 from quorate.prove.solver.process.incremental import IncrementalSolver
 from quorate.prove.solver.process.requests import Prove, Recheck, Request, SolverAnswer
-from quorate.prove.solver.process.z3_answers import answer_of, check_assuming, in_core, model_integers, taken
+from quorate.prove.solver.process.z3_answers import answer_of, check_assuming, keys_in_core, model_integers, total_steps
 from quorate.support.host import thread_time
 from quorate.support.processes import READY, collect_garbage_rarely
 
@@ -53,14 +53,14 @@ class Prover:
     def __init__(self) -> None:
         self.context: z3.Context | None = None
         self.shared: IncrementalSolver | None = None
-        self.taken = 0
+        self.steps_taken = 0
         """The total number of solver steps in this context."""
 
     def prove(self, request: Prove) -> SolverAnswer:
         """Check whether the assertions contradict each other. If so, `used` names those that do."""
         if not request.get("statistics"):
             return self.check(request)
-        with _profiled() as printed:
+        with _capture_quantifier_statistics() as printed:
             answer = self.check(request)
         first = request["declarations"].count("\n") + 3
         instances = [0] * len(request["assertions"])
@@ -71,22 +71,24 @@ class Prover:
 
     def check(self, request: Prove) -> SolverAnswer:
         if request["fresh"] or self.context is None:
-            self.context, self.shared, self.taken = z3.Context(), None, 0
+            self.context, self.shared, self.steps_taken = z3.Context(), None, 0
         eager, lazy = _SHALLOW if request.get("shallow") else _DEEP
         z3.set_param("smt.qi.eager_threshold", eager, "smt.qi.lazy_threshold", lazy)  # no effect as solver options
         more = _MORE_TRIGGERS if request.get("thorough") else 0
         z3.set_param("pi.max_multi_patterns", more, "smt.qi.max_multi_patterns", more)
-        answer = self._in_shared_solver(request) if request.get("incremental") else self._in_new_solver(request)
-        before, self.taken = self.taken, answer["steps"]
+        answer = (
+            self._check_in_shared_solver(request) if request.get("incremental") else self._check_in_new_solver(request)
+        )
+        before, self.steps_taken = self.steps_taken, answer["steps"]
         answer["steps"] -= before
         return answer
 
-    def _in_shared_solver(self, request: Prove) -> SolverAnswer:
+    def _check_in_shared_solver(self, request: Prove) -> SolverAnswer:
         if self.shared is None or self.shared.options != request["options"]:
             self.shared = IncrementalSolver(self.context, request["options"])
         return self.shared.check(request)
 
-    def _in_new_solver(self, request: Prove) -> SolverAnswer:
+    def _check_in_new_solver(self, request: Prove) -> SolverAnswer:
         solver = z3.SimpleSolver(ctx=self.context) if request["simple"] else z3.Solver(ctx=self.context)
         solver.set(rlimit=request["steps"], **request["options"])
         assertions = request["assertions"]
@@ -103,7 +105,7 @@ class Prover:
 
 
 @contextmanager
-def _profiled() -> Iterator[list[str]]:
+def _capture_quantifier_statistics() -> Iterator[list[str]]:
     """Gets the statistics of quantifiers, which Z3 offers only by printing them to stderr when a solver is deleted."""
     printed: list[str] = []
     with TemporaryFile() as file:
@@ -128,7 +130,7 @@ def _names_in_core(solver: z3.Solver) -> Iterator[str]:
         yield z3.Z3_get_symbol_string(context, z3.Z3_get_decl_name(context, symbol))
 
 
-def recheck(request: Recheck) -> SolverAnswer:
+def run_cvc5(request: Recheck) -> SolverAnswer:
     """The answer of cvc5. It is `unsat` only if cvc5 prints nothing else, such as an error."""
     import cvc5  # type: ignore[import-untyped]
 
@@ -161,7 +163,7 @@ class SatSolver:
             self.literals[number] = variable if number > 0 else z3.Not(variable)
         return self.literals[number]
 
-    def add(self, clauses: Sequence[Sequence[int]]) -> SolverAnswer:
+    def add_clauses(self, clauses: Sequence[Sequence[int]]) -> SolverAnswer:
         names = sorted({abs(x) for clause in clauses for x in clause})
         declarations = [f"(declare-const b{name} Bool)" for name in names]
         texts = [" ".join(f"b{x}" if x > 0 else f"(not b{-x})" for x in clause) for clause in clauses]
@@ -171,26 +173,26 @@ class SatSolver:
         return {"answer": "added"}
 
     def solve(self, assumptions: list[int], steps: int, smallest: bool, model: list[int]) -> SolverAnswer:
-        """Whether the assumptions can be true together: an unsat core, or the values of the variables `model`.
+        """Whether the assumptions can be true together: an unsat core, or the values of the listed variables.
 
         With `smallest`, the answer also has a core that is minimized with limited work.
         """
         result = self.check(assumptions, steps)
         answer = answer_of(self.solver, result)
         if result == z3.unsat:
-            core = self.core(assumptions)
-            answer |= {"core": core, "smallest": self.minimized(core, steps) if smallest else core}
+            core = self.unsat_core(assumptions)
+            answer |= {"core": core, "smallest": self.minimize_core(core, steps) if smallest else core}
         elif result == z3.sat:
-            answer["model"] = self.model(model)
+            answer["model"] = self.true_variables(model)
         return answer
 
     def check(self, assumptions: list[int], steps: int) -> z3.CheckSatResult:
         return check_assuming(self.solver, [self.literal(x) for x in assumptions], steps)
 
-    def core(self, assumptions: list[int]) -> list[int]:
-        return in_core(self.solver, {x: self.literal(x) for x in assumptions})
+    def unsat_core(self, assumptions: list[int]) -> list[int]:
+        return keys_in_core(self.solver, {x: self.literal(x) for x in assumptions})
 
-    def model(self, variables: list[int]) -> list[int]:
+    def true_variables(self, variables: list[int]) -> list[int]:
         """The variables that are true in the model."""
         if not variables:
             return []
@@ -202,29 +204,29 @@ class SatSolver:
 
         return list(filter(is_true, variables))
 
-    def minimized(self, core: list[int], steps: int) -> list[int]:
+    def minimize_core(self, core: list[int], steps: int) -> list[int]:
         """A smaller core: drops assumptions one by one, starting with the last, while the rest is contradictory."""
         for x in reversed(core):
             rest = [y for y in core if y != x]
             if x in core and self.check(rest, steps // 20) == z3.unsat:
-                core = self.core(rest)
+                core = self.unsat_core(rest)
         return core
 
-    def shrink(self, assumptions: list[int], facts: list[int], steps: int, model: list[int]) -> SolverAnswer:
+    def find_small_model(self, assumptions: list[int], facts: list[int], steps: int, model: list[int]) -> SolverAnswer:
         """A model of the assumptions in which few facts are true. Facts are made false one by one where possible."""
         if self.check(assumptions, steps) != z3.sat:
             return {"answer": "unknown", "reason": "no model"}
-        true = self.model(model)
+        true = self.true_variables(model)
         fixed = list(assumptions)
-        last = taken(self.solver) + steps
+        last = total_steps(self.solver) + steps
         for fact in facts:
-            if fact in true and taken(self.solver) < last:
+            if fact in true and total_steps(self.solver) < last:
                 if self.check([*fixed, -fact], steps) == z3.sat:
-                    true = self.model(model)
+                    true = self.true_variables(model)
                 else:
                     continue
             fixed.append(-fact)
-        return {"answer": "sat", "model": true, "steps": taken(self.solver)}
+        return {"answer": "sat", "model": true, "steps": total_steps(self.solver)}
 
 
 class Solvers:
@@ -234,11 +236,11 @@ class Solvers:
         self.prover = Prover()
 
     @cached_property
-    def finite(self) -> SatSolver:
+    def sat_solver(self) -> SatSolver:
         """The SAT solver. Z3 counts steps for each context, so workers in the same process must not share one."""
         return SatSolver(z3.Context())
 
-    def answer(self, request: Request) -> SolverAnswer:
+    def handle_request(self, request: Request) -> SolverAnswer:
         """The answer to a request, with the CPU `seconds` that it took."""
         begin = thread_time()
         try:
@@ -246,19 +248,21 @@ class Solvers:
                 case "prove":
                     answer = self.prover.prove(request)
                 case "instantiate":
-                    from quorate.prove.solver.instantiation.search import refute  # most proofs do not need it
+                    from quorate.prove.solver.instantiation.search import (
+                        refute_by_instantiation,  # most proofs do not need it
+                    )
 
-                    answer = refute(request, z3.Context())
+                    answer = refute_by_instantiation(request, z3.Context())
                 case "recheck":
-                    answer = recheck(request)
+                    answer = run_cvc5(request)
                 case "clauses":
-                    answer = self.finite.add(request["clauses"])
+                    answer = self.sat_solver.add_clauses(request["clauses"])
                 case "solve":
-                    answer = self.finite.solve(
+                    answer = self.sat_solver.solve(
                         request["assumptions"], request["steps"], request["smallest"], request["model"]
                     )
                 case "shrink":
-                    answer = self.finite.shrink(
+                    answer = self.sat_solver.find_small_model(
                         request["assumptions"], request["facts"], request["steps"], request["model"]
                     )
                 case _:
@@ -268,7 +272,7 @@ class Solvers:
         return answer | {"seconds": thread_time() - begin}
 
 
-def end_without(parent: int) -> None:
+def exit_when_parent_ends(parent: int) -> None:
     """End this process when its parent has ended. Otherwise a search would continue after the parent is killed."""
     while os.getppid() == parent:
         time.sleep(0.5)
@@ -277,7 +281,7 @@ def end_without(parent: int) -> None:
 
 def main() -> None:
     collect_garbage_rarely()
-    threading.Thread(target=end_without, args=(os.getppid(),), daemon=True).start()
+    threading.Thread(target=exit_when_parent_ends, args=(os.getppid(),), daemon=True).start()
     z3.set_param("memory_max_size", 4000)
     solvers = Solvers()
     sys.stdout.write(READY)
@@ -288,7 +292,7 @@ def main() -> None:
         request = json.loads(line)
         if request["reset"]:
             solvers = Solvers()
-        answer = solvers.answer(request) | started
+        answer = solvers.handle_request(request) | started
         started = {}
         sys.stdout.write(json.dumps(answer) + "\n")
         sys.stdout.flush()

@@ -22,7 +22,7 @@ from quorate.support import host, processes
 
 _PHASES = {"prove": "solver queries", "instantiate": "instantiation", "recheck": "second solver"}
 
-_MOST_IDLE = 4
+_MAX_IDLE = 4
 _idle: deque[processes.Process] = deque()
 """The processes that `close` has released. To start a new one takes longer than most proofs of small specs."""
 
@@ -30,7 +30,7 @@ _idle: deque[processes.Process] = deque()
 @atexit.register
 def end_idle_solvers() -> None:
     """End the processes that wait to be used again."""
-    while (process := _idle_process()) is not None:
+    while (process := _take_idle_process()) is not None:
         processes.end(process)
 
 
@@ -45,7 +45,7 @@ def _new_process() -> processes.Process:
     )
 
 
-def _idle_process() -> processes.Process | None:
+def _take_idle_process() -> processes.Process | None:
     with suppress(IndexError):
         while (process := _idle.pop()).poll() is not None:
             pass
@@ -53,7 +53,7 @@ def _idle_process() -> processes.Process | None:
     return None
 
 
-class CannotStart(Exception):
+class SolverStartError(Exception):
     """A solver process ended before it accepted a request. The message is the last line that it wrote."""
 
     def __str__(self) -> str:
@@ -66,7 +66,7 @@ class SolverProcess:
     def __init__(self, profile: Profile | None = None) -> None:
         self.profile = profile or Profile()
         self.process: processes.Process | None = None
-        self.here: Callable[[Request], SolverAnswer] | None = None
+        self.in_process_handler: Callable[[Request], SolverAnswer] | None = None
         self.ready = False
         self.closed = False
         self.losses = 0
@@ -75,12 +75,12 @@ class SolverProcess:
         """Whether the process owes an answer. Such a process must not be used again."""
         self.lock = threading.Lock()
 
-    def start(self) -> processes.Process | None:
+    def reserve_process(self) -> processes.Process | None:
         """The process, reserved for a request; None after `close`."""
         with self.lock:
             self.busy = True
             if self.process is None and not self.closed:
-                idle = _idle_process()
+                idle = _take_idle_process()
                 self.process = idle or _new_process()
                 self.ready = idle is not None
             return self.process
@@ -91,23 +91,23 @@ class SolverProcess:
         The `seconds` in the answer are the CPU time of the process. Raises CannotStart.
         """
         if host.IN_BROWSER and not self.closed:
-            return self._ask_here(request)
+            return self._ask_in_process(request)
         begin, is_first = time.monotonic(), self.process is None
-        process = self.start()
+        process = self.reserve_process()
         if process is None:
-            return _lost(0.0)
+            return _stopped_answer(0.0)
         timer = threading.Timer(seconds, process.kill)
         timer.start()
         try:
             if not self.ready:
                 self._await_start(process, begin + seconds)
-            line = self._answer(process, json.dumps({**request, "reset": is_first}))
+            line = self._exchange_line(process, json.dumps({**request, "reset": is_first}))
         finally:
             timer.cancel()
         if not line:
             self.losses += 1
-            self._end()
-            return _lost(time.monotonic() - begin)
+            self._release_or_end_process()
+            return _stopped_answer(time.monotonic() - begin)
         answer: SolverAnswer = json.loads(line)
         self.busy = answer["answer"] == "error"  # the solver may be out of memory
         self.profile.add(_PHASES.get(request["op"], "finite scopes"), answer["seconds"])
@@ -115,12 +115,12 @@ class SolverProcess:
             self.profile.add("start of solvers", answer["started"])
         return answer
 
-    def _ask_here(self, request: Request) -> SolverAnswer:
+    def _ask_in_process(self, request: Request) -> SolverAnswer:
         """The answer of a solver in this process."""
         from quorate.prove.solver.process.worker import Solvers
 
-        self.here = self.here or Solvers().answer
-        return self.here(request)
+        self.in_process_handler = self.in_process_handler or Solvers().handle_request
+        return self.in_process_handler(request)
 
     def _await_start(self, process: processes.Process, end: float) -> None:
         """Wait for a new process. Raises CannotStart or MemoryError if it ends before it accepts a request."""
@@ -130,9 +130,9 @@ class SolverProcess:
             return
         code = process.wait()
         last = (process.stderr.read().strip().splitlines() or [f"it ended with code {code}"])[-1]
-        raise MemoryError if _is_shortage(code, last) else CannotStart(last)
+        raise MemoryError if _is_out_of_memory(code, last) else SolverStartError(last)
 
-    def _answer(self, process: processes.Process, request: str) -> str:
+    def _exchange_line(self, process: processes.Process, request: str) -> str:
         """The answer of a process, as a line; empty if the process has ended."""
         assert process.stdin is not None and process.stdout is not None
         try:
@@ -144,21 +144,21 @@ class SolverProcess:
 
     def close(self) -> None:
         """Release the process, or end it if it is busy. Later requests are answered `unknown`."""
-        self.closed, self.here = True, None
-        self._end()
+        self.closed, self.in_process_handler = True, None
+        self._release_or_end_process()
 
-    def _end(self) -> None:
+    def _release_or_end_process(self) -> None:
         with self.lock:
             process, self.process = self.process, None
             if process is None:
                 return
-            if self.busy or len(_idle) >= _MOST_IDLE:
+            if self.busy or len(_idle) >= _MAX_IDLE:
                 processes.end(process)
             else:
                 _idle.append(process)
 
 
-def _is_shortage(code: int, last: str) -> bool:
+def _is_out_of_memory(code: int, last: str) -> bool:
     """Whether a process ended because of a lack of memory.
 
     The system kills such a process or, if its address space is limited, it crashes.
@@ -172,5 +172,5 @@ def _is_shortage(code: int, last: str) -> bool:
     return resource.getrlimit(resource.RLIMIT_AS)[0] != resource.RLIM_INFINITY
 
 
-def _lost(seconds: float) -> SolverAnswer:
+def _stopped_answer(seconds: float) -> SolverAnswer:
     return {"answer": "unknown", "reason": "the solver was stopped", "seconds": seconds}

@@ -19,7 +19,7 @@ def check_assuming(solver: z3.Solver, assumptions: Sequence[z3.AstRef], steps: i
     return z3.CheckSatResult(z3.Z3_solver_check_assumptions(solver.ctx.ref(), solver.solver, len(array), array))
 
 
-def in_core(solver: z3.Solver, assumptions: Mapping[T, z3.AstRef]) -> list[T]:
+def keys_in_core(solver: z3.Solver, assumptions: Mapping[T, z3.AstRef]) -> list[T]:
     """The keys of the assumptions that are in the unsat core."""
     context, core = solver.ctx.ref(), solver.unsat_core()
     found = {z3.Z3_ast_vector_get(context, core.vector, i).value for i in range(len(core))}
@@ -28,7 +28,7 @@ def in_core(solver: z3.Solver, assumptions: Mapping[T, z3.AstRef]) -> list[T]:
 
 def answer_of(solver: z3.Solver, result: z3.CheckSatResult) -> SolverAnswer:
     reason = solver.reason_unknown() if result == z3.unknown else ""
-    return {"answer": str(result), "reason": reason, "steps": taken(solver)}
+    return {"answer": str(result), "reason": reason, "steps": total_steps(solver)}
 
 
 def model_integers(model: z3.ModelRef) -> list[int]:
@@ -46,7 +46,7 @@ def model_integers(model: z3.ModelRef) -> list[int]:
     return sorted(found)
 
 
-def taken(solver: z3.Solver) -> int:
+def total_steps(solver: z3.Solver) -> int:
     """The total number of steps in the solver's context."""
     statistics = solver.statistics()
     entries = (statistics[i] for i in reversed(range(len(statistics))))  # it is among the last
