@@ -36,7 +36,7 @@ LIMITS = [
     ("limits", "native.compiler.lower.subroutines", "MAX_FUNCTIONS"),
     ("limits", "native.compiler.lower.functions.actions", "MAX_GROUPS"),
     ("limits", "native.compiler.lower.functions.initial_states", "MOST_LOOPS MOST_BYTES"),
-    ("limits", "reduction.native.library", "MOST_NODES"),
+    ("limits", "reduction.native.library", "MAX_NODES"),
     ("limits", "conform.match.messages", "MAX_ASSIGNMENTS"),
 ]
 

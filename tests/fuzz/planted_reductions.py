@@ -29,7 +29,7 @@ class Fault:
     attribute: tuple[object, str, object] | None = None
 
 
-def _all_readers(spec, places, uses, right=split._delayable):
+def _all_readers(spec, places, uses, right=split._delayable_actions):
     return right(spec, places, [replace(use, cause=None) for use in uses])
 
 
@@ -50,7 +50,7 @@ REDUCTION_FAULTS = {
     "symmetry_keeps_the_centre": Fault(
         36, "symmetry.h", (("image[node] = component_", "image[node] = node == w->centre ? state[node] : component_"),)
     ),
-    "negation_is_monotone": Fault(31, attribute=(polarity._Place, "negated", lambda place, really=True: place)),
+    "negation_is_monotone": Fault(31, attribute=(polarity._Polarity, "flip", lambda place, really=True: place)),
     "summaries_are_all_equal": Fault(
         0, "summaries.h", (("w->summary, *word)", "w->summary, 0 * *word)"),), "aggregates"
     ),
@@ -58,9 +58,13 @@ REDUCTION_FAULTS = {
         9, "goals.h", (("if (check->chosen & BIT(node)) forget_summaries(w);", ""),), "aggregates"
     ),
     "each_guard_closes": Fault(23, attribute=(lifetimes, "is_monotone", lambda *_: True), kind="guards"),
-    "assignments_keep_guards": Fault(113, attribute=(lifetimes._Walk, "is_as_before", lambda *_: True), kind="guards"),
-    "partial_guards_commute": Fault(28, attribute=(lifetimes._Walk, "leading", _all_conjuncts), kind="guards"),
-    "each_reading_can_wait": Fault(12, attribute=(split, "_delayable", _all_readers), kind="guards"),
+    "assignments_keep_guards": Fault(
+        113, attribute=(lifetimes._ReadCollector, "is_as_before", lambda *_: True), kind="guards"
+    ),
+    "partial_guards_commute": Fault(
+        28, attribute=(lifetimes._ReadCollector, "leading_conjuncts", _all_conjuncts), kind="guards"
+    ),
+    "each_reading_can_wait": Fault(12, attribute=(split, "_delayable_actions", _all_readers), kind="guards"),
     "one_watcher_is_enough": Fault(19, "components.h", (("is_live = is_live || ", "is_live = "),), kind="guards"),
 }
 

@@ -64,7 +64,7 @@ def test_a_search_has_the_same_result_with_the_jobs_of_another_library(monkeypat
 
     class Adopting(ReducedSearch):
         def run(self, watch):
-            self.adopt(other)
+            self.switch_library(other)
             return super().run(watch)
 
     monkeypatch.setattr(engine, "ReducedSearch", Adopting)

@@ -1,7 +1,7 @@
 """The reduced search steps aside if the initial states depend on the messages in transit."""
 
 import pytest
-from quorate.reduction.widening import widened
+from quorate.reduction.widening import over_approximate
 from quorate.search.engine import Unavailable
 from quorate.search.problem import Options, problem
 
@@ -29,9 +29,9 @@ initially
 @pytest.mark.parametrize("line", ["k == copies(flying M)", "forall n in Node: send M(copies(flying M)) to n"])
 def test_initially_cannot_read_the_messages_in_transit(line):
     with pytest.raises(Unavailable, match="messages in transit"):
-        widened(problem(interpreter_of(f"{SPEC}    {line}\n"), Options()))
+        over_approximate(problem(interpreter_of(f"{SPEC}    {line}\n"), Options()))
 
 
 def test_initial_messages_can_depend_on_the_state():
     text = replaced(SPEC, ("M(0)", "M(k)"))
-    assert widened(problem(interpreter_of(text), Options())).interpreter.spec.network.kind == "set"
+    assert over_approximate(problem(interpreter_of(text), Options())).interpreter.spec.network.kind == "set"

@@ -15,7 +15,7 @@ from quorate.language.load import load_source
 from quorate.reduction.native.engine import search
 from quorate.reduction.native.task import Reductions
 from quorate.reduction.split import split
-from quorate.reduction.widening import widened
+from quorate.reduction.widening import over_approximate
 from quorate.search.answer import End
 from quorate.search.check import check
 from quorate.search.engine import Unavailable
@@ -57,7 +57,7 @@ def test_random_aggregates_agree(number: int) -> None:
 
 def test_random_protocols_exercise_each_reduction() -> None:
     case = Case(protocol_text(0, REDUCTION_FAULTS["dead_only_for_now"].number))
-    results = searches(widened(question(case.spec, case.decl)), (Reductions.NONE, *EACH))
+    results = searches(over_approximate(question(case.spec, case.decl)), (Reductions.NONE, *EACH))
     assert all(result.end is End.COMPLETE for result in results.values())
     assert [each for each in EACH if results[each].stored >= results[Reductions.NONE].stored] == []
 
@@ -123,9 +123,9 @@ def test_the_gallery_agrees(path: Path) -> None:
     declared = question(spec, replace(decl, only=only, expected=()))
     if path.stem in REFUSED:
         with pytest.raises(Unavailable, match=REFUSED[path.stem]):
-            widened(declared)
+            over_approximate(declared)
         return
-    asked = widened(declared)
+    asked = over_approximate(declared)
     assert disagreement(asked, searches(asked, (Reductions.NONE, *EACH, Reductions.ALL), most=10_000)) is None
 
 

@@ -181,7 +181,7 @@ def test_a_complete_plain_search_decides_after_a_run_that_does_not_fit() -> None
 
 def test_a_hunt_looks_for_a_violation_that_cannot_be_replayed(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("quorate.reduction.engine.plain_search", lambda problem, *_: nothing(problem, End.STATES))
-    monkeypatch.setattr("quorate.reduction.engine.as_declared", lambda *_: None)
+    monkeypatch.setattr("quorate.reduction.engine.replay_on_declared", lambda *_: None)
     verdict = quorate.loads(QUEUE).check(engine="reduced", stop_at_first=False)
     assert [result(verdict, name).status for name in ("Low", "Sorted")] == [Status.VIOLATED, Status.UNKNOWN]
 

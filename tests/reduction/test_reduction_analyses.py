@@ -7,7 +7,7 @@ from textwrap import dedent, indent
 import pytest
 from quorate.reduction.locality import locality
 from quorate.reduction.polarity import Cause, exact_kinds, uses_of_sent
-from quorate.reduction.split import obstacles, split
+from quorate.reduction.split import obstacle_notes, split
 from quorate.reduction.switches import without_switches
 from quorate.reduction.widening import with_repeated_lies, with_smaller_ghosts
 from quorate.search.problem import Options, Problem, problem
@@ -179,7 +179,7 @@ def test_a_map_is_local_if_each_step_uses_it_only_at_its_own_node(text: str) -> 
 
 def test_an_obstacle_is_named_with_its_place_and_a_remedy() -> None:
     asked = problem_with("action copy(a, b in Node)\n    require not sent Ask(zero, _)\n    a.round := b.round")
-    assert list(obstacles(asked)) == [
+    assert list(obstacle_notes(asked)) == [
         "`Ask` messages are not reduced, because of `sent Ask(zero, _)` in `copy` (t.spec:18): a new message can "
         "disable the step. To reduce them, record in a field of the node that it has sent the message",
         "`Node.round` is not reduced: `copy` uses it at a second node (t.spec:19). To reduce it, let the nodes "

@@ -9,7 +9,7 @@ import pytest
 import quorate
 from quorate.language.ir import build
 from quorate.reduction.native.engine import search
-from quorate.reduction.split import obstacles, split
+from quorate.reduction.split import obstacle_notes, split
 from quorate.search.interpreted.sample import EnginesDiffer
 from quorate.search.problem import Options, problem
 from quorate.verdict import Status
@@ -93,7 +93,7 @@ def test_messages_that_close_a_guard_are_kept() -> None:
 
 
 def test_a_note_says_that_exact_messages_can_die() -> None:
-    (note,) = obstacles(problem_with("require not sent Vote(a.round)"))
+    (note,) = obstacle_notes(problem_with("require not sent Vote(a.round)"))
     assert note.startswith("`Vote` messages are not reduced while a step can read them, because of ")
 
 

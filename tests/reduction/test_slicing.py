@@ -24,10 +24,10 @@ instance i
 
 @pytest.mark.parametrize(("budget", "most"), [(UNLIMITED, 14_000), (Budget(0), 1_500)])
 def test_a_long_run_loses_the_steps_of_another_node_with_little_work(budget, most, monkeypatch):
-    tried, after = [], runs._after
-    monkeypatch.setattr(runs, "LEAST_SLICING", 1_000)
-    monkeypatch.setattr(runs, "_after", lambda *arguments: (tried.append(1), after(*arguments))[1])
+    tried, after = [], runs._replay_step
+    monkeypatch.setattr(runs, "MIN_SLICING", 1_000)
+    monkeypatch.setattr(runs, "_replay_step", lambda *arguments: (tried.append(1), after(*arguments))[1])
     question = problem(interpreter_of(COUNTERS), Options())
     run = Run.from_states(question.interpreter, [(((n + 1) // 2, n // 2), 0) for n in range(400)])
-    assert len(runs.sliced(question, 0, run, budget).steps) == 200
+    assert len(runs.slice_run(question, 0, run, budget).steps) == 200
     assert len(tried) < most

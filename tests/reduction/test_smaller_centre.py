@@ -8,7 +8,7 @@ from quorate.reduction.counters import without_idle_counters
 from quorate.reduction.links import with_working_links
 from quorate.reduction.local_constraints import with_local_constraints
 from quorate.reduction.locality import locality
-from quorate.reduction.widening import widened
+from quorate.reduction.widening import over_approximate
 from quorate.search.interpreted.sample import EnginesDiffer
 from quorate.search.problem import Problem
 from quorate.verdict import Status, Verdict
@@ -51,7 +51,7 @@ instance two
 
 def asked(source: str) -> Problem:
     case = Case(source)
-    return widened(question(case.spec, case.decl))
+    return over_approximate(question(case.spec, case.decl))
 
 
 def reduced(source: str, **options) -> Verdict:

@@ -18,10 +18,10 @@ from quorate.search.problem import Problem
 
 def without_idle_counters(problem: Problem) -> Problem:
     """The problem in which no step reads or writes the counter of a limit of zero."""
-    return with_actions(problem, tuple(map(_uncounted, problem.interpreter.spec.actions)))
+    return with_actions(problem, tuple(map(_drop_zero_counter, problem.interpreter.spec.actions)))
 
 
-def _uncounted(action: ir.ActionDecl) -> ir.ActionDecl:
+def _drop_zero_counter(action: ir.ActionDecl) -> ir.ActionDecl:
     for i, statement in enumerate(action.body):
         match statement:
             case ir.Within(bound=Limit(name, 0)) if name in ACTION_KINDS_BY_LIMIT:

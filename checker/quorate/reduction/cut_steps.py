@@ -25,7 +25,7 @@ def has_cut_steps(answer: Answer) -> bool:
 def with_cut_steps(problem: Problem) -> Problem:
     """The second problem. It looks for no witnesses, since a state outside of a constraint is none."""
     instance = problem.interpreter.instance
-    spec = replace(instance.spec, actions=tuple(map(_guarded, instance.spec.actions)))
+    spec = replace(instance.spec, actions=tuple(map(_constraints_as_guards, instance.spec.actions)))
     false = (build.boolean(False, spec.span),)
     return replace(
         problem,
@@ -35,7 +35,7 @@ def with_cut_steps(problem: Problem) -> Problem:
     )
 
 
-def _guarded(action: ir.ActionDecl) -> ir.ActionDecl:
+def _constraints_as_guards(action: ir.ActionDecl) -> ir.ActionDecl:
     tests = constraint_statements(action)
     guards = (ir.Require(test.condition, test.span) for test in tests)
     return replace(action, body=(*guards, *(statement for statement in action.body if statement not in tests)))

@@ -37,7 +37,7 @@ from quorate.language.traverse import (
     with_fresh_uids,
 )
 from quorate.reduction.locality import locality
-from quorate.reduction.native.actions import acting
+from quorate.reduction.native.actions import acting_node
 from quorate.reduction.widening import with_actions
 from quorate.search.engine import GOALS
 from quorate.search.problem import Problem
@@ -53,7 +53,7 @@ def with_dead_fields_reset(problem: Problem) -> Problem:
         return problem
     analysis, places = Analysis(spec), locality(spec)
     owned = ((i, spec.actions[i], owner) for i, owner in enumerate(places.owners) if owner is not None)
-    steps = {i: _step(analysis, places.local, action, action.parameters[owner]) for i, action, owner in owned}
+    steps = {i: _describe_step(analysis, places.local, action, action.parameters[owner]) for i, action, owner in owned}
     formulas = (*decl.constraints, *(clause for goal in problem.goals for clause in goal.clauses))
     unseen, actions = places.local.difference(*map(analysis.variables_read, formulas)), [*spec.actions]
     for field in spec.variables:
@@ -63,15 +63,15 @@ def with_dead_fields_reset(problem: Problem) -> Problem:
             or analysis.variables_read(field.initial)
         ):
             continue
-        if (is_live := _is_live(analysis, [*steps.values()], field)) is None:
+        if (is_live := _liveness_condition(analysis, [*steps.values()], field)) is None:
             continue
         for i, step in steps.items():
             if step.assignments_to(analysis.variables_read(is_live) | {field.name}):
-                actions[i] = _ending_with(actions[i], _reset(field, step.node, is_live))
+                actions[i] = _append_statement(actions[i], _reset_statement(field, step.node, is_live))
     return with_actions(problem, tuple(actions))
 
 
-def _ending_with(action: ir.ActionDecl, last: ir.Statement) -> ir.ActionDecl:
+def _append_statement(action: ir.ActionDecl, last: ir.Statement) -> ir.ActionDecl:
     if action.ghost_updates:
         return replace(action, ghost_updates=(*action.ghost_updates, last))
     return replace(action, body=(*action.body, last))
@@ -95,13 +95,15 @@ class _Step:
         return gate in self.guards or all(_makes_false(analysis, each, gate) for each in changes)
 
 
-def _step(analysis: Analysis, local: frozenset[str], action: ir.ActionDecl, node: ir.Binder) -> _Step:
+def _describe_step(analysis: Analysis, local: frozenset[str], action: ir.ActionDecl, node: ir.Binder) -> _Step:
     parts = [*walk_with_callees(analysis.spec, action)]
     assignments = [part for part in parts if isinstance(part, ir.Assign) and part.variable in local]
     reads = [part.name for part in parts if isinstance(part, ir.Read)]
     for each in assignments:
         reads.remove(each.variable)  # it copies the values of the other nodes
-    guards = (substitute(each, {node.uid: acting(node.type, node.span)}) for each in _first_guards(analysis, action))
+    guards = (
+        substitute(each, {node.uid: acting_node(node.type, node.span)}) for each in _first_guards(analysis, action)
+    )
     own = (each for each in guards if not free_uids(each) and frozenset() < analysis.variables_read(each) <= local)
     overwrites = frozenset(each.variable for each in action.body if isinstance(each, ir.Assign))
     return _Step(node, tuple(own), frozenset(reads), tuple(assignments), overwrites)
@@ -121,7 +123,7 @@ def _first_guards(analysis: Analysis, action: ir.ActionDecl) -> Iterator[ir.Expr
         yield from takewhile(analysis.is_total, (part for each in guards for part in parts(*expressions(each))))
 
 
-def _is_live(analysis: Analysis, steps: Sequence[_Step], field: ir.VariableDecl) -> ir.Expr | None:
+def _liveness_condition(analysis: Analysis, steps: Sequence[_Step], field: ir.VariableDecl) -> ir.Expr | None:
     """The condition that the field is not dead at the acting node. None if an action reads it without a gate."""
     keeping = [step for step in steps if field.name not in step.overwrites]
 
@@ -155,10 +157,10 @@ def _makes_false(analysis: Analysis, assignment: ir.Assign, gate: ir.Expr) -> bo
     return rewrite_bottom_up(gate, after) == build.boolean(False, gate.span)
 
 
-def _reset(field: ir.VariableDecl, owner: ir.Binder, is_live: ir.Expr) -> ir.Statement:
+def _reset_statement(field: ir.VariableDecl, owner: ir.Binder, is_live: ir.Expr) -> ir.Statement:
     assert isinstance(field.initial, ir.MapOf)
     span, node = field.span, build.use(owner)
     variable = ir.Read(field.name, type=field.type, span=span)
-    is_live = rewrite_bottom_up(is_live, lambda part: node if part == acting(owner.type, span) else part)
+    is_live = rewrite_bottom_up(is_live, lambda part: node if part == acting_node(owner.type, span) else part)
     kept, initial = build.at(variable, node), substitute(field.initial.body, {field.initial.binder.uid: node})
     return build.assign_at(variable, node, with_fresh_uids(ir.If(is_live, kept, initial, type=kept.type, span=span)))

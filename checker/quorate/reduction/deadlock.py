@@ -22,7 +22,9 @@ from quorate.search.problem import Goal, Problem
 from quorate.support.frozen import frozen
 
 _SAME_ON_EACH_NETWORK = ("state", "durable", "volatile", "fault", "sent")
-"""The kinds of variables that have the same values in a run of the declared problem and in that of the wider one."""
+"""The kinds of variables that have the same values in a run of the declared problem and in that of its
+over-approximation.
+"""
 
 
 @frozen
@@ -33,18 +35,18 @@ class _Condition:
 
 
 @frozen
-class Guess:
+class EnablingGuess:
     """Some conditions, of which one may be true in each reachable state."""
 
     conditions: tuple[_Condition, ...]
 
-    def added_to(self, problem: Problem, *, ends_search: bool) -> Problem:
+    def add_probe_goal(self, problem: Problem, *, ends_search: bool) -> Problem:
         """The problem with a last goal, which refutes the guess."""
         refuted = build.not_(build.any_of([each.formula for each in self.conditions]))
         goals = (*problem.goals, Goal("Deadlock", "probe", (refuted,), refuted.span))
         return replace(problem, goals=goals, stop_on=problem.stop_on | ({len(problem.goals)} if ends_search else set()))
 
-    def concluded(self, problem: Problem, answer: Answer) -> Answer:
+    def interpret_answer(self, problem: Problem, answer: Answer) -> Answer:
         """The answer to a problem, from that to the problem with the guess. It may then preserve deadlocks."""
         found = tuple(each for each in answer.found if each.subject != len(problem.goals))
         if answer.end is not End.COMPLETE or found != answer.found or any(each.subject == ERROR for each in found):
@@ -54,10 +56,12 @@ class Guess:
         return replace(answer, preserves=Preserves.DEADLOCKS, notes=(note, *answer.notes))
 
 
-def guesses(problem: Problem, wider: Problem, *, with_messages: bool) -> Iterator[Guess]:
+def enabling_guesses(problem: Problem, approximation: Problem, *, with_messages: bool) -> Iterator[EnablingGuess]:
     """The guesses that random runs do not refute, the cheapest first. Raises EnginesDiffer."""
     spec = problem.interpreter.spec
-    shared = {(v.name, v.kind, v.type) for v in wider.interpreter.spec.variables if v.kind in _SAME_ON_EACH_NETWORK}
+    shared = {
+        (v.name, v.kind, v.type) for v in approximation.interpreter.spec.variables if v.kind in _SAME_ON_EACH_NETWORK
+    }
     usable = [v for v in spec.variables if (v.name, v.kind, v.type) in shared]
     fields = [v.name for v in usable if v.kind != "sent"]
     messages = [v.name for v in usable if v.kind == "sent" and with_messages]
@@ -65,7 +69,7 @@ def guesses(problem: Problem, wider: Problem, *, with_messages: bool) -> Iterato
     found = (_Condition(name, formula, analysis.variables_read(formula)) for name, formula in enabling_conditions(spec))
     if not (conditions := [each for each in found if each.reads <= everything]):
         return
-    sample = _sample(problem, conditions)
+    sample = _sample_true_conditions(problem, conditions)
 
     def suffices(variables: frozenset[str]) -> bool:
         return all(any(reads <= variables for reads in state) for state in sample)
@@ -76,10 +80,10 @@ def guesses(problem: Problem, wider: Problem, *, with_messages: bool) -> Iterato
     choices = filter(suffices, (least, least.union(fields), everything))
     for chosen in dict.fromkeys(tuple(each for each in conditions if each.reads <= read) for read in choices):
         if chosen:
-            yield Guess(chosen)
+            yield EnablingGuess(chosen)
 
 
-def _sample(problem: Problem, conditions: Sequence[_Condition]) -> set[frozenset[frozenset[str]]]:
+def _sample_true_conditions(problem: Problem, conditions: Sequence[_Condition]) -> set[frozenset[frozenset[str]]]:
     """For the states of some random runs, what each of the true conditions reads."""
     steps = SampledSteps(replace(problem, goals=()), (DEADLOCK, ERROR), LEAST_WORK_UNITS // 2)
     runs, found = list[list[State]](), set[frozenset[frozenset[str]]]()

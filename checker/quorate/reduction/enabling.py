@@ -25,13 +25,13 @@ def enabling_conditions(spec: ir.Spec) -> Iterator[tuple[str, ir.Expr]]:
 
     The formulas call no definition.
     """
-    start = _Point(Analysis(spec), {}, frozenset())
+    start = _StepPoint(Analysis(spec), {}, frozenset())
     found = [
-        (action.qualified, start.chooses(action.parameters, action.body, action.span))
+        (action.qualified, start.choice_condition(action.parameters, action.body, action.span))
         for action in spec.actions
         if action.prevents_deadlock and not _may_pass_the_last_node(spec, action)
     ]
-    terminal = [start.value(build.all_of(p.clauses)) for p in spec.properties if p.kind == "terminal"]
+    terminal = [start.value_before_step(build.all_of(p.clauses)) for p in spec.properties if p.kind == "terminal"]
     if None not in terminal:  # otherwise the test of a state without steps may be undefined
         found += [("terminal", each) for each in terminal]
     for name, condition in found:
@@ -49,7 +49,7 @@ def _may_pass_the_last_node(spec: ir.Spec, action: ir.ActionDecl) -> bool:
 
 
 @frozen
-class _Point:
+class _StepPoint:
     """A point in a step. The bound `names` have these values, in terms of the state before the step, and the variables
     in `written` may have changed. Its methods give None where they know no formula."""
 
@@ -57,7 +57,7 @@ class _Point:
     names: Mapping[int, ir.Expr | None]
     written: frozenset[str]
 
-    def value(self, expr: ir.Expr) -> ir.Expr | None:
+    def value_before_step(self, expr: ir.Expr) -> ir.Expr | None:
         """The value of an expression here, in terms of the state before the step."""
         known = {uid: value for uid, value in self.names.items() if value is not None}
         if (
@@ -68,43 +68,47 @@ class _Point:
             return substitute(expr, known)
         return None
 
-    def chooses(self, binders: Sequence[ir.Binder], body: Sequence[ir.Statement], span: Span) -> ir.Expr | None:
-        """The condition that the body `passes` for some values of these names."""
+    def choice_condition(
+        self, binders: Sequence[ir.Binder], body: Sequence[ir.Statement], span: Span
+    ) -> ir.Expr | None:
+        """The condition that the body `body_condition` for some values of these names."""
         if not binders:
-            return self.passes(body, span)
+            return self.body_condition(body, span)
         first, *others = binders
-        domain = first.domain and self.value(first.domain)
-        inner = self._with({first.uid: build.use(first)}).chooses(others, body, span)
+        domain = first.domain and self.value_before_step(first.domain)
+        inner = self._bind({first.uid: build.use(first)}).choice_condition(others, body, span)
         if inner is None or (domain is None and first.domain is not None):
             return None
         return build.quantified("exists", (replace(first, domain=domain),), inner)
 
-    def passes(self, body: Sequence[ir.Statement], span: Span) -> ir.Expr | None:
+    def body_condition(self, body: Sequence[ir.Statement], span: Span) -> ir.Expr | None:
         """The condition that no `require` or `pick` in the body disables the step."""
         here, conditions = self, list[ir.Expr | None]()
         for i, statement in enumerate(body):
             match statement:
                 case ir.Pick(binder, where):
                     test = [] if where is None else [ir.Require(where, span)]
-                    conditions.append(here.chooses((binder,), (*test, *body[i + 1 :]), span))
+                    conditions.append(here.choice_condition((binder,), (*test, *body[i + 1 :]), span))
                     break
                 case ir.Require(condition):
-                    conditions.append(here.value(condition))
+                    conditions.append(here.value_before_step(condition))
                 case ir.Let(binder, value):
-                    here = here._with({binder.uid: here.value(value)})
+                    here = here._bind({binder.uid: here.value_before_step(value)})
                 case _:
                     parts = [*walk_with_callees(self.analysis.spec, statement)]
                     if any(isinstance(part, ir.Require | ir.Pick) for part in parts):
-                        conditions.append(here._invoked(statement) if isinstance(statement, ir.Invoke) else None)
+                        conditions.append(here._call_condition(statement) if isinstance(statement, ir.Invoke) else None)
                     written = {part.variable for part in parts if isinstance(part, ir.Assign)}
                     here = replace(here, written=here.written | written)
         known = [each for each in conditions if each is not None]
         return build.all_of(known or [build.boolean(True, span)]) if len(known) == len(conditions) else None
 
-    def _invoked(self, call: ir.Invoke) -> ir.Expr | None:
+    def _call_condition(self, call: ir.Invoke) -> ir.Expr | None:
         procedure = next(p for p in self.analysis.spec.procedures if p.name == call.procedure)
-        given = {b.uid: self.value(each) for b, each in zip(procedure.parameters, call.arguments, strict=True)}
-        return self._with(given).passes(procedure.body, call.span)
+        given = {
+            b.uid: self.value_before_step(each) for b, each in zip(procedure.parameters, call.arguments, strict=True)
+        }
+        return self._bind(given).body_condition(procedure.body, call.span)
 
-    def _with(self, names: Mapping[int, ir.Expr | None]) -> _Point:
+    def _bind(self, names: Mapping[int, ir.Expr | None]) -> _StepPoint:
         return replace(self, names={**self.names, **names})

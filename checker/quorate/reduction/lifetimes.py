@@ -41,7 +41,7 @@ from quorate.language.traverse import (
     with_fresh_uids,
 )
 from quorate.reduction.locality import Locality
-from quorate.reduction.native.actions import acting, equalities, handled
+from quorate.reduction.native.actions import acting_node, field_equalities, handled_message
 from quorate.reduction.native.task import Lifetime
 from quorate.reduction.polarity import SentUse, is_monotone
 from quorate.search.engine import GOALS
@@ -52,7 +52,7 @@ ALLOWED = Allowlist("the lifetimes of messages", groups.CORE | groups.SENT | gro
 
 
 @frozen
-class _Reading:
+class _MessageRead:
     """A use of sent messages, with conditions on the message, the acting node of a `role`, and the `parameters`."""
 
     kind: str
@@ -67,13 +67,13 @@ def lifetimes(spec: ir.Spec, goals: Sequence[Goal], places: Locality, uses: Sequ
     """The lifetimes of the kinds that have one. There are none if a construct is not `ALLOWED`."""
     if not any(isinstance(use.owner, ir.ActionDecl) for use in uses) or ALLOWED.obstacle(spec, *goals):
         return ()
-    analysis, readings = Analysis(spec), list[_Reading]()
+    analysis, readings = Analysis(spec), list[_MessageRead]()
     for action, owner in zip(spec.actions, places.owners, strict=True):
         if own := [use for use in uses if use.owner is action]:
             awaited = {use.kind for use in own if use.cause is None}
-            readings += _Walk(analysis, places.local).action(action, owner, awaited)
+            readings += _ReadCollector(analysis, places.local).reads_in_action(action, owner, awaited)
     for goal in goals:
-        readings += _Walk(analysis).goal(goal)
+        readings += _ReadCollector(analysis).reads_in_goal(goal)
     kinds = {v.name: v.message for v in spec.variables if v.kind == "sent"}
     found = [_lifetime([r for r in readings if r.kind == kind]) for kind in dict.fromkeys(r.kind for r in readings)]
     closers = {
@@ -82,10 +82,10 @@ def lifetimes(spec: ir.Spec, goals: Sequence[Goal], places: Locality, uses: Sequ
     return tuple(each for each in found if each.message not in closers and (each.at_node or each.in_centre))
 
 
-def _lifetime(readings: Sequence[_Reading]) -> Lifetime:
-    def test(guards: Callable[[_Reading], tuple[ir.Expr, ...]]) -> ir.Expr | None:
+def _lifetime(readings: Sequence[_MessageRead]) -> Lifetime:
+    def test(guards: Callable[[_MessageRead], tuple[ir.Expr, ...]]) -> ir.Expr | None:
         """The test with these guards. None if it would never change, or if some reading has no condition."""
-        if not any(map(guards, readings)) or not all(guards(r) or _selects(r) for r in readings):
+        if not any(map(guards, readings)) or not all(guards(r) or _selects_messages(r) for r in readings):
             return None
         cases = dict.fromkeys(_exists(r.parameters, (*r.constant, *guards(r))) for r in readings)
         return with_fresh_uids(build.any_of([*cases]))
@@ -95,13 +95,13 @@ def _lifetime(readings: Sequence[_Reading]) -> Lifetime:
     return Lifetime(readings[0].kind, role if at_node else None, at_node, test(lambda r: r.closing))
 
 
-def _selects(reading: _Reading) -> bool:
+def _selects_messages(reading: _MessageRead) -> bool:
     """Whether a reading is only about some messages, whatever its parameters are."""
     return any(not free_uids(condition) and _is_about(reading.kind, condition) for condition in reading.constant)
 
 
 def _is_about(kind: str, condition: ir.Expr) -> bool:
-    return handled(kind, condition.span) in subterms(condition)
+    return handled_message(kind, condition.span) in subterms(condition)
 
 
 def _exists(parameters: Sequence[ir.Binder], conditions: Sequence[ir.Expr]) -> ir.Expr:
@@ -118,7 +118,7 @@ class _Context:
     names: Mapping[int, ir.Expr] = field(default_factory=dict)
 
 
-class _Walk:
+class _ReadCollector:
     """Collects the readings of one action or goal. `local`: the variables of nodes that conditions may read."""
 
     def __init__(self, analysis: Analysis, local: frozenset[str] = frozenset()) -> None:
@@ -128,14 +128,14 @@ class _Walk:
         self.parameters: tuple[ir.Binder, ...] = ()
         self.closers: set[str] = set()
         self.assigned: set[str] = set()
-        self.readings: list[_Reading] = []
+        self.readings: list[_MessageRead] = []
 
-    def goal(self, goal: Goal) -> list[_Reading]:
+    def reads_in_goal(self, goal: Goal) -> list[_MessageRead]:
         for clause in goal.clauses:
-            self.expr(clause, _Context())
+            self.visit_expr(clause, _Context())
         return self.readings
 
-    def action(self, action: ir.ActionDecl, owner: int | None, awaited: set[str]) -> list[_Reading]:
+    def reads_in_action(self, action: ir.ActionDecl, owner: int | None, awaited: set[str]) -> list[_MessageRead]:
         """The readings of an action. The `awaited` kinds enable it and are worth dropping, so they close nothing."""
         sends = assigned_variables(self.analysis.spec, action)
         self.closers = {name for name, kind in self.kinds.items() if kind not in awaited or name in sends}
@@ -144,13 +144,13 @@ class _Walk:
             replace(p, domain=None) for p in action.parameters if p.domain is None or p is self.node
         )
         guards = takewhile(lambda statement: isinstance(statement, ir.Require), action.body)
-        first = self.leading(action.parameters, (e for guard in guards for e in expressions(guard)))
+        first = self.leading_conjuncts(action.parameters, (e for guard in guards for e in expressions(guard)))
         chosen = action.parameters[:-1] if action.is_handler else action.parameters
-        self.domains(chosen, first, _Context())
-        self.body((*action.body, *action.ghost_updates), self.knowing(_Context(), first))
+        self.visit_domains(chosen, first, _Context())
+        self.visit_body((*action.body, *action.ghost_updates), self.assume(_Context(), first))
         return self.readings
 
-    def leading(self, binders: Sequence[ir.Binder], conditions: Iterable[ir.Expr | None]) -> list[ir.Expr]:
+    def leading_conjuncts(self, binders: Sequence[ir.Binder], conditions: Iterable[ir.Expr | None]) -> list[ir.Expr]:
         """The first conjuncts. A false one rejects a choice of the binders before anything can be undefined."""
         if not self.analysis.is_total(*(binder.domain for binder in binders)):
             return []
@@ -163,95 +163,97 @@ class _Walk:
             isinstance(part, ir.Old | ir.Recur) for part in subterms(expr)
         )
 
-    def knowing(self, context: _Context, conditions: Iterable[ir.Expr]) -> _Context:
+    def assume(self, context: _Context, conditions: Iterable[ir.Expr]) -> _Context:
         parts = (part for condition in conditions for part in conjuncts(condition) if self.is_as_before(part))
         return replace(context, given=(*context.given, *(substitute(part, context.names) for part in parts)))
 
-    def body(self, body: Iterable[ir.Statement], context: _Context) -> None:
+    def visit_body(self, body: Iterable[ir.Statement], context: _Context) -> None:
         for statement in body:
             match statement:
                 case ir.Send(messages=new):
-                    self.expr(new, context)
+                    self.visit_expr(new, context)
                 case ir.Assign(name, value) if name in self.kinds:
-                    self.add(name, _Context())
-                    self.expr(value, context)
+                    self.add_read(name, _Context())
+                    self.visit_expr(value, context)
                 case ir.Pick(binder, where):
-                    self.domains((binder,), self.leading((binder,), (where,)), context)
-                    self.each((where,), context)
+                    self.visit_domains((binder,), self.leading_conjuncts((binder,), (where,)), context)
+                    self.visit_all((where,), context)
                 case _:
-                    self.each(expressions(statement), context)
-            context = self.after(statement, context)
+                    self.visit_all(expressions(statement), context)
+            context = self.context_after(statement, context)
 
-    def after(self, statement: ir.Statement, context: _Context) -> _Context:
+    def context_after(self, statement: ir.Statement, context: _Context) -> _Context:
         """Walk the statements in a statement. Returns what is known after it."""
         match statement:
             case ir.Require(condition):
-                return self.knowing(context, (condition,))
+                return self.assume(context, (condition,))
             case ir.Let(binder, value) if self.is_as_before(value):
                 return replace(context, names={**context.names, binder.uid: substitute(value, context.names)})
             case ir.Assign(name):
                 self.assigned.add(name)
             case ir.Choice(branches, otherwise):
                 for condition, inner in branches:
-                    self.body(inner, self.knowing(context, (condition,)))
-                self.body(otherwise, context)
+                    self.visit_body(inner, self.assume(context, (condition,)))
+                self.visit_body(otherwise, context)
             case ir.Invoke(name):
-                self.body(next(p.body for p in self.analysis.spec.procedures if p.name == name), context)
+                self.visit_body(next(p.body for p in self.analysis.spec.procedures if p.name == name), context)
         return context
 
-    def each(self, exprs: Iterable[ir.Expr | None], context: _Context) -> None:
+    def visit_all(self, exprs: Iterable[ir.Expr | None], context: _Context) -> None:
         for expr in exprs:
             if expr is not None:
-                self.expr(expr, context)
+                self.visit_expr(expr, context)
 
-    def expr(self, expr: ir.Expr, context: _Context) -> None:
+    def visit_expr(self, expr: ir.Expr, context: _Context) -> None:
         if self.analysis.variables_read(expr).isdisjoint(self.kinds):
             return
         match expr:
             case ir.Read(name):
-                self.add(name, context)
+                self.add_read(name, context)
             case ir.SentMatch(ir.Read(name), fields) | ir.Binary("in", ir.Construct(fields), ir.Read(name)) if (
                 name in self.kinds
             ):
-                self.each(fields, context)
-                self.add(name, self.knowing(context, equalities(self.analysis.spec, self.kinds[name], fields)))
+                self.visit_all(fields, context)
+                self.add_read(
+                    name, self.assume(context, field_equalities(self.analysis.spec, self.kinds[name], fields))
+                )
             case ir.And() | ir.Binary(operator="=>"):
                 for item in children(expr):
-                    self.expr(item, context)
-                    context = self.knowing(context, (item,))
+                    self.visit_expr(item, context)
+                    context = self.assume(context, (item,))
             case ir.Quantified("exists", binders, where, body):
-                self.loop(binders, (where, body), (where, body), context)
+                self.visit_loop(binders, (where, body), (where, body), context)
             case ir.Quantified("forall", binders, where, ir.Binary("=>", premise) as body):
-                self.loop(binders, (where, premise), (where, body), context)
+                self.visit_loop(binders, (where, premise), (where, body), context)
             case ir.Quantified(_, binders, where, body) | ir.SetOf(binders, where, body):
-                self.loop(binders, (where,), (where, body), context)
+                self.visit_loop(binders, (where,), (where, body), context)
             case ir.Extreme(_, binder, where, key):
-                self.loop((binder,), (where,), (where, key), context)
+                self.visit_loop((binder,), (where,), (where, key), context)
             case ir.Call(arguments=arguments):
-                self.each((*arguments, self.analysis.unfold_call(expr)), context)
+                self.visit_all((*arguments, self.analysis.unfold_call(expr)), context)
             case _:
-                self.each(children(expr), context)
+                self.visit_all(children(expr), context)
 
-    def loop(
+    def visit_loop(
         self,
         binders: Sequence[ir.Binder],
         filters: Iterable[ir.Expr | None],
         inner: Iterable[ir.Expr | None],
         context: _Context,
     ) -> None:
-        self.domains(binders, self.leading(binders, filters), context)
-        self.each(inner, context)
+        self.visit_domains(binders, self.leading_conjuncts(binders, filters), context)
+        self.visit_all(inner, context)
 
-    def domains(self, binders: Sequence[ir.Binder], filters: Sequence[ir.Expr], context: _Context) -> None:
+    def visit_domains(self, binders: Sequence[ir.Binder], filters: Sequence[ir.Expr], context: _Context) -> None:
         """Add the readings in the domains. A choice of the binders counts only if the filters are true."""
         for binder in binders:
             if isinstance(binder.domain, ir.Read) and binder.domain.name in self.kinds:
-                message = {binder.uid: handled(self.kinds[binder.domain.name], binder.span)}
-                self.add(binder.domain.name, self.knowing(context, (substitute(e, message) for e in filters)))
+                message = {binder.uid: handled_message(self.kinds[binder.domain.name], binder.span)}
+                self.add_read(binder.domain.name, self.assume(context, (substitute(e, message) for e in filters)))
             else:
-                self.each((binder.domain,), context)
+                self.visit_all((binder.domain,), context)
 
-    def add(self, name: str, context: _Context) -> None:
+    def add_read(self, name: str, context: _Context) -> None:
         known = {parameter.uid for parameter in self.parameters}
         conditions = [*dict.fromkeys(condition for condition in context.given if free_uids(condition) <= known)]
         reads = self.analysis.variables_read
@@ -259,11 +261,13 @@ class _Walk:
         constant = [condition for condition in conditions if not reads(condition)]
         local: list[ir.Expr] = []
         if self.node is not None:
-            node = {self.node.uid: acting(self.node.type, self.node.span)}
+            node = {self.node.uid: acting_node(self.node.type, self.node.span)}
             own = [c for c in conditions if reads(c) <= self.local and (reads(c) or self.node.uid in free_uids(c))]
             local = [substitute(condition, node) for condition in own]
         role = None if self.node is None else self.node.type
-        self.readings.append(_Reading(self.kinds[name], role, self.parameters, (*constant,), (*local,), (*closing,)))
+        self.readings.append(
+            _MessageRead(self.kinds[name], role, self.parameters, (*constant,), (*local,), (*closing,))
+        )
 
     def is_closing(self, name: str, condition: ir.Expr) -> bool:
         reads = self.analysis.variables_read(condition)

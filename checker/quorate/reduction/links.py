@@ -39,7 +39,9 @@ def with_working_links(problem: Problem) -> Problem:
         return problem
     can_fail = not all(_is_forbidden(action) for action in spec.actions if action.kind == "partition")
     links = _Links(Analysis(spec), cut, can_fail)
-    actions = tuple(links.idle(action) if _is_fault(action) else links.unguarded(action) for action in spec.actions)
+    actions = tuple(
+        links.make_no_op(action) if _is_fault(action) else links.drop_link_guards(action) for action in spec.actions
+    )
     if not all(map(links.changes_only_links, filter(_is_fault, spec.actions))):
         return problem  # such as the test of a constraint, which can be undefined even in a step that a limit disables
     if can_fail and links.occur_in((actions, spec.variables, spec.initially, decl.constraints, problem.goals)):
@@ -82,17 +84,19 @@ class _Links:
 
         return not fault.ghost_updates and all(map(is_allowed, fault.body))
 
-    def unguarded(self, action: ir.ActionDecl) -> ir.ActionDecl:
+    def drop_link_guards(self, action: ir.ActionDecl) -> ir.ActionDecl:
         """The action without the guards that require a link to work."""
         body: list[ir.Statement] = []
         for statement in action.body:
-            if not isinstance(statement, ir.Require) or not any(map(self._works, conjuncts(statement.condition))):
+            if not isinstance(statement, ir.Require) or not any(
+                map(self._is_link_guard, conjuncts(statement.condition))
+            ):
                 body.append(statement)
-            elif others := [each for each in conjuncts(statement.condition) if not self._works(each)]:
+            elif others := [each for each in conjuncts(statement.condition) if not self._is_link_guard(each)]:
                 body.append(replace(statement, condition=build.all_of(others)))
         return replace(action, body=tuple(body))
 
-    def _works(self, condition: ir.Expr) -> bool:
+    def _is_link_guard(self, condition: ir.Expr) -> bool:
         return isinstance(condition, ir.Not) and self._is_cut(condition.operand) and self.analysis.is_total(condition)
 
     def _is_cut(self, condition: ir.Expr) -> bool:
@@ -104,7 +108,7 @@ class _Links:
             case _:
                 return False
 
-    def idle(self, fault: ir.ActionDecl) -> ir.ActionDecl:
+    def make_no_op(self, fault: ir.ActionDecl) -> ir.ActionDecl:
         """A step that changes nothing in place of the failure or repair."""
         false, guards = build.boolean(False, fault.span), [s.condition for s in fault.body if isinstance(s, ir.Require)]
         if fault.kind == "heal":

@@ -33,7 +33,8 @@ def with_local_constraints(problem: Problem) -> Problem:
         return problem
     analysis = Analysis(spec)
     actions = tuple(
-        _Step(analysis, action, frozenset(assigned_variables(spec, action))).local() for action in spec.actions
+        _Step(analysis, action, frozenset(assigned_variables(spec, action))).localise_constraints()
+        for action in spec.actions
     )
     gains = locality.locality(replace(spec, actions=actions)).local > locality.locality(spec).local
     return with_actions(problem, actions) if gains else problem
@@ -47,28 +48,29 @@ class _Step:
     action: ir.ActionDecl
     writes: frozenset[str]
 
-    def local(self) -> ir.ActionDecl:
+    def localise_constraints(self) -> ir.ActionDecl:
         tests = {
-            test: replace(test, condition=self._test(test.condition)) for test in constraint_statements(self.action)
+            test: replace(test, condition=self._local_test(test.condition))
+            for test in constraint_statements(self.action)
         }
         body = (tests.get(each, each) if isinstance(each, ir.Within) else each for each in self.action.body)
         return replace(self.action, body=tuple(body))
 
-    def _test(self, formula: ir.Expr) -> ir.Expr:
+    def _local_test(self, formula: ir.Expr) -> ir.Expr:
         """A consequence of the formula. It has the same value after the step, if the formula was true before it."""
-        if not self._changed(formula):
+        if not self._written_reads(formula):
             return build.boolean(True, formula.span)
         match formula:
             case ir.And(items):
-                return replace(formula, items=tuple(map(self._test, items)))
-            case ir.Binary("=>", left, right) if not self._changed(left):
-                return replace(formula, right=self._test(right))
+                return replace(formula, items=tuple(map(self._local_test, items)))
+            case ir.Binary("=>", left, right) if not self._written_reads(left):
+                return replace(formula, right=self._local_test(right))
             case ir.Call(_, arguments) if all(isinstance(each, ir.Local | ir.Const) for each in arguments):
-                return self._test(self.analysis.unfold_call(formula))
-            case ir.Quantified("forall", (first, *_)) if first.domain is None or not self._changed(first.domain):
+                return self._local_test(self.analysis.unfold_call(formula))
+            case ir.Quantified("forall", (first, *_)) if first.domain is None or not self._written_reads(first.domain):
                 inner = condition_for_node(formula, first)
                 if (own := self._only_element(first, inner)) is None:
-                    return build.quantified("forall", (first,), self._test(inner))
+                    return build.quantified("forall", (first,), self._local_test(inner))
                 test, premises = substitute(inner, {first.uid: own}), self._membership(own, first)
                 return build.compare(build.all_of(premises), "=>", test) if premises else test
             case _:
@@ -80,17 +82,20 @@ class _Step:
             return (build.compare(value, "in", binder.domain),)
         return in_range_conditions(value, binder.type, self.analysis.spec)
 
-    def _changed(self, expr: ir.Expr) -> frozenset[str]:
+    def _written_reads(self, expr: ir.Expr) -> frozenset[str]:
         return self.analysis.variables_read(expr) & self.writes
 
     def _only_element(self, binder: ir.Binder, formula: ir.Expr) -> ir.Expr | None:
         """The parameter that is the only value of the binder for which the step can change the formula."""
-        changed, tests = self._changed(formula), constraint_statements(self.action)
+        changed, tests = self._written_reads(formula), constraint_statements(self.action)
         step = replace(
             self.action, body=tuple(each for each in self.action.body if each not in tests), ghost_updates=()
         )
         reader = replace(step, parameters=(binder,), body=(ir.Require(formula, formula.span),))
-        match [*locality.keys(self.analysis, step, changed)], [*locality.keys(self.analysis, reader, changed)]:
+        match (
+            [*locality.key_positions(self.analysis, step, changed)],
+            [*locality.key_positions(self.analysis, reader, changed)],
+        ):
             case [int(at)], [0] if step.parameters[at].type == binder.type:
                 return build.use(step.parameters[at])
             case _:

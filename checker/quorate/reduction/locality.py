@@ -44,7 +44,7 @@ def locality(spec: ir.Spec) -> Locality:
     """The locality of a spec that is specialised for an instance. A ghost or a global map can be local, too."""
     analysis, roles = Analysis(spec), {role.type for role in spec.roles}
     maps = {v.name: v for v in spec.variables if isinstance(v.type, ty.Map) and v.type.key in roles}
-    accesses = [_Walk(analysis, maps, action).run() for action in spec.actions]
+    accesses = [_AccessCollector(analysis, maps, action).run() for action in spec.actions]
     owners = [_owner(action, found) for action, found in zip(spec.actions, accesses, strict=True)]
     foreign: dict[str, MapAccess] = {}
     for owner, found in zip(owners, accesses, strict=True):
@@ -59,10 +59,10 @@ def locality(spec: ir.Spec) -> Locality:
     return Locality(local, tuple(needed), tuple(foreign.values()))
 
 
-def keys(analysis: Analysis, action: ir.ActionDecl, variables: frozenset[str]) -> frozenset[int | None]:
+def key_positions(analysis: Analysis, action: ir.ActionDecl, variables: frozenset[str]) -> frozenset[int | None]:
     """The positions of the parameters at which an action uses these variables, with None for any other use."""
     maps = {variable.name: variable for variable in analysis.spec.variables if variable.name in variables}
-    return frozenset(access.at for access in _Walk(analysis, maps, action).run())
+    return frozenset(access.at for access in _AccessCollector(analysis, maps, action).run())
 
 
 def _owner(action: ir.ActionDecl, accesses: Sequence[MapAccess]) -> int | None:
@@ -80,7 +80,7 @@ _Names: TypeAlias = Mapping[int, int]
 """The bound names that are known to equal a parameter of the action, each with the position of this parameter."""
 
 
-class _Walk:
+class _AccessCollector:
     """Collects the accesses of an action to some maps."""
 
     def __init__(self, analysis: Analysis, maps: Mapping[str, ir.VariableDecl], action: ir.ActionDecl) -> None:
@@ -91,40 +91,40 @@ class _Walk:
     def run(self) -> list[MapAccess]:
         action = self.action
         names = {binder.uid: at for at, binder in enumerate(action.parameters)}
-        self.exprs((binder.domain for binder in action.parameters), names)
-        self.body((*action.body, *action.ghost_updates), names)
+        self.visit_exprs((binder.domain for binder in action.parameters), names)
+        self.visit_body((*action.body, *action.ghost_updates), names)
         return self.found
 
     def add(self, name: str, at: int | None, span: Span) -> None:
         if name in self.maps:
             self.found.append(MapAccess(self.action, self.maps[name], at, span))
 
-    def body(self, body: Iterable[ir.Statement], names: _Names) -> None:
+    def visit_body(self, body: Iterable[ir.Statement], names: _Names) -> None:
         for statement in body:
             match statement:
                 case ir.Assign(name, ir.WithAt(ir.Read(same), key, value)) if same == name:
-                    self.add(name, _parameter(key, names), statement.span)
-                    self.exprs((key, value), names)
+                    self.add(name, _parameter_position(key, names), statement.span)
+                    self.visit_exprs((key, value), names)
                 case ir.Assign(name, value):
                     self.add(name, None, statement.span)
-                    self.exprs((value,), names)
+                    self.visit_exprs((value,), names)
                 case ir.Let(binder, value):
-                    self.exprs((value,), names)
-                    names = {**names, **_passed((binder,), (value,), names)}
+                    self.visit_exprs((value,), names)
+                    names = {**names, **_parameter_aliases((binder,), (value,), names)}
                 case ir.Require(condition) | ir.Within(condition):
-                    self.exprs((condition,), names)
+                    self.visit_exprs((condition,), names)
                 case ir.Pick(binder, where):
-                    self.exprs((binder.domain, where), names)
+                    self.visit_exprs((binder.domain, where), names)
                 case ir.Choice(branches, otherwise):
                     for condition, inner in branches:
-                        self.exprs((condition,), names)
-                        self.body(inner, names)
-                    self.body(otherwise, names)
+                        self.visit_exprs((condition,), names)
+                        self.visit_body(inner, names)
+                    self.visit_body(otherwise, names)
                 case ir.Invoke(name, arguments):
-                    self.exprs(arguments, names)
+                    self.visit_exprs(arguments, names)
                     procedure = next(p for p in self.analysis.spec.procedures if p.name == name)
-                    if self.visit(name, passed := _passed(procedure.parameters, arguments, names)):
-                        self.body(procedure.body, passed)
+                    if self.is_first_visit(name, passed := _parameter_aliases(procedure.parameters, arguments, names)):
+                        self.visit_body(procedure.body, passed)
                 case _:
                     self.add_all(statement)
 
@@ -133,33 +133,33 @@ class _Walk:
             if isinstance(part, ir.Read | ir.Assign):
                 self.add(part.name if isinstance(part, ir.Read) else part.variable, None, part.span)
 
-    def visit(self, name: str, passed: _Names) -> bool:
+    def is_first_visit(self, name: str, passed: _Names) -> bool:
         key = (name, frozenset(passed.items()))
         new = key not in self.seen
         self.seen.add(key)
         return new
 
-    def exprs(self, exprs: Iterable[ir.Expr | None], names: _Names) -> None:
+    def visit_exprs(self, exprs: Iterable[ir.Expr | None], names: _Names) -> None:
         for expr in filter(None, exprs):
             match expr:
                 case ir.At(ir.Read(name) | ir.Old(ir.Read(name)), key):
-                    self.add(name, _parameter(key, names), expr.span)
-                    self.exprs((key,), names)
+                    self.add(name, _parameter_position(key, names), expr.span)
+                    self.visit_exprs((key,), names)
                 case ir.Read(name):
                     self.add(name, None, expr.span)
                 case ir.Call(name, arguments):
-                    self.exprs(arguments, names)
+                    self.visit_exprs(arguments, names)
                     definition = self.analysis.definitions[name]
-                    if self.visit(name, passed := _passed(definition.parameters, arguments, names)):
-                        self.exprs((definition.body,), passed)
+                    if self.is_first_visit(name, passed := _parameter_aliases(definition.parameters, arguments, names)):
+                        self.visit_exprs((definition.body,), passed)
                 case _:
-                    self.exprs(children(expr), names)
+                    self.visit_exprs(children(expr), names)
 
 
-def _parameter(key: ir.Expr, names: _Names) -> int | None:
+def _parameter_position(key: ir.Expr, names: _Names) -> int | None:
     return names.get(key.uid) if isinstance(key, ir.Local) else None
 
 
-def _passed(parameters: Sequence[ir.Binder], arguments: Sequence[ir.Expr], names: _Names) -> _Names:
-    known = (_parameter(argument, names) for argument in arguments)
+def _parameter_aliases(parameters: Sequence[ir.Binder], arguments: Sequence[ir.Expr], names: _Names) -> _Names:
+    known = (_parameter_position(argument, names) for argument in arguments)
     return {parameter.uid: at for parameter, at in zip(parameters, known, strict=True) if at is not None}

@@ -18,9 +18,9 @@ from quorate.interpret.runs import Run
 from quorate.search.problem import Problem
 from quorate.support.budget import UNLIMITED, Budget
 
-LEAST_SLICING, SLICING_FACTOR = 20_000, 30
+MIN_SLICING, SLICING_FACTOR = 20_000, 30
 """The steps that slicing may repeat even if it is late, and the further ones for each step of the run."""
-MOST_TRIES = 2_000
+MAX_TRIES = 2_000
 """The most states that a replay on the declared network expands, besides one for each step of its guide. After it, a
 plain search looks for the finding."""
 _SAME_COST, _FOLLOWING_COST = -3, -2
@@ -33,7 +33,7 @@ _SKIPPING_COST, _CLEARING_COST, _OTHER_COST = 1, 1, 3
 # --- slicing ----------------------------------------------------------------------------------------
 
 
-def sliced(problem: Problem, subject: int, run: Run, budget: Budget = UNLIMITED) -> Run:
+def slice_run(problem: Problem, subject: int, run: Run, budget: Budget = UNLIMITED) -> Run:
     """The run without the steps that its finding does not need. Raises NotARun if it does not show the finding.
 
     No single step can then be left out, with those that this disables, and neither can all steps of a node. But the
@@ -41,41 +41,44 @@ def sliced(problem: Problem, subject: int, run: Run, budget: Budget = UNLIMITED)
     """
     if not problem.shows(subject, run.states):
         raise NotARun("the reported run does not show its finding")
-    slicing = _Slicing(problem, subject, run, budget, LEAST_SLICING + SLICING_FACTOR * len(run.steps))
+    slicing = _RunSlicer(problem, subject, run, budget, MIN_SLICING + SLICING_FACTOR * len(run.steps))
     while True:
         length = len(slicing.run.steps)
-        if length * length > slicing.most:  # the work would end before each single step was tried
+        if length * length > slicing.max_repeated:  # the work would end before each single step was tried
             slicing.drop_nodes()
             for size in (length >> shift for shift in range(1, length.bit_length() - 1)):
                 slicing.drop_blocks(size)
         slicing.drop_blocks(1)
         slicing.drop_nodes()
         slicing.drop_end()
-        if len(slicing.run.steps) == length or not slicing.goes_on:
+        if len(slicing.run.steps) == length or not slicing.has_budget:
             return slicing.run
 
 
 @dataclass
-class _Slicing:
-    """The shortest `run` so far. `repeated` counts the steps that were tried again, of which there may be `most`."""
+class _RunSlicer:
+    """The shortest `run` so far.
+
+    `repeated` counts the steps that were tried again, of which there may be `max_repeated`.
+    """
 
     problem: Problem
     subject: int
     run: Run
     budget: Budget
-    most: int
+    max_repeated: int
     repeated: int = 0
 
     @property
-    def goes_on(self) -> bool:
-        return self.repeated < LEAST_SLICING or (self.repeated < self.most and not self.budget.is_late)
+    def has_budget(self) -> bool:
+        return self.repeated < MIN_SLICING or (self.repeated < self.max_repeated and not self.budget.is_late)
 
     def drop_blocks(self, size: int) -> None:
         for first in reversed(range(0, len(self.run.steps), size)):
             self._drop(range(first, min(first + size, len(self.run.steps))))
 
     def drop_nodes(self) -> None:
-        node_of = partial(_node, self.problem.interpreter)
+        node_of = partial(_acting_node, self.problem.interpreter)
         for node in dict.fromkeys(map(node_of, self.run.steps)):
             self._drop({i for i, step in enumerate(self.run.steps) if node_of(step) == node})
 
@@ -86,35 +89,35 @@ class _Slicing:
 
     def _drop(self, dropped: Collection[int]) -> None:
         """Leave out the steps at these places, if the run then still shows the finding."""
-        if not dropped or not self.goes_on:
+        if not dropped or not self.has_budget:
             return
         first, steps = min(dropped), self.run.steps
         self.repeated += len(steps) - first
         rest = (steps[i] for i in range(first, len(steps)) if i not in dropped)
         state = steps[first - 1].state if first else self.run.start
-        shorter = Run(self.run.start, (*steps[:first], *_repeated(self.problem.interpreter, state, rest)))
-        if self.problem.shows(self.subject, _end(shorter)):
+        shorter = Run(self.run.start, (*steps[:first], *_replay_steps(self.problem.interpreter, state, rest)))
+        if self.problem.shows(self.subject, _last_states(shorter)):
             self.run = shorter
 
 
-def _end(run: Run) -> tuple[State, ...]:
+def _last_states(run: Run) -> tuple[State, ...]:
     """The last two states, or the only one."""
     return Run(run.start, run.steps[-2:]).states[-2:]
 
 
-def _node(interpreter: Interpreter, step: EnabledStep) -> tuple[str, object] | None:
+def _acting_node(interpreter: Interpreter, step: EnabledStep) -> tuple[str, object] | None:
     role = interpreter.spec.actions[step.action].role
     return None if role is None else (role, step.choices[0][1])
 
 
-def _repeated(interpreter: Interpreter, state: State, steps: Iterable[EnabledStep]) -> Iterator[EnabledStep]:
+def _replay_steps(interpreter: Interpreter, state: State, steps: Iterable[EnabledStep]) -> Iterator[EnabledStep]:
     """The steps with the same choices from another state, without those that are disabled."""
     for step in steps:
-        if (after := _after(interpreter, state, step)) is not None:
+        if (after := _replay_step(interpreter, state, step)) is not None:
             yield EnabledStep(step.action, step.choices, state := after)
 
 
-def _after(interpreter: Interpreter, state: State, step: EnabledStep) -> State | None:
+def _replay_step(interpreter: Interpreter, state: State, step: EnabledStep) -> State | None:
     parameters = len(interpreter.spec.actions[step.action].parameters)
     names: Env = {OLD: state}
     for binder, value in step.choices[:parameters]:
@@ -133,22 +136,23 @@ def _after(interpreter: Interpreter, state: State, step: EnabledStep) -> State |
 # --- the declared network ---------------------------------------------------------------------------
 
 
-def as_declared(problem: Problem, subject: int, wider: Interpreter, guide: Run) -> Run | None:
-    """A run of the declared problem that shows the finding of a run of the widened one, or None if none is found.
+def replay_on_declared(problem: Problem, subject: int, approximation: Interpreter, guide: Run) -> Run | None:
+    """A run of the declared problem that shows the finding of a run of its over-approximation, or None if none is
+    found.
 
     The search follows the steps of the guide. It may leave one out, or take others first: above all those that
     clear a queue to its node. It prefers the runs that have come furthest with the fewest such changes.
     """
     interpreter, shows = problem.interpreter, partial(problem.shows, subject)
-    wanted = [_label(wider, step) for step in guide.steps]
-    if (start := next(_starts(problem, wider, guide.start), None)) is None:
+    wanted = [_label(approximation, step) for step in guide.steps]
+    if (start := next(_matching_initial_states(problem, approximation, guide.start), None)) is None:
         return None
     order = count()
     todo: list[tuple[int, int, int, Run]] = [(0, 0, 0, Run(start, ()))]
     seen: set[tuple[int, tuple[State, ...]]] = set()
-    while todo and len(seen) < MOST_TRIES + len(wanted):
+    while todo and len(seen) < MAX_TRIES + len(wanted):
         cost, _, done, run = heapq.heappop(todo)
-        end = _end(run)
+        end = _last_states(run)
         if (done, end) in seen:
             continue
         seen.add((done, end))
@@ -179,9 +183,9 @@ def _values(step: EnabledStep) -> tuple[object, ...]:
     return tuple(value for _, value in step.choices)
 
 
-def _starts(problem: Problem, wider: Interpreter, start: State) -> Iterator[State]:
-    """The initial states that correspond to one of the widened problem. They differ only where it chose nothing."""
-    known = {variable.name: value for variable, value in zip(wider.spec.variables, start, strict=False)}
+def _matching_initial_states(problem: Problem, approximation: Interpreter, start: State) -> Iterator[State]:
+    """The initial states that correspond to one of the over-approximation. They differ only where it chose nothing."""
+    known = {variable.name: value for variable, value in zip(approximation.spec.variables, start, strict=False)}
     variables = enumerate(problem.interpreter.spec.variables)
     chosen = {i: known[v.name] for i, v in variables if v.name in known and v.initial is None}
     given = zip(problem.interpreter.spec.variables, problem.interpreter.initial_values(start[-1]), strict=False)

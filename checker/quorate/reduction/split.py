@@ -9,7 +9,7 @@ from quorate.language import ir
 from quorate.language.traverse import walk_with_callees
 from quorate.reduction import ghost_fields, locality, polarity
 from quorate.reduction.lifetimes import lifetimes
-from quorate.reduction.native.task import Observed, Split
+from quorate.reduction.native.task import ObservedPattern, Split
 from quorate.reduction.polarity import Cause, SentUse, exact_kinds, uses_of_sent
 from quorate.search.engine import require
 from quorate.search.problem import Goal, Problem
@@ -23,12 +23,14 @@ def split(problem: Problem) -> Split:
     spec = problem.interpreter.spec
     places = locality.locality(spec)
     uses = uses_of_sent(spec, problem.goals, problem.stop_on)
-    observed = (Observed(use.kind, use.pattern, use.cause is not None) for use in uses)
+    observed = (ObservedPattern(use.kind, use.pattern, use.cause is not None) for use in uses)
     mortal = lifetimes(spec, problem.goals, places, uses)
-    return Split(places.local, places.owners, tuple(dict.fromkeys(observed)), mortal, _delayable(spec, places, uses))
+    return Split(
+        places.local, places.owners, tuple(dict.fromkeys(observed)), mortal, _delayable_actions(spec, places, uses)
+    )
 
 
-def _delayable(spec: ir.Spec, places: locality.Locality, uses: Sequence[SentUse]) -> frozenset[int]:
+def _delayable_actions(spec: ir.Spec, places: locality.Locality, uses: Sequence[SentUse]) -> frozenset[int]:
     """The actions that no step of another node can disable or change. Their steps can be silent, like a handler's."""
     shared = {v.name for v in spec.variables if v.kind != "sent"} - places.local
 
@@ -53,23 +55,24 @@ _ADVICE = {
 }
 
 
-def obstacles(problem: Problem) -> Iterator[str]:
+def obstacle_notes(problem: Problem) -> Iterator[str]:
     """A note for each kind of messages that is exact, and for each step that makes a field of a role shared."""
     spec = problem.interpreter.spec
     if unknown := ghost_fields.ALLOWED.obstacle(spec, *problem.goals):
         yield f"all fields of ghost records are kept: {unknown}"
     places, uses = locality.locality(spec), uses_of_sent(spec, problem.goals, problem.stop_on)
     mortal = {each.message for each in lifetimes(spec, problem.goals, places, uses)}
-    yield from (_exact(use, use.kind in mortal) for use in exact_kinds(uses).values())
+    yield from (_exact_kind_note(use, use.kind in mortal) for use in exact_kinds(uses).values())
     steps = {access.action.qualified: access for access in places.foreign if access.variable.role is not None}
     for name, access in steps.items():
         yield (
-            f"`{access.variable.name}` is not reduced: `{name}` uses it at a second node ({_at(access.span)}). "
+            f"`{access.variable.name}` is not reduced: `{name}` uses it at a "
+            f"second node ({_file_and_line(access.span)}). "
             "To reduce it, let the nodes exchange a message"
         )
 
 
-def _exact(use: SentUse, can_die: bool) -> str:
+def _exact_kind_note(use: SentUse, can_die: bool) -> str:
     assert use.cause is not None
     why, advice = _ADVICE[use.cause]
     match use.owner:
@@ -78,10 +81,10 @@ def _exact(use: SentUse, can_die: bool) -> str:
         case Goal(name=name):
             advice = _APART
     written = " ".join(span_text(use.span).split())
-    place = f"`{f'sent {written}' if written == use.kind else written}` in `{name}` ({_at(use.span)})"
+    place = f"`{f'sent {written}' if written == use.kind else written}` in `{name}` ({_file_and_line(use.span)})"
     until = " while a step can read them" if can_die else ""
     return f"`{use.kind}` messages are not reduced{until}, because of {place}: {why}. To reduce them, {advice}"
 
 
-def _at(span: Span) -> str:
+def _file_and_line(span: Span) -> str:
     return f"{span.source.name}:{span.line}"

@@ -1,8 +1,8 @@
 """Constant folding for switches, as in `if fixed then sent Commit(v) else sent Prepare(v)`.
 
-A switch is a Boolean constant with the same value in all worlds. The centre need not keep what a guard or a definition
-reads only with the other value. Only parts that are never evaluated are removed, so the result has the same states,
-steps, undefined operations and bounds.
+A switch is a Boolean constant with the same value in all valuations. The centre need not keep what a guard or a
+definition reads only with the other value. Only parts that are never evaluated are removed, so the result has the same
+states, steps, undefined operations and bounds.
 """
 
 from __future__ import annotations

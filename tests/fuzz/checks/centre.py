@@ -9,7 +9,7 @@ from quorate.check.engines import engine
 from quorate.reduction.counters import without_idle_counters
 from quorate.reduction.links import with_working_links
 from quorate.reduction.local_constraints import with_local_constraints
-from quorate.reduction.widening import differences, widened
+from quorate.reduction.widening import describe_differences, over_approximate
 from quorate.search.check import check
 from quorate.search.engine import Unavailable
 from quorate.search.problem import Problem
@@ -26,7 +26,7 @@ def smaller_centres_agree(case: Case) -> Finding | None:
     """Each transformation keeps what its argument claims, and the verdict is that of the plain search."""
     declared = question(case.spec, case.decl)
     try:
-        wider = widened(declared)
+        wider = over_approximate(declared)
     except Unavailable as reason:
         return case.skip(str(reason))
     for what in _changes(wider):
@@ -37,7 +37,7 @@ def smaller_centres_agree(case: Case) -> Finding | None:
         case.skip(f"only violations are compared: {INCOMPLETE}")
     if not reduced.cut and _taken(plain) - _taken(reduced) and not _has_faults(reduced):
         return Finding("centre", "never taken", f"{_taken(plain) - _taken(reduced)} are reported as never taken")
-    return contradiction(case, plain, reduced, may_doubt=bool(differences(declared)))
+    return contradiction(case, plain, reduced, may_doubt=bool(describe_differences(declared)))
 
 
 def _changes(wider: Problem) -> Iterator[str]:

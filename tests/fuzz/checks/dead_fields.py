@@ -8,7 +8,7 @@ from quorate.interpret.interpreter import State
 from quorate.language.analyses.expressions import Analysis
 from quorate.reduction.dead_fields import with_dead_fields_reset
 from quorate.reduction.local_constraints import with_local_constraints
-from quorate.reduction.widening import widened
+from quorate.reduction.widening import over_approximate
 from quorate.search.engine import Unavailable
 from quorate.search.problem import Problem
 
@@ -21,7 +21,7 @@ MOST_PAIRS = 600
 def resets_change_nothing(case: Case) -> Finding | None:
     """After the same steps, both problems have the same steps, bounds and errors, and the same values for the goals."""
     try:
-        before = with_local_constraints(widened(question(case.spec, case.decl)))
+        before = with_local_constraints(over_approximate(question(case.spec, case.decl)))
     except Unavailable as reason:
         return case.skip(str(reason))
     if (after := with_dead_fields_reset(before)) is before:

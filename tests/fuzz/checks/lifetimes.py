@@ -12,10 +12,10 @@ from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.language import ir
 from quorate.language.traverse import rewrite_bottom_up
-from quorate.reduction.native.actions import acting, handled
+from quorate.reduction.native.actions import acting_node, handled_message
 from quorate.reduction.native.task import Lifetime
 from quorate.reduction.split import split
-from quorate.reduction.widening import widened
+from quorate.reduction.widening import over_approximate
 from quorate.search.engine import Unavailable
 from quorate.search.interpreted.reference import watch
 from quorate.search.problem import Problem
@@ -34,8 +34,8 @@ class _Tests:
         spec = interpreter.spec
         self.interpreter, self.role = interpreter, lifetime.role
         self.place = next(i for i, v in enumerate(spec.variables) if v.message == lifetime.message)
-        uids = {handled(lifetime.message, spec.span): MESSAGE}
-        uids |= {acting(self.role, spec.span): NODE} if self.role else {}
+        uids = {handled_message(lifetime.message, spec.span): MESSAGE}
+        uids |= {acting_node(self.role, spec.span): NODE} if self.role else {}
 
         def bound(expr: ir.Expr) -> ir.Expr:
             return ir.Local("input", uids[expr], type=expr.type, span=expr.span) if expr in uids else expr
@@ -101,7 +101,7 @@ def _differences(asked: Problem, all_tests: list[_Tests]) -> Iterator[str]:
 def lifetimes_hold(case: Case) -> Finding | None:
     """Messages that fail a test make no difference in a state, and those that fail in the centre keep failing."""
     try:
-        asked = widened(question(case.spec, case.decl))
+        asked = over_approximate(question(case.spec, case.decl))
         all_tests = [_Tests(asked.interpreter, lifetime) for lifetime in split(asked).lifetimes]
     except Unavailable as reason:
         return case.skip(str(reason))

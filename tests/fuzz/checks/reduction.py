@@ -18,10 +18,10 @@ from quorate.language.passes.claims import without_liveness
 from quorate.language.passes.pipelines import prepare_for_safety
 from quorate.reduction.native import description
 from quorate.reduction.native.engine import search
-from quorate.reduction.native.task import Reductions, Searched
-from quorate.reduction.runs import sliced
+from quorate.reduction.native.task import ReducedResult, Reductions
+from quorate.reduction.runs import slice_run
 from quorate.reduction.split import split
-from quorate.reduction.widening import differences, widened
+from quorate.reduction.widening import describe_differences, over_approximate
 from quorate.search.answer import ERROR, End
 from quorate.search.check import check
 from quorate.search.engine import Unavailable
@@ -97,7 +97,7 @@ def interpreted(asked: Problem, most: int) -> Seen:
     return seen
 
 
-def _seen(searched: Searched) -> Seen:
+def _seen(searched: ReducedResult) -> Seen:
     found = {each.subject for each in searched.found}
     taken = {i for i, has in enumerate(searched.taken) if has}
     complete = searched.end is End.COMPLETE
@@ -130,14 +130,16 @@ def _differences(reference: Seen, reduced: Seen, *, exact_faults: bool) -> Itera
             yield "misses an undefined operation", reference.undefined
 
 
-def searches(asked: Problem, modes: tuple[Reductions, ...] = MODES, most: int = COMPILED) -> dict[Reductions, Searched]:
+def searches(
+    asked: Problem, modes: tuple[Reductions, ...] = MODES, most: int = COMPILED
+) -> dict[Reductions, ReducedResult]:
     """The results of the kernel for a problem on the set network. Even its smallest products have summaries."""
     parts, options = split(asked), replace(OPTIONS, states=most)
     with patch.object(description, "SMALL_PRODUCT", 0):
         return {mode: search(asked, parts, options, reductions=mode, census=True) for mode in modes}
 
 
-def disagreement(asked: Problem, results: dict[Reductions, Searched], most: int = INTERPRETED) -> Finding | None:
+def disagreement(asked: Problem, results: dict[Reductions, ReducedResult], most: int = INTERPRETED) -> Finding | None:
     """A difference between a result and the interpreter. Beyond its limit, the first complete result stands in.
 
     Raises NotARun if a run cannot be replayed.
@@ -153,7 +155,7 @@ def disagreement(asked: Problem, results: dict[Reductions, Searched], most: int 
             return Finding("reduction", what, f"with {mode}, the reduced search {what}: {example}")
     for finding in {finding for result in results.values() for finding in result.found if finding.run}:
         assert asked.interpreter.is_initial(finding.run[0])
-        sliced(asked, finding.subject, Run.from_states(asked.interpreter, finding.run))
+        slice_run(asked, finding.subject, Run.from_states(asked.interpreter, finding.run))
     return None
 
 
@@ -164,7 +166,7 @@ def reductions_agree(case: Case) -> Finding | None:
     """
     declared = question(case.spec, case.decl)
     try:
-        wider = widened(declared)
+        wider = over_approximate(declared)
         results = searches(wider)
     except Unavailable as reason:
         return case.skip(str(reason))
@@ -177,7 +179,7 @@ def reductions_agree(case: Case) -> Finding | None:
     reduced = check(spec, case.decl, replace(OPTIONS, threads=2), engine=engine("reduced"))
     if plain.cut:
         case.skip(f"only violations are compared: {INCOMPLETE}")
-    found = contradiction(case, plain, reduced, may_doubt=bool(differences(declared)))
+    found = contradiction(case, plain, reduced, may_doubt=bool(describe_differences(declared)))
     known = {p.name for p in plain.properties if p.status is not Status.UNKNOWN}
     compared = tuple(p for p in reduced.properties if p.name in known)
     return found or case.decided(Engine.REDUCED, replace(reduced, properties=compared))
@@ -185,7 +187,7 @@ def reductions_agree(case: Case) -> Finding | None:
 
 def summaries_agree(case: Case) -> Finding | None:
     """On products, the search finds the same goals as in each state alone, even if some are undefined elsewhere."""
-    asked = widened(question(case.spec, case.decl))
+    asked = over_approximate(question(case.spec, case.decl))
     results = searches(asked, (Reductions.NONE, Reductions.LAZY))
     alone, lazy = map(_seen, results.values())
     if not (alone.complete and lazy.complete):

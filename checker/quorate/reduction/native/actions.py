@@ -18,46 +18,46 @@ CENTRE = Limit("the centre", 0)
 """The bound at which an action stops if it has to run without the centre."""
 
 
-def acting(nodes: ty.Type, span: Span) -> ir.Read:
+def acting_node(nodes: ty.Type, span: Span) -> ir.Read:
     """The input of a step that has its node. No variable has such a name."""
     return ir.Read(f"acting {ty.show(nodes)}", type=nodes, span=span)
 
 
-def handled(message: str, span: Span) -> ir.Read:
+def handled_message(message: str, span: Span) -> ir.Read:
     """The input of a handler that has its message."""
     return ir.Read(f"handled {message}", type=ty.Message(message), span=span)
 
 
-def equalities(spec: ir.Spec, message: str, values: Sequence[ir.Expr | None]) -> Iterator[ir.Expr]:
+def field_equalities(spec: ir.Spec, message: str, values: Sequence[ir.Expr | None]) -> Iterator[ir.Expr]:
     """The conditions that the fields of the handled message have these values. None matches any value."""
     for (name, type_), value in zip(ty.fields(spec, ty.Message(message)), values, strict=False):
         if value is not None:
-            own = ir.FieldOf(handled(message, value.span), name, type=ty.erase_ranges(type_), span=value.span)
+            own = ir.FieldOf(handled_message(message, value.span), name, type=ty.erase_ranges(type_), span=value.span)
             yield build.compare(own, "==", value)
 
 
-def for_inputs(action: ir.ActionDecl, owner: int | None) -> ir.ActionDecl:
+def restrict_to_inputs(action: ir.ActionDecl, owner: int | None) -> ir.ActionDecl:
     """The action, for only the node and the message that are its inputs."""
     parameters = list(action.parameters)
     if owner is not None:
         node = parameters[owner]
-        only = _only(acting(node.type, node.span))
+        only = _singleton_set(acting_node(node.type, node.span))
         if node.domain is not None:
             is_member = build.compare(build.use(node), "in", node.domain)
             only = ir.SetOf((replace(node, domain=only),), is_member, build.use(node), type=only.type, span=node.span)
         parameters[owner] = replace(node, domain=only)
     if action.is_handler:
         assert action.message is not None
-        parameters[-1] = replace(parameters[-1], domain=_only(handled(action.message, action.span)))
+        parameters[-1] = replace(parameters[-1], domain=_singleton_set(handled_message(action.message, action.span)))
     return replace(action, parameters=tuple(parameters), fairness=None)
 
 
-def _only(value: ir.Expr) -> ir.Expr:
+def _singleton_set(value: ir.Expr) -> ir.Expr:
     return build.set_of(ty.Set(value.type), (value,), value.span)
 
 
 @frozen
-class Alone:
+class CentreCutter:
     """Makes steps stop at `CENTRE` just before they first use the centre. So only some branches need it.
 
     `local`: the variables of nodes. Sending a message does not use the centre.
@@ -66,20 +66,22 @@ class Alone:
     analysis: Analysis
     local: frozenset[str]
 
-    def action(self, action: ir.ActionDecl) -> ir.ActionDecl:
+    def cut_action(self, action: ir.ActionDecl) -> ir.ActionDecl:
         """The action without the centre. It is equal to the given one if this never uses the centre."""
         for i, parameter in enumerate(action.parameters):
             if parameter.domain is not None and self._reads_centre(parameter.domain):
-                return replace(action, parameters=action.parameters[:i], body=_stop(action.span), ghost_updates=())
+                return replace(
+                    action, parameters=action.parameters[:i], body=_stop_at_centre(action.span), ghost_updates=()
+                )
         whole = (*action.body, *action.ghost_updates)
         body = self._body(whole)
         return action if body == whole else replace(action, body=body, ghost_updates=())
 
-    def procedures(self) -> Iterator[ir.ProcedureDecl]:
+    def cut_procedures(self) -> Iterator[ir.ProcedureDecl]:
         """The procedures that these actions invoke, in addition to those of the spec."""
         for procedure in self.analysis.spec.procedures:
             if (body := self._body(procedure.body)) != procedure.body:
-                yield replace(procedure, name=_alone(procedure.name), body=body)
+                yield replace(procedure, name=_cut_procedure_name(procedure.name), body=body)
 
     def _body(self, body: Sequence[ir.Statement]) -> tuple[ir.Statement, ...]:
         kept: list[ir.Statement] = []
@@ -87,11 +89,13 @@ class Alone:
             if isinstance(statement, ir.Choice):
                 kept.append(self._choice(statement))
             elif self._uses_centre(statement):
-                return (*kept, *_stop(statement.span))
+                return (*kept, *_stop_at_centre(statement.span))
             elif isinstance(statement, ir.Invoke):
                 inner = next(p.body for p in self.analysis.spec.procedures if p.name == statement.procedure)
                 is_same = self._body(inner) == inner
-                kept.append(statement if is_same else replace(statement, procedure=_alone(statement.procedure)))
+                kept.append(
+                    statement if is_same else replace(statement, procedure=_cut_procedure_name(statement.procedure))
+                )
             else:
                 kept.append(statement)
         return tuple(kept)
@@ -100,7 +104,7 @@ class Alone:
         branches: list[tuple[ir.Expr, tuple[ir.Statement, ...]]] = []
         for condition, body in choice.branches:
             if self._reads_centre(condition):
-                return replace(choice, branches=tuple(branches), otherwise=_stop(condition.span))
+                return replace(choice, branches=tuple(branches), otherwise=_stop_at_centre(condition.span))
             branches.append((condition, self._body(body)))
         return replace(choice, branches=tuple(branches), otherwise=self._body(choice.otherwise))
 
@@ -117,10 +121,10 @@ class Alone:
         return not self.analysis.variables_read(expr) <= self.local
 
 
-def _alone(procedure: str) -> str:
+def _cut_procedure_name(procedure: str) -> str:
     return f"{procedure} alone"
 
 
-def _stop(span: Span) -> tuple[ir.Statement, ...]:
+def _stop_at_centre(span: Span) -> tuple[ir.Statement, ...]:
     false = build.boolean(False, span)
     return ir.Within(false, CENTRE, span), ir.Require(false, span)

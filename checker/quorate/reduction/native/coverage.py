@@ -10,22 +10,24 @@ from quorate.native.compiler.lower.encoding import VALUATION_FIELD
 from quorate.native.compiler.state_packing import TooLong, encode
 from quorate.native.library import SearchEnd
 from quorate.reduction.native.description import Description
-from quorate.reduction.native.library import MOST_SAMPLES, ReducedSearch
+from quorate.reduction.native.library import MAX_SAMPLES, ReducedSearch
 from quorate.search.interpreted.sample import EnginesDiffer, SampledSteps, work_for
 
-_MOST_IMAGES = 100_000  # of all states under all renamings
+_MAX_IMAGES = 100_000  # of all states under all renamings
 
 
-def compare(description: Description, running: ReducedSearch, found: Collection[int], renamings: int) -> SearchEnd:
+def check_coverage(
+    description: Description, running: ReducedSearch, found: Collection[int], renamings: int
+) -> SearchEnd:
     """Test a complete search that has `found` these subjects. Returns how the test ended. Raises EnginesDiffer."""
     problem, runs = description.problem, list[list[State]]()
     sample = SampledSteps(problem, found, work_for(running.counts().transitions) // 2)
     with sample.exploring():
         sample.random_runs(runs)
-    most = min(MOST_SAMPLES, _MOST_IMAGES // renamings)
+    most = min(MAX_SAMPLES, _MAX_IMAGES // renamings)
     places = [(run, steps) for run in runs for steps in range(len(run))][:most]
     try:
-        states = [*_packed(description, places)]
+        states = [*_pack_run_states(description, places)]
     except TooLong:
         raise EnginesDiffer(problem, "it has missed a state with a long collection") from None
     ending, missed = running.first_uncovered(states, [steps == 0 for _, steps in places])
@@ -34,7 +36,7 @@ def compare(description: Description, running: ReducedSearch, found: Collection[
     return ending
 
 
-def _packed(description: Description, places: Sequence[tuple[Sequence[State], int]]) -> Iterator[bytes]:
+def _pack_run_states(description: Description, places: Sequence[tuple[Sequence[State], int]]) -> Iterator[bytes]:
     """The states at these places of runs, each with only the messages that are new in it."""
     regions, variables = description.program.regions, description.spec.variables
     fields = [

@@ -15,7 +15,7 @@ from quorate.native.compiler.lower.encoding import VALUATION_FIELD
 from quorate.native.compiler.state_packing import Field
 from quorate.native.library import Stop
 from quorate.reduction.native import library, renamings
-from quorate.reduction.native.library import MOST_NODES, NO_KIND, NO_SUMMARY, FindingFlags, Task
+from quorate.reduction.native.library import MAX_NODES, NO_KIND, NO_SUMMARY, FindingFlags, Task
 from quorate.reduction.native.program import CompiledSummary, ReducedProgram, node_types, sent_variables
 from quorate.reduction.native.task import Split
 from quorate.search.problem import Problem
@@ -51,10 +51,10 @@ class Description:
 
     def task(self, *, careful: bool) -> Task:
         """The task, without the model and the options of the search. Raises Unsupported."""
-        if len(self.nodes) > MOST_NODES:
-            raise sh.UnsupportedError(f"there are more than {MOST_NODES} nodes")
-        regions, group = self.program.regions, renamings.group(self.program.sorts)
-        parts = [*map(self._part, range(len(self.program.parts)))]
+        if len(self.nodes) > MAX_NODES:
+            raise sh.UnsupportedError(f"there are more than {MAX_NODES} nodes")
+        regions, group = self.program.regions, renamings.renaming_group(self.program.sorts)
+        parts = [*map(self._part_row, range(len(self.program.parts)))]
         return Task(
             state_words=regions.words,
             variable_words=regions.variables.state_words,
@@ -71,63 +71,63 @@ class Description:
             counter_count=len(self._counters),
             masks=_words(self._masks(), regions.variables.state_words),
             elements=_words([*(element for _, element in self.nodes), 0], 1),
-            kinds=_array(library.KindRow, [*map(self._kind, sent_variables(self.spec), regions.sent)]),
-            actions=_array(library.ActionRow, [*map(self._action, range(len(self.spec.actions)))]),
+            kinds=_array(library.KindRow, [*map(self._kind_row, sent_variables(self.spec), regions.sent)]),
+            actions=_array(library.ActionRow, [*map(self._action_row, range(len(self.spec.actions)))]),
             parts=_array(library.PartRow, parts),
-            renamings=b"".join(map(renamings.packed, group)),
+            renamings=b"".join(map(renamings.pack_renaming, group)),
             sources=b"".join(map(self._sources, group)),
             stop_on=bytes(Stop.for_subject(self.problem, subject) for subject in self.problem.subjects),
-            findings=bytes(map(self.finding, self.problem.subjects)),
+            findings=bytes(map(self.finding_flags, self.problem.subjects)),
             careful=careful,
             small_product=SMALL_PRODUCT,
         )
 
-    def _nodes_of(self, types: Iterable[ty.Type]) -> int:
+    def _node_bits(self, types: Iterable[ty.Type]) -> int:
         wanted = {*types}
         return sum(1 << number for number, (type_, _) in enumerate(self.nodes) if type_ in wanted)
 
-    def _key(self, name: str) -> ty.Type:
+    def _key_type(self, name: str) -> ty.Type:
         type_ = next(variable.type for variable in self.spec.variables if variable.name == name)
         assert isinstance(type_, ty.Map)
         return type_.key
 
     def _masks(self) -> Iterator[int]:
-        """The bits of each node and of the centre. All have the world, on which the constants depend."""
+        """The bits of each node and of the centre. All have the valuation, on which the constants depend."""
         fields = self.program.regions.variables.fields
-        world = sum(field.mask for field in fields if field.name == VALUATION_FIELD)
-        local = [(self._key(field.name), field) for field in fields if field.name in self.split.local]
+        valuation = sum(field.mask for field in fields if field.name == VALUATION_FIELD)
+        local = [(self._key_type(field.name), field) for field in fields if field.name in self.split.local]
         for type_, element in self.nodes:
-            yield world + sum(_entry(field, element).mask for key, field in local if key == type_)
+            yield valuation + sum(_entry(field, element).mask for key, field in local if key == type_)
         yield sum(field.mask for field in fields if field.name not in self.split.local)
 
-    def _kind(self, variable: ir.VariableDecl, field: Field) -> library.KindRow:
+    def _kind_row(self, variable: ir.VariableDecl, field: Field) -> library.KindRow:
         shape, lifetime = field.shape, self.split.lifetime(variable.message)
         assert isinstance(shape, sh.Collection)
         head = 0 if shape.capacity is None else sh.length_bits(shape)
         row = library.KindRow(field.at // 64, sh.words(shape), sh.bits(shape.item), head)
         row.capacity = shape.capacity or sh.bits(shape)
-        row.watchers = 0 if lifetime.role is None else self._nodes_of([lifetime.role])
+        row.watchers = 0 if lifetime.role is None else self._node_bits([lifetime.role])
         row.closes = lifetime.in_centre is not None
         return row
 
-    def _action(self, number: int) -> library.ActionRow:
+    def _action_row(self, number: int) -> library.ActionRow:
         action, owner = self.spec.actions[number], self.split.owners[number]
-        nodes = 1 << len(self.nodes) if owner is None else self._nodes_of([action.parameters[owner].type])
+        nodes = 1 << len(self.nodes) if owner is None else self._node_bits([action.parameters[owner].type])
         kinds = [variable.message for variable in sent_variables(self.spec)]
         kind = kinds.index(action.message) if action.is_handler else NO_KIND
         return library.ActionRow(nodes, kind, self.program.shared[number], number in self.split.delayable)
 
-    def _part(self, number: int) -> library.PartRow:
+    def _part_row(self, number: int) -> library.PartRow:
         regions, part = self.program.regions, self.program.parts[number]
-        nodes = self._nodes_of(map(self._key, part.reads & self.split.local))
+        nodes = self._node_bits(map(self._key_type, part.reads & self.split.local))
         mask = sum(field.mask for field in regions.state.fields if field.name in {*part.reads, VALUATION_FIELD})
         summary = self.program.summaries.get(number, CompiledSummary(NO_SUMMARY, ()))
-        choosable = self._nodes_of(summary.chosen)
+        choosable = self._node_bits(summary.chosen)
         return library.PartRow(
             goal=part.goal,
             is_step=self.problem.goals[part.goal].kind == "step",
             nodes=nodes,
-            arity=min(nodes.bit_count(), MOST_NODES if part.arity is None else part.arity),
+            arity=min(nodes.bit_count(), MAX_NODES if part.arity is None else part.arity),
             centre=not nodes or not part.reads <= self.split.local,
             summary=summary.number,
             choosable=choosable,
@@ -144,7 +144,7 @@ class Description:
         )
         return bytes((*sources, len(self.nodes)))
 
-    def finding(self, subject: int) -> FindingFlags:
+    def finding_flags(self, subject: int) -> FindingFlags:
         """How the search treats a subject."""
         goal = self.problem.goals[subject] if subject >= 0 else None
         with_run, at_once = goal is None or goal.kind != "probe", goal is None or goal.is_violation

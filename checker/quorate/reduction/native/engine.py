@@ -16,9 +16,9 @@ from quorate.native.library import SearchEnd
 from quorate.native.runtimes import TieredRuntime
 from quorate.reduction.native import coverage, parts
 from quorate.reduction.native.description import Description
-from quorate.reduction.native.library import SEARCH, FindingFlags, ReducedSearch, compiled
+from quorate.reduction.native.library import SEARCH, FindingFlags, ReducedSearch, build_libraries
 from quorate.reduction.native.program import generate
-from quorate.reduction.native.task import Reductions, Searched, Split
+from quorate.reduction.native.task import ReducedResult, Reductions, Split
 from quorate.search.answer import ERROR, End, Found
 from quorate.search.engine import GOALS, ReducedProgress, require
 from quorate.search.problem import Options, Problem
@@ -39,7 +39,7 @@ def search(
     reductions: Reductions = Reductions.ALL,
     census: bool = False,
     clock: Stopwatch | None = None,
-) -> Searched:
+) -> ReducedResult:
     """Search a problem on the set network, without a deadlock check. The reported time is that of `clock`.
 
     Of the options, only the threads, the budget and the limits on states and work count. With `census`, the result has
@@ -57,70 +57,72 @@ def search(
                 description = Description(problem, split, program)
                 task = description.task(careful=careful)
                 runtime = TieredRuntime(SEARCH)
-                libraries = compiled(runtime, program.text)
+                libraries = build_libraries(runtime, program.text)
             task.reductions, task.census, task.threads = reductions.value, census, options.threads or machine.cores()
             task.most_bytes = options.budget.memory_left
             task.most_states = min(options.states or 1 << 63, 1 << 63)
             running = ReducedSearch(*libraries, task)
         except STOPS as stop:
-            return Searched(End.by(stop), 0, 0, 0, (), (False,) * len(problem.interpreter.spec.actions), frozenset())
+            return ReducedResult(
+                End.by(stop), 0, 0, 0, (), (False,) * len(problem.interpreter.spec.actions), frozenset()
+            )
         with closing(running), closing(runtime):
-            ending = _run(running, runtime, options, clock, progress)
+            ending = _run_with_progress(running, runtime, options, clock, progress)
             if ending not in (SearchEnd.CAPACITY, SearchEnd.CAREFUL):
                 searched = _results(description, running, ending.end)
                 found = {each.subject for each in searched.found}
                 if searched.end is not End.COMPLETE or ERROR in found or census:
                     return searched
-                ending = coverage.compare(description, running, found, task.renaming_count)
+                ending = coverage.check_coverage(description, running, found, task.renaming_count)
                 return replace(searched, end=ending.end)
         capacity *= 2 if ending is SearchEnd.CAPACITY else 1
         careful |= ending is SearchEnd.CAREFUL
     raise TooManyItems
 
 
-def _run(
+def _run_with_progress(
     running: ReducedSearch, runtime: TieredRuntime, options: Options, clock: Stopwatch, progress: OnProgress
 ) -> SearchEnd:
     def check_work() -> None:
         if running.counts().work > options.reduced_work:
             raise TooCostly
 
-    def watch() -> None:
+    def poll() -> None:
         check_work()
         if (optimised := runtime.poll()) is not None:
-            running.adopt(optimised)
+            running.switch_library(optimised)
         counts = running.counts()
         if options.budget.is_late:
             running.stop("time")
         if progress is not None:
             progress(ReducedProgress(counts.stored, counts.transitions, 0, counts.waiting, clock.seconds))
 
-    ending = running.run(watch)
+    ending = running.run(poll)
     check_work()
     if ending is not SearchEnd.INTERRUPTED:
         runtime.optimiser.finish(options.budget)
     return ending
 
 
-def _results(description: Description, running: ReducedSearch, end: End) -> Searched:
+def _results(description: Description, running: ReducedSearch, end: End) -> ReducedResult:
     counts, program, actions = running.counts(), description.program, len(description.spec.actions)
-    return Searched(
+    return ReducedResult(
         end=end,
         stored=counts.stored,
         expanded=counts.expanded,
         transitions=counts.transitions,
-        found=tuple(sorted(_found(description, running), key=lambda each: (len(each.run), each.subject))),
+        found=tuple(sorted(_collect_findings(description, running), key=lambda each: (len(each.run), each.subject))),
         taken=tuple(map(running.occurs, range(actions))),
         bounds=frozenset(bound for i, bound in enumerate(program.bounds, actions) if running.occurs(i)),
         symmetry=tuple(sort.name for sort in program.sorts),
-        combinations=frozenset(_state(description, packed) for packed in running.census()),
+        combinations=frozenset(_unpack_state(description, packed) for packed in running.reachable_variables()),
     )
 
 
-def _found(description: Description, running: ReducedSearch) -> Iterator[Found]:
+def _collect_findings(description: Description, running: ReducedSearch) -> Iterator[Found]:
     for number, subject in enumerate(description.problem.subjects):
         run = running.run_to(number)
-        if run == [] and FindingFlags.WITH_RUN in description.finding(subject):
+        if run == [] and FindingFlags.WITH_RUN in description.finding_flags(subject):
             raise NotARun("a step of the reduced search has no real message")
         if run is not None:
             yield Found(subject, tuple(_with_all_messages(description, run)))
@@ -130,12 +132,12 @@ def _with_all_messages(description: Description, run: Sequence[bytes]) -> Iterat
     """The states of a run, in which the packed ones have only the latest messages."""
     sets = {i: frozenset[object]() for i, v in enumerate(description.spec.variables) if v.kind == "sent"}
     for packed in run:
-        state = _state(description, packed)
+        state = _unpack_state(description, packed)
         sets = {i: before | state[i] for i, before in sets.items()}
         yield tuple(sets.get(i, value) for i, value in enumerate(state))
 
 
-def _state(description: Description, packed: bytes) -> State:
+def _unpack_state(description: Description, packed: bytes) -> State:
     """A packed state in the form of the interpreter. If it ends after the variables, no message has been sent."""
     layout = description.program.regions.state
     values = dict(zip(layout.field_by_name, layout.decode(packed), strict=True))

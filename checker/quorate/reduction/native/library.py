@@ -18,7 +18,7 @@ from quorate.support.budget import Cause
 
 SOURCES = Path(__file__).parent / "runtime"
 SEARCH = SOURCES / "search.c"
-MOST_NODES, MOST_SAMPLES, NO_KIND = 63, 512, (1 << 32) - 1
+MAX_NODES, MAX_SAMPLES, NO_KIND = 63, 512, (1 << 32) - 1
 NO_SUMMARY = (1 << 32) - 1
 
 
@@ -30,27 +30,27 @@ class FindingFlags(IntFlag):
     PARTIAL = 4
 
 
-def _words(names: str) -> list[tuple[str, type[c_uint64]]]:
+def _word_fields(names: str) -> list[tuple[str, type[c_uint64]]]:
     return [(name, c_uint64) for name in names.split()]
 
 
 class KindRow(ctypes.Structure):
-    _fields_ = _words("word words width head capacity watchers closes")
+    _fields_ = _word_fields("word words width head capacity watchers closes")
 
 
 class ActionRow(ctypes.Structure):
-    _fields_ = _words("nodes kind shared delayable")
+    _fields_ = _word_fields("nodes kind shared delayable")
 
 
 class PartRow(ctypes.Structure):
-    _fields_ = (*_words("goal is_step nodes arity centre summary choosable chosen"), ("mask", POINTER(c_uint64)))
+    _fields_ = (*_word_fields("goal is_step nodes arity centre summary choosable chosen"), ("mask", POINTER(c_uint64)))
 
 
 class Task(ctypes.Structure):
     _fields_ = (
         ("model", c_void_p),
-        *_words("state_words variable_words acting_word handled_word"),
-        *_words("node_count kind_count action_count goal_count part_count renaming_count renaming_bytes"),
+        *_word_fields("state_words variable_words acting_word handled_word"),
+        *_word_fields("node_count kind_count action_count goal_count part_count renaming_count renaming_bytes"),
         ("masks", POINTER(c_uint64)),
         ("elements", POINTER(c_uint64)),
         ("counters", POINTER(c_uint64)),
@@ -62,15 +62,15 @@ class Task(ctypes.Structure):
         ("sources", c_char_p),
         ("stop_on", c_char_p),
         ("findings", c_char_p),
-        *_words("reductions careful small_product census threads most_bytes most_states"),
+        *_word_fields("reductions careful small_product census threads most_bytes most_states"),
     )
 
 
 class ReducedCounts(ctypes.Structure):
-    _fields_ = _words("stored expanded waiting transitions work")
+    _fields_ = _word_fields("stored expanded waiting transitions work")
 
 
-def compiled(runtime: TieredRuntime, text: str) -> tuple[ctypes.CDLL, ctypes.CDLL]:
+def build_libraries(runtime: TieredRuntime, text: str) -> tuple[ctypes.CDLL, ctypes.CDLL]:
     """The search, and a model that is compiled quickly, as nearly all of its results are cached. Raises BuildError."""
     model = include_line(SOURCES / "note.h") + text + include_line(SOURCES / "adaptor.c")
     return build_with_runtime(runtime.work, CompileJob(model, (), QUICK, kernel=None))
@@ -88,11 +88,11 @@ class ReducedSearch:
         if not self._search:
             raise OutOfMemory
 
-    def run(self, watch: Callable[[], None]) -> SearchEnd:
-        """Run the search until it ends, and call `watch` from time to time. Each of `STOPS` stops the search."""
-        return SearchEnd(run_in_thread(lambda: self._c.reduced_run(self._search), watch, POLL_SECONDS, self.stop))
+    def run(self, poll: Callable[[], None]) -> SearchEnd:
+        """Run the search until it ends, and call `poll` from time to time. Each of `STOPS` stops the search."""
+        return SearchEnd(run_in_thread(lambda: self._c.reduced_run(self._search), poll, POLL_SECONDS, self.stop))
 
-    def adopt(self, optimised: ctypes.CDLL) -> None:
+    def switch_library(self, optimised: ctypes.CDLL) -> None:
         """Continue with the same search from a library that was compiled with more optimisation."""
         optimised.reduced_adopt(self._search)
 
@@ -113,13 +113,13 @@ class ReducedSearch:
         """The packed states of the run to a finding, each with the messages of its step. None if it was not found."""
         states = c_void_p()
         count = self._c.reduced_finding(self._search, finding, ctypes.byref(states))
-        return None if count < 0 else _pieces(states, count, self._task.state_words)
+        return None if count < 0 else _read_states(states, count, self._task.state_words)
 
-    def census(self) -> list[bytes]:
+    def reachable_variables(self) -> list[bytes]:
         """The packed variables of all reachable states, if the task asks for them and the search is complete."""
         variables = c_void_p()
         count = self._c.reduced_census(self._search, ctypes.byref(variables))
-        return _pieces(variables, count, self._task.variable_words)
+        return _read_states(variables, count, self._task.variable_words)
 
     def first_uncovered(self, states: Sequence[bytes], begins: Sequence[bool]) -> tuple[SearchEnd, int | None]:
         """How the test of a complete search ended, and the position of the first state that it does not cover.
@@ -138,5 +138,5 @@ class ReducedSearch:
         self._c.reduced_free(self._search)
 
 
-def _pieces(start: c_void_p, count: int, words: int) -> list[bytes]:
+def _read_states(start: c_void_p, count: int, words: int) -> list[bytes]:
     return [ctypes.string_at((start.value or 0) + 8 * words * i, 8 * words) for i in range(count)]

@@ -24,11 +24,17 @@ from quorate.native.compiler.lower.values import ACTION, STATE_AFTER, STATE_BEFO
 from quorate.native.compiler.print_c import program_text
 from quorate.native.compiler.program import MAX_BOUNDS, optimise_function
 from quorate.native.compiler.state_packing import Field, Layout, lay_out
-from quorate.reduction.native.actions import Alone, acting, equalities, for_inputs, handled
+from quorate.reduction.native.actions import (
+    CentreCutter,
+    acting_node,
+    field_equalities,
+    handled_message,
+    restrict_to_inputs,
+)
 from quorate.reduction.native.parts import GoalPart, parts_of
 from quorate.reduction.native.summaries import chosen_nodes, open_nodes, summary_of
 from quorate.reduction.native.summary_functions import summary_functions
-from quorate.reduction.native.task import Observed, Split
+from quorate.reduction.native.task import ObservedPattern, Split
 from quorate.search.problem import Goal, Problem
 from quorate.support.frozen import frozen
 
@@ -104,20 +110,20 @@ def generate(
     Raises Unsupported and SpecError.
     """
     plain = encoding_of(problem.interpreter.instance, capacity)
-    spec, regions = plain.analysis.spec, _regions(plain, split)
-    alone = Alone(plain.analysis, split.local)
+    spec, regions = plain.analysis.spec, _lay_out_regions(plain, split)
+    alone = CentreCutter(plain.analysis, split.local)
     encoding = replace(
         plain,
         layout=Layout((*regions.state.fields, *regions.inputs)),
-        analysis=Analysis(replace(spec, procedures=(*spec.procedures, *alone.procedures()))),
+        analysis=Analysis(replace(spec, procedures=(*spec.procedures, *alone.cut_procedures()))),
     )
-    whole = [for_inputs(action, owner) for action, owner in zip(spec.actions, split.owners, strict=True)]
-    first = {i: alone.action(action) for i, action in enumerate(whole) if split.owners[i] is not None}
+    whole = [restrict_to_inputs(action, owner) for action, owner in zip(spec.actions, split.owners, strict=True)]
+    first = {i: alone.cut_action(action) for i, action in enumerate(whole) if split.owners[i] is not None}
     shared = tuple(first.get(i) != action for i, action in enumerate(whole))
     numbered = first | {len(whole) + i: action for i, action in enumerate(whole) if shared[i]}
     touch = AffectedGoals(encoding.analysis, ())
     steps = {number: action_function(encoding, number, action, touch) for number, action in numbered.items()}
-    tests = (test for variable in sent_variables(spec) for test in _tests(spec, variable, split))
+    tests = (test for variable in sent_variables(spec) for test in _message_test_goals(spec, variable, split))
     goals = {number: goal_function(encoding, number, goal) for number, goal in enumerate((*problem.goals, *tests))}
     parts, summaries = tuple(parts_of(plain.analysis, split.local, problem, whole=careful)), {}
     for i, part in enumerate(parts):
@@ -145,7 +151,7 @@ def generate(
     return ReducedProgram(text, regions, plain.shapes, bounds, sorts, shared, parts, summaries)
 
 
-def _regions(plain: Encoding, split: Split) -> Regions:
+def _lay_out_regions(plain: Encoding, split: Split) -> Regions:
     spec, shapes = plain.analysis.spec, plain.shapes
     sets = {variable.name: str(variable.message) for variable in sent_variables(spec)}
     variables = lay_out((field.name, field.shape) for field in plain.layout.fields if field.name not in sets)
@@ -155,8 +161,8 @@ def _regions(plain: Encoding, split: Split) -> Regions:
         capacity = shapes.capacity * (OBSERVED_CAPACITY if message in observed else 1)
         sent.append(Field(name, shapes.set_of(shapes.shape_of(ty.Message(message)), capacity), 64 * word))
         word += sh.words(sent[-1].shape)
-    inputs = [(acting(nodes, spec.span), word) for nodes in node_types(spec, split)]
-    inputs += [(handled(message, spec.span), word + 1) for message in sets.values()]
+    inputs = [(acting_node(nodes, spec.span), word) for nodes in node_types(spec, split)]
+    inputs += [(handled_message(message, spec.span), word + 1) for message in sets.values()]
     fields = tuple(Field(read.name, shapes.shape_of(read.type), 64 * at) for read, at in inputs)
     at = 64 * word
     for nodes in node_types(spec, split):
@@ -167,19 +173,21 @@ def _regions(plain: Encoding, split: Split) -> Regions:
     return Regions(variables, tuple(sent), fields, word)
 
 
-def _tests(spec: ir.Spec, variable: ir.VariableDecl, split: Split) -> Iterator[Goal]:
+def _message_test_goals(spec: ir.Spec, variable: ir.VariableDecl, split: Split) -> Iterator[Goal]:
     """Goals about the handled message: whether it is for the acting node, observed and exact, and its lifetime."""
     decl = next(message for message in spec.messages if message.name == variable.message)
-    message, span = handled(decl.name, decl.span), decl.span
+    message, span = handled_message(decl.name, decl.span), decl.span
 
-    def matches(patterns: Iterable[Observed]) -> ir.Expr:
-        each = (build.all_of([build.boolean(True, span), *equalities(spec, decl.name, p.fields)]) for p in patterns)
+    def matches(patterns: Iterable[ObservedPattern]) -> ir.Expr:
+        each = (
+            build.all_of([build.boolean(True, span), *field_equalities(spec, decl.name, p.fields)]) for p in patterns
+        )
         return build.any_of([build.boolean(False, span), *each])
 
     roles = {action.parameters[0].type for action in spec.actions if action.is_handler and action.message == decl.name}
     addressed = build.boolean(True, span)
     if decl.receiver is not None and roles == {decl.receiver}:
-        addressed = build.compare(build.receiver(decl, message), "==", acting(decl.receiver, span))
+        addressed = build.compare(build.receiver(decl, message), "==", acting_node(decl.receiver, span))
     patterns = [each for each in split.observed if each.message == decl.name]
     lifetime = split.lifetime(decl.name)
     lives = (test or build.boolean(True, span) for test in (lifetime.at_node, lifetime.in_centre))

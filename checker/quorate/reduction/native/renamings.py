@@ -9,7 +9,7 @@ from typing import TypeAlias
 
 from quorate.native.compiler.interchangeable_sorts import MAX_ELEMENTS, MAX_SORTS, PermutedSort
 
-MOST_RENAMINGS = 5040
+MAX_RENAMINGS = 5040
 """All renamings of seven nodes. More merge more states, but each local state and message has an image for each."""
 
 Row: TypeAlias = tuple[int, ...]
@@ -17,20 +17,23 @@ Renaming: TypeAlias = Mapping[str, Row]
 """For each permuted sort, the new name of each element."""
 
 
-def group(sorts: Sequence[PermutedSort]) -> list[Renaming]:
+def renaming_group(sorts: Sequence[PermutedSort]) -> list[Renaming]:
     """A group of allowed renamings, the identity first. The last elements of large sorts keep their names."""
     moving = {sort: sort.size for sort in sorts}
 
     def count(sort: PermutedSort) -> int:
-        return factorial(moving[sort]) if sort.rows is None else len(_rows(sort, moving[sort]))
+        return factorial(moving[sort]) if sort.rows is None else len(_allowed_permutations(sort, moving[sort]))
 
-    while prod(map(count, sorts)) > MOST_RENAMINGS:
+    while prod(map(count, sorts)) > MAX_RENAMINGS:
         moving[max(sorts, key=count)] -= 1
     names = [sort.name for sort in sorts]
-    return [dict(zip(names, rows, strict=True)) for rows in itertools.product(*map(_rows, sorts, moving.values()))]
+    return [
+        dict(zip(names, rows, strict=True))
+        for rows in itertools.product(*map(_allowed_permutations, sorts, moving.values()))
+    ]
 
 
-def _rows(sort: PermutedSort, moving: int) -> list[Row]:
+def _allowed_permutations(sort: PermutedSort, moving: int) -> list[Row]:
     """The allowed permutations that move only the first elements, in order."""
     rest = tuple(range(moving, sort.size))
     if sort.rows is None:
@@ -38,7 +41,7 @@ def _rows(sort: PermutedSort, moving: int) -> list[Row]:
     return sorted(row for row in sort.rows if row[moving:] == rest)
 
 
-def packed(renaming: Renaming) -> bytes:
+def pack_renaming(renaming: Renaming) -> bytes:
     """A `Renaming` of model.h."""
     return b"".join(bytes(row).ljust(MAX_ELEMENTS, b"\0") for row in renaming.values()).ljust(RENAMING_BYTES, b"\0")
 

@@ -82,11 +82,11 @@ def summary_of(analysis: Analysis, local: frozenset[str], clause: ir.Expr, *, hi
     """
     plain = _Summariser(analysis, local)
     chooser = replace(plain, chosen=[])
-    restricted = clause if whole else chooser.choosing(clause, hit_if)
+    restricted = clause if whole else chooser.restrict_to_chosen(clause, hit_if)
     terms = [*chooser.terms(restricted)]
     if chooser.chosen and not all(term.is_aggregate for term in terms):
         return summary_of(analysis, local, clause, hit_if=hit_if, whole=True)
-    return Summary(plain.surely(restricted, not hit_if), tuple(dict.fromkeys(terms)), tuple(chooser.chosen))
+    return Summary(plain.settled_condition(restricted, not hit_if), tuple(dict.fromkeys(terms)), tuple(chooser.chosen))
 
 
 @dataclass
@@ -111,35 +111,39 @@ class _Summariser:
             return None
         return [key for key in keys if not any(_is_use(key, name) for name in self.chosen)]
 
-    def opened(self, expr: ir.Expr) -> ir.Expr:
+    def unfold(self, expr: ir.Expr) -> ir.Expr:
         """An equal expression that is not a call, and in which `x in {n in S | p}` is `n in S where p`, if possible."""
         if isinstance(expr, ir.Call) and all(map(self.analysis.is_total, expr.arguments)):
-            return self.opened(self.analysis.unfold_call(expr))
+            return self.unfold(self.analysis.unfold_call(expr))
         if isinstance(expr, _Aggregate) and _AGGREGATES.has_root(expr) and len(_names(expr)) == 1:
             name, *accumulator = expr.binders
-            match name.domain and self.opened(name.domain):
+            match name.domain and self.unfold(name.domain):
                 case ir.SetOf((inner,), ir.Node() as test, item) if _is_use(item, inner):
-                    wider = with_binders(expr, (replace(name, domain=inner.domain, type=inner.type), *accumulator))
-                    assert isinstance(wider, _Aggregate)
-                    return self.opened(_restricted(wider, substitute(test, {inner.uid: build.use(wider.binders[0])})))
+                    merged = with_binders(expr, (replace(name, domain=inner.domain, type=inner.type), *accumulator))
+                    assert isinstance(merged, _Aggregate)
+                    return self.unfold(_add_where(merged, substitute(test, {inner.uid: build.use(merged.binders[0])})))
                 case _:
                     pass
         return expr
 
-    def choosing(self, formula: ir.Expr, value: bool) -> ir.Expr:
+    def restrict_to_chosen(self, formula: ir.Expr, value: bool) -> ir.Expr:
         """The formula with only chosen nodes for the names of which one choice gives it this value, as in parts.py."""
-        formula = with_fresh_uids(self.opened(formula))  # a copy of it elsewhere has no chosen names
+        formula = with_fresh_uids(self.unfold(formula))  # a copy of it elsewhere has no chosen names
         match formula:
-            case ir.Quantified(kind, names, _, body) if (kind == "exists") is value and not self.aggregated(formula):
+            case ir.Quantified(kind, names, _, body) if (kind == "exists") is value and not self.fixed_contribution(
+                formula
+            ):
                 types = {read.type.key for read in self.variables(formula) if isinstance(read.type, ty.Map)}
                 new = [name for name in names if name.domain is None and name.type in types]
                 self.chosen += new
                 names = tuple(replace(n, domain=chosen_nodes(n.type, n.span)) if n in new else n for n in names)
-                return replace(formula, binders=names, body=self.choosing(body, value))
+                return replace(formula, binders=names, body=self.restrict_to_chosen(body, value))
             case ir.And() | ir.Or() | ir.Binary(operator="=>"):
-                return rebuild(formula, (*children(formula)[:-1], self.choosing(children(formula)[-1], value)))
+                return rebuild(
+                    formula, (*children(formula)[:-1], self.restrict_to_chosen(children(formula)[-1], value))
+                )
             case ir.Not(operand):
-                return build.not_(self.choosing(operand, not value))
+                return build.not_(self.restrict_to_chosen(operand, not value))
             case _:
                 return formula
 
@@ -147,10 +151,10 @@ class _Summariser:
 
     def terms(self, expr: ir.Expr) -> Iterator[Term]:
         """Terms that determine the expression. For a construct that is not listed, these are all that it reads."""
-        expr = self.opened(expr)
+        expr = self.unfold(expr)
         if (keys := self.keys(expr)) is not None and len(keys) <= 1:
             yield from (Term((), expr) for _ in keys)
-        elif values := self.aggregated(expr):
+        elif values := self.fixed_contribution(expr):
             yield from (Term((), value, is_aggregate=True) for value in values)
         elif isinstance(expr, ir.Old):
             for term in self.terms(expr.operand):
@@ -181,21 +185,21 @@ class _Summariser:
         """The variables of nodes that the expression reads, before and after a step."""
         return (Term((), value) for read in self.variables(expr) for value in (read, build.old(read)))
 
-    def aggregated(self, expr: ir.Expr) -> tuple[ir.Expr, ...]:
+    def fixed_contribution(self, expr: ir.Expr) -> tuple[ir.Expr, ...]:
         """All that the fixed nodes contribute to an aggregate, to the size of a set or to its extreme, or nothing."""
         match expr:
-            case ir.Size(operand) if isinstance(fixed := self.over_fixed(self.opened(operand)), ir.SetOf):
+            case ir.Size(operand) if isinstance(fixed := self.restrict_to_fixed(self.unfold(operand)), ir.SetOf):
                 is_filter = len(fixed.binders) == 1 and _is_use(fixed.item, fixed.binders[0])
                 return (replace(expr, operand=fixed) if is_filter else fixed,)
             case ir.Extreme(binder=ir.Binder(domain=ir.Node() as domain) as name, where=None, key=key) if _is_use(
                 key, name
-            ) and isinstance(fixed := self.over_fixed(self.opened(domain)), ir.SetOf):
+            ) and isinstance(fixed := self.restrict_to_fixed(self.unfold(domain)), ir.SetOf):
                 is_empty = build.compare(fixed, "==", ir.SetLiteral((), type=fixed.type, span=fixed.span))
                 return is_empty, replace(expr, binder=replace(name, domain=fixed))
             case _:
-                return () if (fixed := self.over_fixed(expr)) is None else (fixed,)
+                return () if (fixed := self.restrict_to_fixed(expr)) is None else (fixed,)
 
-    def over_fixed(self, expr: ir.Expr) -> ir.Expr | None:
+    def restrict_to_fixed(self, expr: ir.Expr) -> ir.Expr | None:
         """The aggregate without its elements that read an open node, if each element reads one node."""
         if not isinstance(expr, _Aggregate) or not _AGGREGATES.has_root(expr):
             return None
@@ -203,36 +207,36 @@ class _Summariser:
             return None
         keys = [self.keys(operand) for operand in _operands(expr)]
         found = {key for each in keys for key in each or ()}
-        return _restricted(expr, _is_fixed(*found)) if None not in keys and len(found) == 1 else None
+        return _add_where(expr, _is_fixed(*found)) if None not in keys and len(found) == 1 else None
 
     # --- settled clauses
 
-    def surely(self, formula: ir.Expr, value: bool) -> ir.Expr:
+    def settled_condition(self, formula: ir.Expr, value: bool) -> ir.Expr:
         """A condition under which the formula is defined and has this value, for any values of the open nodes."""
-        formula = self.opened(formula)
+        formula = self.unfold(formula)
         keys, never = self.keys(formula), build.boolean(False, formula.span)
         match formula if keys is None or len(keys) > 1 else None:
             case ir.Not(operand):
-                return self.surely(operand, not value)
+                return self.settled_condition(operand, not value)
             case ir.Old(operand):
-                return build.old(self.surely(operand, value))
+                return build.old(self.settled_condition(operand, value))
             case ir.Binary("=>", left, right):
-                return self.surely(build.any_of([build.not_(left), right]), value)
+                return self.settled_condition(build.any_of([build.not_(left), right]), value)
             case ir.And(items) | ir.Or(items) if isinstance(formula, ir.And) is value:
-                return build.all_of([self.surely(item, value) for item in items])
+                return build.all_of([self.settled_condition(item, value) for item in items])
             case ir.And(items) | ir.Or(items):
-                rest = self.surely(items[-1], value)
+                rest = self.settled_condition(items[-1], value)
                 for item in reversed(items[:-1]):
-                    passed = () if self.analysis.is_total(item) else (self.surely(item, not value),)
-                    rest = build.any_of([self.surely(item, value), build.all_of([*passed, rest])])
+                    passed = () if self.analysis.is_total(item) else (self.settled_condition(item, not value),)
+                    rest = build.any_of([self.settled_condition(item, value), build.all_of([*passed, rest])])
                 return rest
             case ir.Quantified(kind, names, where, body) if not self.reads_nodes(*(name.domain for name in names)):
                 if where is not None:
                     body = build.compare(where, "=>", body) if kind == "forall" else build.all_of([where, body])
                 if (kind == "forall") is value:
-                    return build.quantified("forall", names, self.surely(body, value))
+                    return build.quantified("forall", names, self.settled_condition(body, value))
                 is_total = self.analysis.is_total(formula)
-                return build.quantified("exists", names, self.surely(body, value)) if is_total else never
+                return build.quantified("exists", names, self.settled_condition(body, value)) if is_total else never
             case _ if keys is not None:
                 return build.all_of([*map(_is_fixed, keys), formula if value else build.not_(formula)])
             case _:
@@ -249,7 +253,7 @@ def _operands(loop: ir.Expr) -> tuple[ir.Expr, ...]:
     return (*children(loop)[:-1], children(loop.body)[-1]) if isinstance(loop, ir.Fold) else children(loop)
 
 
-def _restricted(loop: _A, condition: ir.Expr) -> _A:
+def _add_where(loop: _A, condition: ir.Expr) -> _A:
     return replace(loop, where=condition if loop.where is None else build.all_of([condition, loop.where]))
 
 

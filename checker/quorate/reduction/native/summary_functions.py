@@ -26,7 +26,7 @@ def summary_functions(encoding: Encoding, number: int, goal: Goal, summary: Summ
     """
     settled = Goal(f"{goal.name} is settled", "step", (build.not_(summary.settled),), goal.span)
     notes = (
-        _notes(ExpressionLowering(encoding, _SKIP, STATE_AFTER, STATE_BEFORE), term.names, term.value)
+        _record_values(ExpressionLowering(encoding, _SKIP, STATE_AFTER, STATE_BEFORE), term.names, term.value)
         for term in summary.terms
     )
     name, parameters = c.identifier("terms", number, goal.name), (THE_WORKER, STATE_BEFORE, STATE_AFTER)
@@ -34,17 +34,21 @@ def summary_functions(encoding: Encoding, number: int, goal: Goal, summary: Summ
     return {number: goal_function(encoding, number, settled), number + 1: terms}
 
 
-def _notes(lower: LoweringContext, names: tuple[ir.Binder, ...], expr: ir.Expr) -> c.Body:
+def _record_values(lower: LoweringContext, names: tuple[ir.Binder, ...], expr: ir.Expr) -> c.Body:
     """Note the words of each value. One that may be undefined is between a 1 and a 0, or else is only this 0."""
     if names:
         openings = choice_loops(lower, names[0])
-        return (c.Attempt(nest_body(openings, _notes(lower, names[1:], expr))),)
+        return (c.Attempt(nest_body(openings, _record_values(lower, names[1:], expr))),)
     let, value = bind_name(lower.value(expr), "term")
     bits = sh.bits(value.shape)
     parts = (c.Bits(value.term, c.Constant(at), min(64, bits - at)) for at in range(0, bits, 64))
-    notes = tuple(map(_note, parts if value.is_wide else (value.code,)))
-    return (*let, *notes) if lower.is_total(expr) else (c.Attempt((*let, _note(c.TRUE), *notes)), _note(c.FALSE))
+    notes = tuple(map(_record_word, parts if value.is_wide else (value.code,)))
+    return (
+        (*let, *notes)
+        if lower.is_total(expr)
+        else (c.Attempt((*let, _record_word(c.TRUE), *notes)), _record_word(c.FALSE))
+    )
 
 
-def _note(word: c.Term) -> c.CallStatement:
+def _record_word(word: c.Term) -> c.CallStatement:
     return c.CallStatement(c.operation("note", THE_WORKER, word))

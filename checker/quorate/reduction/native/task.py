@@ -24,7 +24,7 @@ class Reductions(Flag):
 
 
 @frozen
-class Observed:
+class ObservedPattern:
     """Sent messages that a step or a goal can see, other than as the message of a handler."""
 
     message: str
@@ -57,7 +57,7 @@ class Split:
     """The variables of nodes, which are maps from a sort or order."""
     owners: tuple[int | None, ...]
     """For each action, the position of the parameter that is its node, or None. Each handler has one."""
-    observed: tuple[Observed, ...]
+    observed: tuple[ObservedPattern, ...]
     """The messages that the centre keeps."""
     lifetimes: tuple[Lifetime, ...] = ()
     """For the kinds that it need not keep forever."""
@@ -71,7 +71,7 @@ class Split:
 
 
 @frozen
-class Searched:
+class ReducedResult:
     """The result of a search. Its counts are about reduced states, and vary with the number of threads."""
 
     end: End
