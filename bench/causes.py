@@ -19,7 +19,7 @@ import click
 from quorate.check.portfolio.policy import Policy
 from quorate.check.portfolio.scheduler import run_portfolio
 from quorate.language.load import load
-from quorate.report.text.trace import changed, event
+from quorate.report.text.trace import event_text, variable_change_texts
 from quorate.search.problem import Options
 from quorate.support.budget import Budget
 from quorate.verdict import Trace
@@ -56,8 +56,8 @@ def find_cause(trace: Trace, label: Label) -> int | None:
     """Return the number of the step that the label describes."""
 
     def matches(n: int) -> bool:
-        changes = "; ".join(text for i in changed_variables(trace, n) for text in changed(trace, n, i))
-        return bool(re.search(label["step"], event(trace.steps[n - 1])) and re.search(label["change"], changes))
+        changes = "; ".join(text for i in changed_variables(trace, n) for text in variable_change_texts(trace, n, i))
+        return bool(re.search(label["step"], event_text(trace.steps[n - 1])) and re.search(label["change"], changes))
 
     steps = list(filter(matches, range(1, len(trace.states))))
     return steps[0 if label["which"] == "first" else -1] if steps else None

@@ -17,7 +17,7 @@ from pathlib import Path
 import click
 from quorate.conform.conformance import ConformanceOptions, conform
 from quorate.language.load import load
-from quorate.report.text.conform import sentence
+from quorate.report.text.conform import answer_sentence
 from quorate.verdict import Conforms
 
 from bench.raft_log import Json, RaftLog
@@ -94,7 +94,7 @@ def main(events: int, level: str, window: int, every: int, only_write: bool) -> 
         finally:
             writer.kill()
     meter.show(answer.accepted)
-    click.echo(sentence(answer))
+    click.echo(answer_sentence(answer))
     sys.exit(answer.answer is not Conforms.YES or answer.accepted != events)
 
 

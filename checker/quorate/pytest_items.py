@@ -24,11 +24,11 @@ from quorate.ci.settings import find_settings
 from quorate.ci.spec_files import shown_path
 from quorate.language import ir
 from quorate.language.load import load
-from quorate.report.cases import NOT_DECIDED, Case, cases, numbers, whole
-from quorate.report.formats.cache import VerdictCache, distrusted
+from quorate.report.cases import NOT_DECIDED, Case, cases_of_result, overall_case, result_statistics
+from quorate.report.formats.cache import VerdictCache, untrusted_cache_warnings
 from quorate.report.results import Result
-from quorate.report.text.style import clean
-from quorate.report.text.unchecked import not_checked
+from quorate.report.text.style import sanitize
+from quorate.report.text.unchecked import unchecked_warning
 from quorate.source import Diagnostic, SpecError
 from quorate.support.machine import cores
 from quorate.verdict import Assurance, Outcome
@@ -54,7 +54,7 @@ class SharedResults:
         self.shared = _shared_place(config)
         keep = config.getini("spec_cache") and not config.getoption("--no-spec-cache")
         self.cache: VerdictCache = VerdictCache.default() if keep else VerdictCache(self.shared)
-        for warning in distrusted() if keep else ():
+        for warning in untrusted_cache_warnings() if keep else ():
             config.issue_config_time_warning(pytest.PytestWarning(warning.render()), stacklevel=2)
         self.results: dict[str, Result] = {}
         self.warnings: dict[str, tuple[Diagnostic, ...]] = {}
@@ -132,10 +132,10 @@ class SpecFile(pytest.File):
         try:
             spec = load(path).spec
         except SpecError as error:
-            raise self.CollectError(clean("\n".join(d.render() for d in error.diagnostics))) from None
+            raise self.CollectError(sanitize("\n".join(d.render() for d in error.diagnostics))) from None
         planned = plan_specs(session.settings, [path], session.cache)
         for refused in planned.refused:
-            raise self.CollectError(clean(refused.message))
+            raise self.CollectError(sanitize(refused.message))
         for job in planned.jobs:
             yield InstanceTests.from_parent(self, name=job.name, job=job, cases=_names(spec, job))
         if warnings := [each for each in planned.warnings if each.code in _LEFT_OUT]:
@@ -153,7 +153,7 @@ class ModuleFile(pytest.File):
         try:
             yield from self._instances(_session(self.config))
         except SpecError as error:
-            raise self.CollectError(clean("\n".join(d.render() for d in error.diagnostics))) from None
+            raise self.CollectError(sanitize("\n".join(d.render() for d in error.diagnostics))) from None
 
     def _instances(self, session: SharedResults) -> Iterator[InstanceTests]:
         models = models_of(shown_path(self.path), session.models)
@@ -179,7 +179,7 @@ class LeftOut(pytest.Item):
 
     def __init__(self, *, text: str, fails: bool, **given: Any) -> None:
         super().__init__(**given)
-        self.text, self.fails = clean(text), fails
+        self.text, self.fails = sanitize(text), fails
 
     def runtest(self) -> None:
         if self.fails:
@@ -217,11 +217,11 @@ class InstanceTests(pytest.Collector):
         result = session.result(self.job)
         mine = self._cases(result, name)
         if name == WHOLE:
-            return [*(case for case in mine if case.type != NOT_DECIDED), whole(result)]
+            return [*(case for case in mine if case.type != NOT_DECIDED), overall_case(result)]
         if any(case.type == NOT_DECIDED for case in mine) and not self._fails(result):
             mine = self._cases(session.result(self.job.with_full_search), name)
             mine = [replace(case, answer="error") if case.type == NOT_DECIDED else case for case in mine]
-        return mine or [replace(whole(result), answer="error")]
+        return mine or [replace(overall_case(result), answer="error")]
 
     def _fails(self, result: Result) -> bool:
         """Whether a selected test fails because of the violation that ended the search."""
@@ -230,12 +230,12 @@ class InstanceTests(pytest.Collector):
         return any(not any(map(item.get_closest_marker, ("skip", "skipif", "xfail"))) for item in mine)
 
     def _cases(self, result: Result, name: str) -> list[Case]:
-        return [case for case in cases(result) if (case.name if case.name in self.cases else WHOLE) == name]
+        return [case for case in cases_of_result(result) if (case.name if case.name in self.cases else WHOLE) == name]
 
 
 def _report(case: Case) -> str:
     """The result of a case that fails, and below it the run or the errors."""
-    return clean(case.line if case.text in ("", case.message) else f"{case.line}\n\n{case.text}")
+    return sanitize(case.line if case.text in ("", case.message) else f"{case.line}\n\n{case.text}")
 
 
 class PropertyTest(pytest.Item):
@@ -250,7 +250,7 @@ class PropertyTest(pytest.Item):
     def setup(self) -> None:
         if self.parent.job.skipped:
             pytest.skip(f"{Word.UNKNOWN}: excluded by `skip` in the settings of Quorate")
-        self.user_properties.extend(numbers(_session(self.config).result(self.parent.job)))
+        self.user_properties.extend(result_statistics(_session(self.config).result(self.parent.job)))
         for case in self.parent.answers(self.name):
             if case.answer == "error":
                 pytest.fail(_report(case), pytrace=False)
@@ -264,12 +264,12 @@ class PropertyTest(pytest.Item):
         self._warn_about_search()
         for case in answers:
             if case.answer == "skipped":
-                pytest.skip(clean(case.line))
+                pytest.skip(sanitize(case.line))
 
     def _warn_about_search(self) -> None:
         session = _session(self.config)
         if self.name == WHOLE and (warnings := session.warnings.get(self.parent.job.key)):
-            text = clean("\n".join(each.render() for each in warnings))
+            text = sanitize("\n".join(each.render() for each in warnings))
             if session.settings.deny_warnings:
                 pytest.fail(text, pytrace=False)
             self.warn(pytest.PytestWarning(text))
@@ -277,11 +277,11 @@ class PropertyTest(pytest.Item):
     def _warn_if_unchecked(self) -> None:
         session = _session(self.config)
         result = session.result(self.parent.job)
-        entries = [each for each in result.unchecked if self.name in (each.item.name, WHOLE)]
+        entries = [each for each in result.unchecked_entries if self.name in (each.item.name, WHOLE)]
         if Assurance.SAMPLED not in result.accepted:  # the bound on lies limits each answer, also if others fail
             entries += [each for each in result.entries if each.item == REPEATED_LIES and each not in entries]
         if entries and result.verdict is not None:
-            message = clean(not_checked(entries, result.verdict))
+            message = sanitize(unchecked_warning(entries, result.verdict))
             if session.settings.deny_warnings:
                 pytest.fail(f"{Word.UNKNOWN}: {message}", pytrace=False)
             self.warn(pytest.PytestWarning(message))

@@ -50,9 +50,9 @@ def result(file: str, cache: VerdictCache, *baseline: str) -> Result:
     """Return the result of `quorate ci` for the only instance of a file."""
     settings = replace(ProjectSettings(Path.cwd()), baseline=baseline)
     (job,) = plan_specs(settings, [file], cache).jobs
-    known = cache.verdict(job.key)
+    known = cache.load_verdict(job.key)
     verdict = perform_job(job).verdict if known is None else known
-    cache.keep_verdict(job.key, verdict)
+    cache.store_verdict(job.key, verdict)
     return job_result(settings, job, JobVerdict(verdict), cached=known is not None)
 
 

@@ -21,7 +21,7 @@ from quorate.ci.spec_files import looks_like_spec
 from quorate.cli import run
 from quorate.native import build
 from quorate.native.build import CompileJob, load_cached
-from quorate.report.formats.github import summary, workflow_commands
+from quorate.report.formats.github import markdown_summary, workflow_commands
 from quorate.report.formats.junit import junit
 from quorate.report.results import Report, Result
 from quorate.source import SpecError
@@ -265,4 +265,4 @@ def test_reports_have_no_commands(kind: Literal["instance", "file"]) -> None:
     assert "\x1b" not in suite.attrib["file"] and suite.attrib["file"].endswith(".spec")
     (line,) = workflow_commands(report)
     assert line.startswith("::error file=") and line.isprintable()
-    assert "\n::" not in summary(report) and "\x1b" not in summary(report)
+    assert "\n::" not in markdown_summary(report) and "\x1b" not in markdown_summary(report)

@@ -19,8 +19,8 @@ from quorate.ci.run_job import perform_job
 from quorate.ci.settings import JobLimits, Override, ProjectSettings
 from quorate.cli import run
 from quorate.cli.next_command import _useful_proof
-from quorate.report.cases import cases
-from quorate.report.findings import findings
+from quorate.report.cases import cases_of_result
+from quorate.report.findings import collect_findings
 from quorate.report.formats.cache import VerdictCache
 from quorate.report.results import Report, Result
 from quorate.verdict import Assurance, Outcome, PropertyResult, Status, Verdict
@@ -227,9 +227,9 @@ def test_a_proof_is_advised_only_for_liveness_that_it_supports(edits: list, is_a
 
 
 def assert_is_excused(result: Result) -> None:
-    assert result.outcome is Outcome.KNOWN and not result.unchecked
-    assert {case.answer for case in cases(result)} <= {"", "skipped"}
-    assert {each.level for each in findings(Report((result,)))} <= {"note"}
+    assert result.outcome is Outcome.KNOWN and not result.unchecked_entries
+    assert {case.answer for case in cases_of_result(result)} <= {"", "skipped"}
+    assert {each.level for each in collect_findings(Report((result,)))} <= {"note"}
 
 
 def test_a_baseline_excuses_undecided_liveness_but_no_limit() -> None:

@@ -16,7 +16,7 @@ from quorate.ci.pool import Pool
 from quorate.ci.run_job import perform_job
 from quorate.ci.settings import JobLimits, ProjectSettings, find_settings, matches_pattern
 from quorate.ci.spec_files import looks_like_spec
-from quorate.report.formats.cache import VerdictCache, is_answer
+from quorate.report.formats.cache import VerdictCache, is_final
 from quorate.support.digests import digest
 from quorate.support.units import bytes_of, seconds_of
 from quorate.verdict import Assurance, Outcome, Verdict
@@ -116,28 +116,28 @@ def test_only_conclusive_results_are_cached(here: Path) -> None:
     cache = VerdictCache(here / "cache")
     (job,) = jobs(here, good(3), cache)
     verdict = perform_job(job).verdict
-    assert is_answer(verdict) and verdict.outcome is Outcome.PASSED
+    assert is_final(verdict) and verdict.outcome is Outcome.PASSED
     for other in (
         replace(verdict, assurance=Assurance.INCONCLUSIVE),
         replace(verdict, cut="time", assurance=Assurance.INCONCLUSIVE),
         replace(verdict, assurance=Assurance.SAMPLED),
         replace(verdict, properties=()),
     ):
-        assert not is_answer(other)
-        cache.keep_verdict("k", other)
-        assert cache.verdict("k") is None
-    cache.keep_verdict("k", verdict)
-    assert cache.verdict("k") == verdict
+        assert not is_final(other)
+        cache.store_verdict("k", other)
+        assert cache.load_verdict("k") is None
+    cache.store_verdict("k", verdict)
+    assert cache.load_verdict("k") == verdict
 
 
 @pytest.mark.parametrize("damage", ["", "{", "[]", '{"assurance": "proved"}', "[" * 100_000])
 def test_a_damaged_cache_is_ignored(here: Path, damage: str) -> None:
     cache = VerdictCache(here / "cache")
     (job,) = jobs(here, good(3), cache)
-    cache.keep_verdict(job.key, perform_job(job).verdict)
+    cache.store_verdict(job.key, perform_job(job).verdict)
     for path in (here / "cache").iterdir():
         path.write_text(damage)
-    assert cache.verdict(job.key) is None
+    assert cache.load_verdict(job.key) is None
     assert jobs(here, good(3), cache) == (job,)
 
 
@@ -145,8 +145,8 @@ def test_a_cache_that_cannot_be_written_is_not_an_error(here: Path) -> None:
     (here / "cache").write_text("a file")
     cache = VerdictCache(here / "cache")
     (job,) = jobs(here, good(3), cache)
-    cache.keep_verdict(job.key, perform_job(job).verdict)
-    assert cache.verdict(job.key) is None
+    cache.store_verdict(job.key, perform_job(job).verdict)
+    assert cache.load_verdict(job.key) is None
 
 
 # --- outcomes ---------------------------------------------------------------------------------------
@@ -249,13 +249,15 @@ def test_ci_checks_all_specs_of_this_repository(monkeypatch: pytest.MonkeyPatch)
 
 
 def test_show_reads_the_documents_of_a_project(here: Path) -> None:
-    from quorate.report.formats.json import document, read_results
+    from quorate.report.formats.json import read_results, report_to_json
     from quorate.report.results import Report
 
     (job,) = jobs(here, BROKEN)
     verdict = perform_job(job).verdict
     assert isinstance(verdict, Verdict)
-    data = json.loads(json.dumps(document(Report((job_result(ProjectSettings(here), job, JobVerdict(verdict)),)))))
+    data = json.loads(
+        json.dumps(report_to_json(Report((job_result(ProjectSettings(here), job, JobVerdict(verdict)),))))
+    )
     assert [(r.file, r.verdict) for r in read_results(data)] == [("a.spec", verdict)]
 
 

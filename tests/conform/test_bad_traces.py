@@ -190,9 +190,9 @@ def test_too_large_a_gap_is_inconclusive(tmp_path: Path) -> None:
 
 @pytest.mark.every_commit
 def test_an_empty_trace_is_not_a_success(tmp_path: Path) -> None:
-    from quorate.report.text.conform import sentence
+    from quorate.report.text.conform import answer_sentence
 
-    assert sentence(check(tmp_path, HEAD)) == "unknown: nothing to check, because the trace has no events"
+    assert answer_sentence(check(tmp_path, HEAD)) == "unknown: nothing to check, because the trace has no events"
 
 
 # --- random damage --------------------------------------------------------------------------------

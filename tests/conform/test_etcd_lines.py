@@ -9,7 +9,7 @@ import pytest
 from quorate.conform.read.etcd.log import EtcdLog
 from quorate.conform.read.events import TraceLine
 from quorate.conform.read.unchecked_lines import UncheckedLines
-from quorate.report.text.conform import sentence
+from quorate.report.text.conform import answer_sentence
 from quorate.source import SpecError
 from quorate.verdict import Conforms
 
@@ -73,7 +73,7 @@ def test_a_line_with_an_impossible_state_is_rejected(events: Events, number: int
 
 @pytest.mark.parametrize("events", [voted("0"), voted("1"), [*elected(), *RESTART]])
 def test_complete_steps_leave_nothing_unchecked(events: Events, tmp_path: Path) -> None:
-    assert sentence(check(saved(tmp_path / "trace", events))).startswith("conforms: ")
+    assert answer_sentence(check(saved(tmp_path / "trace", events))).startswith("conforms: ")
 
 
 @pytest.mark.parametrize(
@@ -89,7 +89,7 @@ def test_complete_steps_leave_nothing_unchecked(events: Events, tmp_path: Path) 
 )
 def test_the_verdict_names_a_line_that_is_not_checked(events: Events, tmp_path: Path) -> None:
     path = saved(tmp_path / "trace", [*elected(), *events])
-    verdict = sentence(check(path))
+    verdict = answer_sentence(check(path))
     assert verdict.startswith("conforms in part: ") and verdict.endswith(f"(line 5 of {path})")
 
 
@@ -109,7 +109,7 @@ def test_logs_of_different_runs_are_refused(files: list[Events], fault: str, tmp
 def test_a_field_with_two_values_is_named(tmp_path: Path) -> None:
     path = saved(tmp_path / "trace", elected())
     path.write_text(path.read_text().replace('"log"', '"log": 9, "log"', 1))
-    assert "a key with two values" in sentence(check(path))
+    assert "a key with two values" in answer_sentence(check(path))
 
 
 def translated(events: Events) -> object:
@@ -145,6 +145,6 @@ def test_an_idle_server_can_have_a_file_of_its_own(tmp_path: Path) -> None:
     first, idle = (line("InitState", "Follower 1 0 2 2", node, "12") for node in "12")
     campaign = [first, line("BecomeCandidate", "Candidate 2 1 2 2", "1", "12")]
     other = saved(tmp_path / "idle", [idle])
-    assert sentence(check(saved(tmp_path / "good", campaign), other)).startswith("conforms: ")
+    assert answer_sentence(check(saved(tmp_path / "good", campaign), other)).startswith("conforms: ")
     wrong = saved(tmp_path / "bad", [*campaign, line("BecomeLeader", "Leader 2 1 2 2", "1", "12")])
     assert check(wrong, other).answer is Conforms.NO

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 from quorate.conform.read.events import TraceFiles
-from quorate.report.text.conform import report, sentence
+from quorate.report.text.conform import answer_sentence, report
 from quorate.report.text.style import Style
 from quorate.source import SpecError
 from quorate.verdict import Conforms
@@ -53,7 +53,7 @@ def in_pieces(monkeypatch: pytest.MonkeyPatch) -> None:
 def test_a_trace_can_start_in_the_middle(events: list[Json], expected: Conforms, tmp_path: Path) -> None:
     answer = check(tmp_path, journal(), [MIDDLE, *events])
     assert answer.answer is expected
-    assert expected is UNKNOWN or "from the given state" in sentence(answer)
+    assert expected is UNKNOWN or "from the given state" in answer_sentence(answer)
 
 
 def test_only_the_first_restart_with_a_base_gives_the_state(tmp_path: Path) -> None:
@@ -64,7 +64,7 @@ def test_only_the_first_restart_with_a_base_gives_the_state(tmp_path: Path) -> N
 
 def test_a_message_from_before_the_start_is_listed_or_counted_as_unchecked(tmp_path: Path) -> None:
     events = [store(FAR), write(FAR + 1), share(FAR + 1), store(FAR + 1)]
-    assert "3 of 4 events are steps" in sentence(check(tmp_path, journal(), [MIDDLE, *events]))
+    assert "3 of 4 events are steps" in answer_sentence(check(tmp_path, journal(), [MIDDLE, *events]))
     assert check(tmp_path, journal(), [{**MIDDLE, "in_transit": []}, *events]).answer is NO
     for value, expected in (("", YES), ("other", NO)):
         head = {**MIDDLE, "in_transit": [{**share(FAR, value)["sent"][0], "from": "a"}]}

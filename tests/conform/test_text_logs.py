@@ -14,7 +14,7 @@ from quorate.cli import run
 from quorate.conform.conformance import ConformanceOptions, conform
 from quorate.conform.read.line_patterns import LinePattern, parse_line_pattern
 from quorate.conform.resolve.map_file import read_map
-from quorate.report.text.conform import sentence, to_json
+from quorate.report.text.conform import answer_sentence, to_json
 from quorate.source import SpecError
 from quorate.verdict import Conformance, Conforms
 
@@ -90,7 +90,7 @@ HIDDEN = {
 @pytest.mark.parametrize("form", HIDDEN)
 def test_a_line_that_is_not_text_is_named_as_not_checked(form: str) -> None:
     found = check({"a.log": HIDDEN[form]})
-    assert sentence(found).startswith("conforms in part")
+    assert answer_sentence(found).startswith("conforms in part")
     assert [each.text for each in found.not_done] == ["data that is not text (line 2 of a.log)"]
 
 
@@ -182,13 +182,13 @@ RESTARTS = MAP + '[[lines]]\npattern = "started"\naction = "restart"\n'
 )
 def test_the_answer_names_a_check_without_lines(checks: str, answer: str, name: str) -> None:
     found = check({"a.log": b"voted in 1"}, checks + RESTARTS)
-    assert re.fullmatch(rf"{answer}: .*not checked: {name} \(no line for `restart`\)", sentence(found))
+    assert re.fullmatch(rf"{answer}: .*not checked: {name} \(no line for `restart`\)", answer_sentence(found))
     assert to_json(found)["not_done"] == [{"check": name, "missing": ["restart"]}]
 
 
 def test_a_pattern_that_no_check_needs_is_optional() -> None:
     found = check({"a.log": b"voted in 1"}, "checks.x = ['vote']" + RESTARTS)
-    assert (sentence(found), found.warnings) == ("conforms: the only event is a step of the spec", ())
+    assert (answer_sentence(found), found.warnings) == ("conforms: the only event is a step of the spec", ())
 
 
 @pytest.mark.parametrize("line", [" in term 2", " in 2,000", " in 2e3", " in 2; voted in", "\xa0in 2"])

@@ -4,7 +4,7 @@ import pytest
 from quorate.conform.read.events import Event, TraceLine
 from quorate.conform.resolve.map_file import NameMap
 from quorate.conform.resolve.members import EventForm, unused_members
-from quorate.report.text.conform import sentence
+from quorate.report.text.conform import answer_sentence
 from quorate.source import SpecError
 from quorate.verdict import Conforms
 
@@ -94,7 +94,7 @@ CLAIMS = {
 def test_a_claim_is_confirmed_or_named(name, window, tmp_path):
     named, spec, *lines = CLAIMS[name]
     found = check(tmp_path, spec_of(spec), lines, window=max(window, 4 * ("hears" in name)))
-    verdict = sentence(found)
+    verdict = answer_sentence(found)
     assert verdict.startswith("conforms in part:" if named else "conforms:") and named in verdict
 
 
@@ -103,17 +103,19 @@ def test_the_node_of_an_event_is_the_sender_also_without_a_role(tmp_path):
 
 
 def test_an_id_that_is_only_heard_is_named(tmp_path):
-    assert "no event sends" in sentence(check(tmp_path, spec_of(NODES), [HEAD, {"node": "a", "heard": ["m"]}]))
+    assert "no event sends" in answer_sentence(check(tmp_path, spec_of(NODES), [HEAD, {"node": "a", "heard": ["m"]}]))
 
 
 def test_a_hidden_action_outside_of_roles_can_change_a_node_that_is_down(tmp_path):
     lines = [HEAD, CRASH, {**RESTART, "set": {"awake": True}}]
-    assert "changes a node" in sentence(check(tmp_path, spec_of(NODES), lines, renaming=NameMap(hidden=("wake",))))
+    assert "changes a node" in answer_sentence(
+        check(tmp_path, spec_of(NODES), lines, renaming=NameMap(hidden=("wake",)))
+    )
 
 
 def test_events_with_unknown_messages_conform_only_in_part(tmp_path):
     lines = [{**HEAD, "start": {"a": {}}}, SLEEP, {"node": "a", "action": "on Hello", "received": "old"}]
-    assert sentence(check(tmp_path, spec_of(NODES), lines)).startswith("conforms in part: 1 of 2 events")
+    assert answer_sentence(check(tmp_path, spec_of(NODES), lines)).startswith("conforms in part: 1 of 2 events")
 
 
 @pytest.mark.parametrize("place", [{"queue[2]": {}}, {"queue[2].value": True}, {"queue[1].value": None}])

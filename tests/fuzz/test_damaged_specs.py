@@ -10,8 +10,8 @@ from pathlib import Path
 import pytest
 from quorate.interpret.instance import default_instance
 from quorate.language.load import LoadedSpec, load_source
-from quorate.report.formats.json import document, read_document
-from quorate.report.results import Report, of_verdict
+from quorate.report.formats.json import read_document, report_to_json
+from quorate.report.results import Report, verdict_result
 from quorate.report.text.style import Style
 from quorate.report.text.verdicts import report
 from quorate.search.check import check
@@ -91,5 +91,5 @@ def test_damaged_specs_are_explored_or_refused(batch: int) -> None:
             continue
         explored += 1
         assert report(verdict, Style(80))
-        assert read_document(document(Report((of_verdict(verdict),)))) == (verdict,)
+        assert read_document(report_to_json(Report((verdict_result(verdict),)))) == (verdict,)
     assert explored > EXPLORED_EACH // 10

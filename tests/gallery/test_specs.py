@@ -59,7 +59,7 @@ def _explore(path: Path, name: str) -> Verdict:
     """The verdict of `quorate ci`, from its cache if it has run with the same spec and program."""
     cache, settings = VerdictCache.default(), find_settings(ROOT)
     (job,) = (job for job in plan_specs(settings, find_specs(settings, [str(path)]), cache).jobs if job.name == name)
-    return cache.verdict(job.key) or perform_job(job).verdict
+    return cache.load_verdict(job.key) or perform_job(job).verdict
 
 
 @pytest.mark.parametrize(("path", "name"), INSTANCES, ids=[f"{_name(p)}-{n}" for p, n in INSTANCES])

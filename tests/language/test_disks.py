@@ -10,7 +10,7 @@ import pytest
 from quorate.check.engines import engine
 from quorate.prove.prove import prove
 from quorate.prove.solver.discharge import ProofOptions
-from quorate.report.text.trace import event
+from quorate.report.text.trace import event_text
 from quorate.search.check import check
 from quorate.verdict import Assurance, Status, Verdict
 
@@ -33,7 +33,7 @@ def explored(text: str, name: str = "interpreter") -> Verdict:
 def run(text: str) -> list[str]:
     """The events of the run that violates a property."""
     (violation,) = explored(text).violations
-    return [event(step) for step in violation.trace.steps]
+    return [event_text(step) for step in violation.trace.steps]
 
 
 # --- an independent model of `mirror.spec` ----------------------------------------------------------

@@ -8,7 +8,7 @@ import pytest
 from quorate.check.engines import engine
 from quorate.language.load import reload
 from quorate.prove.validation.simulation import validate_network
-from quorate.report.text.trace import event
+from quorate.report.text.trace import event_text
 from quorate.search.check import check
 from quorate.verdict import Status
 
@@ -56,8 +56,8 @@ def explored(text, name="interpreter"):
 def test_an_answer_before_the_sync_is_found(fault, send):
     (violation,) = explored(EARLY.format(fault=fault, first=send, second="sync")).violations
     crash, receipt = violation.trace.steps
-    assert event(crash).endswith("keeps old connections = true") and len(crash.sent) == 1
-    assert event(receipt) == "c0 on Ack from s0"
+    assert event_text(crash).endswith("keeps old connections = true") and len(crash.sent) == 1
+    assert event_text(receipt) == "c0 on Ack from s0"
 
 
 @pytest.mark.parametrize("lines", [("sync", "send Ack to c"), ("send Ack to c after sync", "sync")])

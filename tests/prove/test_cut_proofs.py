@@ -9,7 +9,7 @@ from quorate.prove import prove as prover
 from quorate.prove.solver.budget import Budget
 from quorate.prove.solver.discharge import Discharger, ProofOptions
 from quorate.prove.solver.finite_scope import FiniteCheck, FiniteUnknown
-from quorate.report.formats.cache import is_answer
+from quorate.report.formats.cache import is_final
 from quorate.verdict import Assurance, Status
 
 from tests.edits import replaced
@@ -74,7 +74,7 @@ def test_proof_that_is_cut_at_any_obligation_is_not_proved(text):
     loaded = spec(text)
     for count in range(1, len(prover.build_full_plan(loaded).obligations) + 1):
         found = prover.prove(loaded, OPTIONS, cut_at(count))
-        assert (found.assurance, found.cut, is_answer(found)) == (Assurance.INCONCLUSIVE, "interrupted", False)
+        assert (found.assurance, found.cut, is_final(found)) == (Assurance.INCONCLUSIVE, "interrupted", False)
     assert (prover.prove(loaded, OPTIONS).assurance is Assurance.PROVED) is (text == TRUE)
 
 
@@ -93,7 +93,7 @@ def test_violation_in_a_cut_proof_is_not_a_final_answer():
 
     text = "spec S\nstate x: Bool = false\naction a\n    x := true\ninvariant A\n    x\ninvariant B\n    not x\n"
     found = prover.prove(spec(text), OPTIONS, stop)
-    assert (found.assurance, found.cut, is_answer(found)) == (Assurance.VIOLATED, "interrupted", False)
+    assert (found.assurance, found.cut, is_final(found)) == (Assurance.VIOLATED, "interrupted", False)
 
 
 def test_vacuity_check_that_ran_out_of_time_claims_nothing(monkeypatch):

@@ -8,8 +8,8 @@ from pathlib import Path
 from typing import Any
 
 import jsonschema
-from quorate.report.cases import whole
-from quorate.report.results import Report, Result, of_verdict
+from quorate.report.cases import overall_case
+from quorate.report.results import Report, Result, verdict_result
 from quorate.source import Diagnostic
 from quorate.verdict import Assurance, Outcome, PropertyResult, Status, Verdict
 
@@ -68,22 +68,22 @@ def result(outcome: Outcome) -> Result:
     plain = Result("specs/paxos.spec", "small", "instance", outcome)
     match outcome:
         case Outcome.PASSED:
-            example = of_verdict(holding(), "specs/paxos.spec")
+            example = verdict_result(holding(), "specs/paxos.spec")
         case Outcome.VIOLATED:
-            example = of_verdict(violated(), "specs/paxos.spec")
+            example = verdict_result(violated(), "specs/paxos.spec")
         case Outcome.KNOWN:
-            example = replace(of_verdict(violated(), "specs/paxos.spec"), outcome=outcome, known=("Agreement",))
+            example = replace(verdict_result(violated(), "specs/paxos.spec"), outcome=outcome, known=("Agreement",))
         case Outcome.WEAK:
             bounded = replace(holding(), assurance=Assurance.BOUNDED, depth_bound=3, expectations=())
-            example = replace(of_verdict(bounded), outcome=outcome, message="exhaustive is required")
+            example = replace(verdict_result(bounded), outcome=outcome, message="exhaustive is required")
         case Outcome.BUDGET:
-            example = of_verdict(cut_short("time", "out of time after 3.0 s"), "specs/paxos.spec")
+            example = verdict_result(cut_short("time", "out of time after 3.0 s"), "specs/paxos.spec")
         case Outcome.INTERRUPTED:
-            example = of_verdict(cut_short("interrupted", "interrupted"), "specs/paxos.spec")
+            example = verdict_result(cut_short("interrupted", "interrupted"), "specs/paxos.spec")
         case Outcome.UNKNOWN:
-            example = of_verdict(cut_short("", "2 obligations were not decided"), "specs/paxos.spec")
+            example = verdict_result(cut_short("", "2 obligations were not decided"), "specs/paxos.spec")
         case Outcome.NOTHING:
-            example = of_verdict(replace(holding(), properties=(), expectations=()), "specs/paxos.spec")
+            example = verdict_result(replace(holding(), properties=(), expectations=()), "specs/paxos.spec")
         case Outcome.INVALID:
             example = replace(plain, message="no", diagnostics=(Diagnostic("Q0201", "no such name"),))
         case Outcome.INTERNAL:
@@ -92,7 +92,7 @@ def result(outcome: Outcome) -> Result:
             )
         case Outcome.NOT_RUN | Outcome.SKIPPED:
             example = replace(plain, message="left out")
-    assert example.outcome is outcome and whole(example)
+    assert example.outcome is outcome and overall_case(example)
     return example
 
 

@@ -6,7 +6,7 @@ from random import Random
 
 import pytest
 import quorate
-from quorate.report.arrivals import MOST_MARKS, marks
+from quorate.report.arrivals import MAX_MARKS, arrival_marks
 from quorate.report.html.page import page
 from quorate.report.text.style import Style
 from quorate.report.text.trace import render_trace
@@ -35,19 +35,19 @@ def run(*steps):
 def test_a_second_arrival_at_the_same_node_is_marked_in_text_and_html():
     trace = run(sends("a", A), gets("b", A), gets("c", A), gets("b", A))
     mark = "again: sent in step 1, already received in step 2"
-    assert marks(trace) == {4: mark}
+    assert arrival_marks(trace) == {4: mark}
     assert f"! {mark}" in render_trace(trace, Style(80)) and mark in page(trace)
 
 
 def test_each_copy_that_was_sent_can_arrive_once_without_a_mark():
-    assert not marks(run(*(sends("a", A), gets("b", A)) * 2))
-    assert list(marks(run(sends("a", A, A), *[gets("b", A)] * 3))) == [4]
+    assert not arrival_marks(run(*(sends("a", A), gets("b", A)) * 2))
+    assert list(arrival_marks(run(sends("a", A, A), *[gets("b", A)] * 3))) == [4]
 
 
 def test_a_lost_copy_does_not_excuse_a_duplicate():
     lost = Step("Node.lose A", "lose", (), "b", A)
-    assert list(marks(run(sends("a", A), lost, sends("a", A), gets("b", A), gets("b", A)))) == [5]
-    assert not marks(run(sends("a", A), gets("b", A), lost, sends("a", A), gets("b", A)))
+    assert list(arrival_marks(run(sends("a", A), lost, sends("a", A), gets("b", A), gets("b", A)))) == [5]
+    assert not arrival_marks(run(sends("a", A), gets("b", A), lost, sends("a", A), gets("b", A)))
 
 
 TILL = """spec Till
@@ -75,13 +75,13 @@ instance one
 @pytest.mark.parametrize("network", ["fifo", "lossy, fifo", "reordering", "lossy, duplicating, reordering"])
 def test_only_a_network_that_duplicates_delivers_again(network, start):
     (result,) = quorate.loads(TILL.format(network=network, start=start)).check(engine="interpreter").violations
-    kinds = [mark.partition(":")[0] for mark in marks(result.trace).values()]
+    kinds = [mark.partition(":")[0] for mark in arrival_marks(result.trace).values()]
     assert kinds == ["again"] * ("duplicating" in network)
 
 
 def test_a_loss_is_not_an_arrival_and_ordered_roles_have_different_nodes():
     lost = Step("Node.lose A", "lose", (), "0", A)
-    assert not marks(run(sends("a", A), lost, gets("0", A), gets("0", A, role="Other")))
+    assert not arrival_marks(run(sends("a", A), lost, gets("0", A), gets("0", A, role="Other")))
 
 
 def test_a_late_message_names_what_happened_in_between():
@@ -91,14 +91,16 @@ def test_a_late_message_names_what_happened_in_between():
         (has("b", "timeout"), "the timeout of b"),
         (Step("wipe", "action", (("n", "a"),)), "wipe changed a"),
     ):
-        assert marks(run(sends("a", A), between, gets("b", A))) == {3: f"late: sent in step 1, before {what} in step 2"}
-    assert not marks(run(sends("a", A), has("c", "crash"), gets("b", A)))
+        assert arrival_marks(run(sends("a", A), between, gets("b", A))) == {
+            3: f"late: sent in step 1, before {what} in step 2"
+        }
+    assert not arrival_marks(run(sends("a", A), has("c", "crash"), gets("b", A)))
 
 
 def test_a_message_is_not_late_if_a_copy_may_be_in_time():
-    assert not marks(run(sends("a", A), has("a", "crash", A), gets("b", A)))
-    assert not marks(run(sends("a", A), sends("a", B), sends("a", A), gets("b", B), gets("b", A)))
-    assert not marks(run(sends("a", B), sends("a", A), sends("a", B), gets("b", B), gets("b", A)))
+    assert not arrival_marks(run(sends("a", A), has("a", "crash", A), gets("b", A)))
+    assert not arrival_marks(run(sends("a", A), sends("a", B), sends("a", A), gets("b", B), gets("b", A)))
+    assert not arrival_marks(run(sends("a", B), sends("a", A), sends("a", B), gets("b", B), gets("b", A)))
 
 
 def test_overtaking_agrees_with_the_transitive_closure_of_causes():
@@ -114,14 +116,14 @@ def test_overtaking_agrees_with_the_transitive_closure_of_causes():
             origins[n] = origin
             for k in [k for k in earlier if origin in past.get(origins[k], ())][:1]:
                 late[n] = f"late: sent in step {origin}, overtaken by M{origins[k]} in step {k}"
-        assert marks(run(*steps.values())) == late
+        assert arrival_marks(run(*steps.values())) == late
         total += len(late)
     assert total > 50
 
 
 def test_a_long_run_has_only_the_first_and_the_last_marks():
-    found = marks(run(sends("a", C), *[gets("b", C)] * 99))
-    assert (len(found), min(found), max(found)) == (MOST_MARKS, 3, 100)
+    found = arrival_marks(run(sends("a", C), *[gets("b", C)] * 99))
+    assert (len(found), min(found), max(found)) == (MAX_MARKS, 3, 100)
 
 
 def test_effects_are_below_their_events_if_the_columns_are_too_narrow():
@@ -133,7 +135,7 @@ def test_effects_are_below_their_events_if_the_columns_are_too_narrow():
 
 def test_a_message_of_the_first_state_is_the_earliest_copy():
     def marked(network, *steps):
-        return marks(Trace((Variable("net", network=True),), ((network,),) * (len(steps) + 1), steps))
+        return arrival_marks(Trace((Variable("net", network=True),), ((network,),) * (len(steps) + 1), steps))
 
     for network in (SetValue((A,)), BagValue(((A, 1),)), MapValue((("a", SeqValue((A,))),))):
         assert not marked(network, sends("a", B), sends("a", A), gets("b", A), gets("b", B))
@@ -146,4 +148,4 @@ def test_a_message_of_the_first_state_is_the_earliest_copy():
 
 
 def test_actions_outside_of_roles_do_not_cause_each_other():
-    assert not marks(run(sends(None, A), sends(None, B), gets("b", B), gets("b", A)))
+    assert not arrival_marks(run(sends(None, A), sends(None, B), gets("b", B), gets("b", A)))

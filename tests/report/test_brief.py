@@ -8,8 +8,8 @@ from pathlib import Path
 
 import pytest
 from quorate.cli import run
-from quorate.report.formats.brief import brief
-from quorate.report.results import Report, of_verdict
+from quorate.report.formats.brief import brief_report
+from quorate.report.results import Report, verdict_result
 from quorate.verdict.agenda import Item, Topic
 
 from tests.edits import replaced
@@ -126,7 +126,7 @@ def test_a_pass_states_its_scope_and_assumptions(quorate):
 
 def test_a_pass_under_a_view_names_the_assumption_and_what_is_open():
     verdict = replace(verdict_of(COUNT), view="view x", assumes_view=True, agenda=(Item(Topic.PROPERTY, "Small"),))
-    (result,) = json.loads(brief(Report((of_verdict(verdict),))))["results"]
+    (result,) = json.loads(brief_report(Report((verdict_result(verdict),))))["results"]
     assert result["scope"]["assumptions"] == [verdict.assumption] and "Small" in result["unchecked"]
 
 
@@ -212,8 +212,8 @@ def test_show_finds_the_exit_code_of_a_file_without_one_and_refuses_an_unknown_o
 
 
 def test_a_violation_of_the_baseline_is_listed_only_as_known():
-    result = replace(of_verdict(verdict_of(SPECS["wrong"])), known=("Small",))
-    (found,) = json.loads(brief(Report((result,))))["results"]
+    result = replace(verdict_result(verdict_of(SPECS["wrong"])), known=("Small",))
+    (found,) = json.loads(brief_report(Report((result,))))["results"]
     assert found["known"] == ["Small"] and "violated" not in found
 
 

@@ -14,7 +14,7 @@ from quorate.report.formats.github import workflow_commands
 from quorate.report.formats.gitlab import gitlab
 from quorate.report.formats.junit import junit
 from quorate.report.formats.line_hashes import line_hashes
-from quorate.report.results import Report, of_verdict
+from quorate.report.results import Report, verdict_result
 from quorate.verdict import Outcome
 
 from tests.report.format_examples import SARIF, report
@@ -105,7 +105,7 @@ def test_junit_names_the_line_of_a_log_that_is_rejected():
 def test_a_long_annotation_keeps_its_headline_and_the_false_clause():
     text = "spec A\nstate count: 0..300 = 0\naction up\n    count := count + 1\ninvariant Low\n    count < 200\n"
     text = text.replace("action up", f"action {'up' * 1100}")  # the steps are folded, so the name makes it long
-    (line,) = workflow_commands(Report((of_verdict(quorate.loads(text, "a.spec").check(engine="interpreter")),)))
+    (line,) = workflow_commands(Report((verdict_result(quorate.loads(text, "a.spec").check(engine="interpreter")),)))
     message = unquote(line.split("::", 2)[2])
     assert len(message) <= 4096 and message.startswith("Low is violated after 200 steps")
     assert re.search(r"fails: +count < 200.*see the summary.*199 → 200", message, re.DOTALL)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from itertools import pairwise
 
-from quorate.report.html.diagram import COLORS, CROWD, NOWHERE, actors, diagram, journeys
+from quorate.report.html.diagram import COLORS, MAX_IDLE_LANES, NOWHERE, build_diagram, message_paths, step_lanes
 from quorate.verdict import BagValue, Clause, MapValue, RecordValue, SetValue, ShownValue, Step, Trace, Variable
 
 from tests.report.report_examples import disagreement
@@ -33,7 +33,7 @@ def trace(*steps: Step, network: ShownValue = SetValue(()), nodes: int = 3) -> T
 
 
 def ways(run: Trace, handled: frozenset[str] | None = None) -> list[tuple[int, str, int, str | None, str]]:
-    return [(w.sent, w.source, w.ended, w.target, w.fate) for w in journeys(run, actors(run), handled)]
+    return [(w.sent, w.source, w.ended, w.target, w.fate) for w in message_paths(run, step_lanes(run), handled)]
 
 
 def test_an_arrow_leads_from_the_sender_to_the_receiver() -> None:
@@ -87,35 +87,35 @@ def test_messages_in_the_initial_state_have_an_arrow() -> None:
 def test_steps_without_a_node_are_on_the_lane_of_the_sender() -> None:
     m = message(1, "n1", "n0")
     run = trace(Step("ask", "action", (("n", "n2"),), None, None, (m,)), Step("tick", "action", (("k", 7),)))
-    assert actors(run) == ("n1", NOWHERE)
-    assert actors(trace(Step("wake", "action", (("n", "n2"),)))) == ("n2",)
+    assert step_lanes(run) == ("n1", NOWHERE)
+    assert step_lanes(trace(Step("wake", "action", (("n", "n2"),)))) == ("n2",)
 
 
 def test_processes_of_a_spec_without_roles_have_lanes() -> None:
     level = MapValue(((1, 0), (2, 0)))
     steps = (Step("climb", "action", (("p", 1),)), Step("look", "action", (("p", 2), ("q", 1))))
     run = Trace((Variable("level"), Variable("turn")), ((level, 1),) * 3, steps)
-    drawn = diagram(run, (Clause("...", (("p", 1), ("q", 2))),))
+    drawn = build_diagram(run, (Clause("...", (("p", 1), ("q", 2))),))
     assert [(lane.name, lane.role) for lane in drawn.lanes] == [("1", "p"), ("2", "p")]
     assert [mark.note for mark in drawn.slices[-1].marks if mark.kind == "witness"] == ["p", "q"]
 
 
 def test_without_nodes_there_is_one_lane() -> None:
     run = Trace((Variable("x"),), ((0,), (1,)), (Step("tick", "action"),))
-    assert [lane.name for lane in diagram(run).lanes] == [NOWHERE]
+    assert [lane.name for lane in build_diagram(run).lanes] == [NOWHERE]
 
 
 def test_inactive_nodes_are_omitted_if_there_are_many() -> None:
-    few = diagram(trace(sends("n0"), nodes=CROWD))
-    assert [lane.quiet for lane in few.lanes] == [False] + [True] * (CROWD - 1)
-    many = diagram(trace(sends("n0"), nodes=CROWD + 1), (Clause("...", (("m", "n4"),)),))
+    few = build_diagram(trace(sends("n0"), nodes=MAX_IDLE_LANES))
+    assert [lane.quiet for lane in few.lanes] == [False] + [True] * (MAX_IDLE_LANES - 1)
+    many = build_diagram(trace(sends("n0"), nodes=MAX_IDLE_LANES + 1), (Clause("...", (("m", "n4"),)),))
     assert [lane.name for lane in many.lanes] == ["n0", "n4"]
-    assert len(many.undrawn) == CROWD - 1
+    assert len(many.undrawn) == MAX_IDLE_LANES - 1
 
 
 def test_the_parts_of_an_arrow_are_connected() -> None:
     m = message(1, "n0", "n2")
-    drawn = diagram(trace(sends("n0", m), sends("n1"), sends("n1"), receives("n2", m)))
+    drawn = build_diagram(trace(sends("n0", m), sends("n1"), sends("n1"), receives("n2", m)))
     parts = [s for row in drawn.slices for s in row.strands]
     assert len(parts) == 4
     assert parts[0].x1 == drawn.lanes[0].x and parts[-1].x2 == drawn.lanes[2].x
@@ -125,22 +125,22 @@ def test_the_parts_of_an_arrow_are_connected() -> None:
 
 def test_a_message_to_oneself_leaves_the_lane() -> None:
     m = message(1, "n1", "n1")
-    first, second = [s for row in diagram(trace(sends("n1", m), receives("n1", m))).slices for s in row.strands]
+    first, second = [s for row in build_diagram(trace(sends("n1", m), receives("n1", m))).slices for s in row.strands]
     assert first.x1 == second.x2
     assert first.x2 == second.x1 > first.x1
 
 
 def test_a_crash_interrupts_its_lane() -> None:
-    drawn = diagram(trace(Step("Node.crash", "crash", (), "n1")))
+    drawn = build_diagram(trace(Step("Node.crash", "crash", (), "n1")))
     assert drawn.slices[1].broken == {drawn.lanes[1].x}
 
 
 def test_colours_are_reused() -> None:
     run = trace(*(sends("n0", message(i, "n0", "n1", f"Kind{i}")) for i in range(COLORS + 1)))
-    assert [color for _, color in diagram(run).colors] == [*range(COLORS), 0]
+    assert [color for _, color in build_diagram(run).colors] == [*range(COLORS), 0]
 
 
 def test_the_run_of_paxos() -> None:
-    drawn = diagram(disagreement(), (), frozenset({"Prepare", "Accept"}))
+    drawn = build_diagram(disagreement(), (), frozenset({"Prepare", "Accept"}))
     assert [lane.name for lane in drawn.lanes] == [NOWHERE, "a0", "a1", "a2"]
     assert set(drawn.fates) == {"received", "open"}

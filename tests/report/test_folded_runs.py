@@ -7,11 +7,11 @@ import re
 from dataclasses import replace
 
 import pytest
-from quorate.report.formats.brief import brief
+from quorate.report.formats.brief import brief_report
 from quorate.report.formats.github import workflow_commands
 from quorate.report.formats.json import NotAVerdict, trace_from_json, trace_to_json
 from quorate.report.html.page import page
-from quorate.report.results import Report, of_verdict
+from quorate.report.results import Report, verdict_result
 from quorate.report.text.exploration import report
 from quorate.report.text.style import Style
 from quorate.report.text.trace import View, render_trace
@@ -71,14 +71,14 @@ def test_the_text_has_each_step_once_and_the_key_steps_of_the_other_reports(work
     text, trace = report(work, Style(100)), work.violations[0].trace
     assert re.findall(r"(?m)^  [* ] +(\d+)  ", text) == [str(n) for n in range(len(trace.states))]
     listed = page([work]).partition('class="key-steps"')[2].partition("</ol>")[0]
-    (run,) = json.loads(brief(Report((of_verdict(work, "work.spec"),))))["results"][0]["runs"]
+    (run,) = json.loads(brief_report(Report((verdict_result(work, "work.spec"),))))["results"][0]["runs"]
     assert marked(text) == sorted(trace.key_steps) == run["key_steps"]
     assert marked(text) == [int(n) for n in re.findall(r'href="#r1-(\d+)"', listed)]
 
 
 def test_an_annotation_that_is_too_long_keeps_the_key_steps(work):
     trace = counting([f"step_{n}_{'long' * 20}" for n in range(90)], key_steps=(60, 45))
-    (line,) = workflow_commands(Report((of_verdict(with_trace(work, trace), "work.spec"),)))
+    (line,) = workflow_commands(Report((verdict_result(with_trace(work, trace), "work.spec"),)))
     assert marked(line.replace("%0A", "\n")) == [45, 60]
 
 

@@ -13,18 +13,18 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 from junitparser import Error, Failure, JUnitXml, Skipped
-from quorate.report.findings import findings, remarks
-from quorate.report.formats.github import MOST_SHOWN, summary, workflow_commands
+from quorate.report.findings import collect_findings, spec_warnings
+from quorate.report.formats.github import MAX_SHOWN, markdown_summary, workflow_commands
 from quorate.report.formats.gitlab import gitlab
-from quorate.report.formats.itf import itf, traces, value_to_itf
-from quorate.report.formats.json import document, read_results
+from quorate.report.formats.itf import exported_traces, itf_document, value_to_itf
+from quorate.report.formats.json import read_results, report_to_json
 from quorate.report.formats.junit import junit
-from quorate.report.formats.mermaid import MOST_STEPS, sequence_diagram
+from quorate.report.formats.mermaid import MAX_STEPS, sequence_diagram
 from quorate.report.formats.sarif import sarif
 from quorate.report.html.page import html
-from quorate.report.results import Report, Result, of_verdict
+from quorate.report.results import Report, Result, verdict_result
 from quorate.report.text.style import Style
-from quorate.report.text.summary import failures, overview, tally
+from quorate.report.text.summary import failure_reports, results_table, totals_line
 from quorate.source import Diagnostic, Severity, Source, Span
 from quorate.verdict import Clause, Outcome, Place, RecordValue, Step, Trace, Verdict
 
@@ -51,7 +51,7 @@ def read_sarif(given: Report) -> dict[str, Any]:
 
 @pytest.mark.parametrize("outcome", ALL)
 def test_json_fits_its_schema_and_has_the_outcome(outcome: Outcome) -> None:
-    data = json.loads(json.dumps(document(report(outcome))))
+    data = json.loads(json.dumps(report_to_json(report(outcome))))
     VERDICTS.validate(data)
     assert [r["outcome"] for r in data["results"]] == [outcome.name.lower()]
 
@@ -109,17 +109,19 @@ def test_the_page_never_says_that_an_unsuccessful_result_holds(outcome: Outcome)
 
 def test_all_outcomes_are_different_in_every_format() -> None:
     def rules(outcome: Outcome) -> tuple[str, ...]:
-        return tuple(sorted({f.rule for f in findings(report(outcome)) if f.level == "error"}))
+        return tuple(sorted({f.rule for f in collect_findings(report(outcome)) if f.level == "error"}))
 
     by_outcome = {outcome: rules(outcome) for outcome in BAD}
     assert len(set(by_outcome.values())) == len(BAD), by_outcome
-    rows = {overview(report(outcome), Style()) for outcome in ALL}
-    sums = {tally(report(outcome), Style()) for outcome in ALL}
+    rows = {results_table(report(outcome), Style()) for outcome in ALL}
+    sums = {totals_line(report(outcome), Style()) for outcome in ALL}
     assert len(rows) == len(sums) == len(ALL)
     for outcome in BAD:
-        assert "holds" not in overview(report(outcome), Style())
-        assert ":white_check_mark:" not in summary(report(outcome))
-        assert "as they should be" not in summary(report(outcome)) or "not as expected" in summary(report(outcome))
+        assert "holds" not in results_table(report(outcome), Style())
+        assert ":white_check_mark:" not in markdown_summary(report(outcome))
+        assert "as they should be" not in markdown_summary(report(outcome)) or "not as expected" in markdown_summary(
+            report(outcome)
+        )
 
 
 @pytest.mark.slow
@@ -131,7 +133,7 @@ def test_failures_are_kept_in_any_mixture(outcomes: list[Outcome]) -> None:
     suite = read_junit(mixed)
     assert bool(suite.failures + suite.errors) == wrong
     assert any(r["level"] == "error" for r in read_sarif(mixed)["results"]) == wrong
-    VERDICTS.validate(json.loads(json.dumps(document(mixed))))
+    VERDICTS.validate(json.loads(json.dumps(report_to_json(mixed))))
 
 
 # --- JUnit ------------------------------------------------------------------------------------------
@@ -150,7 +152,7 @@ def test_junit_has_a_suite_for_each_instance_and_a_case_for_each_property() -> N
 
 
 def test_junit_reports_an_expected_violation_as_success() -> None:
-    (suite,) = read_junit(Report((of_verdict(violated_as_expected()),)))
+    (suite,) = read_junit(Report((verdict_result(violated_as_expected()),)))
     answers = {case.name: case.result for case in suite}
     assert answers["Agreement"] == answers["expect violated Agreement after 12 steps"] == []
 
@@ -206,7 +208,7 @@ def test_rules_are_listed_once_with_their_pages() -> None:
 
 def test_a_fingerprint_survives_a_move_and_differs_between_instances() -> None:
     def prints(verdict: Verdict, name: str = "small") -> list[str]:
-        results = read_sarif(Report((replace(of_verdict(verdict), name=name),)))["results"]
+        results = read_sarif(Report((replace(verdict_result(verdict), name=name),)))["results"]
         return [r["partialFingerprints"]["quorate/v1"] for r in results]
 
     verdict = violated()
@@ -247,12 +249,12 @@ def test_text_of_a_spec_cannot_send_commands_to_the_runner() -> None:
 def test_annotations_are_limited_to_the_number_that_is_shown() -> None:
     many = Report(tuple(replace(result(Outcome.NOT_RUN), name=f"i{n}") for n in range(25)))
     lines = workflow_commands(many)
-    assert len(lines) == MOST_SHOWN
+    assert len(lines) == MAX_SHOWN
     assert lines[-1] == "::error title=Quorate::16 more; see the summary of this run"
 
 
 def test_the_summary_has_a_table_a_diagram_and_the_trace() -> None:
-    text = summary(report(Outcome.PASSED, Outcome.VIOLATED, exit_code=1))
+    text = markdown_summary(report(Outcome.PASSED, Outcome.VIOLATED, exit_code=1))
     assert text.startswith("## Quorate: 1 of 2 not as expected\n")
     assert "| :white_check_mark: | specs/paxos.spec | small | holds: all 3,921 reachable states" in text
     assert "```mermaid\nsequenceDiagram\n" in text
@@ -262,7 +264,7 @@ def test_the_summary_has_a_table_a_diagram_and_the_trace() -> None:
 @pytest.mark.slow
 def test_a_truncated_summary_says_what_is_missing() -> None:
     long = tuple(replace(result(Outcome.VIOLATED), name=f"i{n}") for n in range(600))
-    text = summary(Report(long, exit_code=1))
+    text = markdown_summary(Report(long, exit_code=1))
     assert len(text.encode()) < 1 << 20
     assert re.search(r"\*\*\d+ more findings do not fit here;\*\*", text)
 
@@ -309,10 +311,10 @@ def test_a_diagram_shows_losses_crashes_and_messages_between_nodes() -> None:
 
 
 def test_a_truncated_diagram_says_what_is_missing() -> None:
-    steps = tuple(Step(f"go; #{n}", "action", (), "n0") for n in range(MOST_STEPS + 7))
+    steps = tuple(Step(f"go; #{n}", "action", (), "n0") for n in range(MAX_STEPS + 7))
     text = sequence_diagram(Trace((), ((),) * (len(steps) + 1), steps))
     assert "Note over n0: 7 steps before are not drawn" in text
-    assert text.count("Note over") == MOST_STEPS + 1
+    assert text.count("Note over") == MAX_STEPS + 1
     assert "8. go#59; #35;7" in text and ";" not in re.sub(r"#\w+;", "", text)
 
 
@@ -320,8 +322,8 @@ def test_a_truncated_diagram_says_what_is_missing() -> None:
 
 
 def test_the_official_reader_reads_itf_traces() -> None:
-    (shown,) = traces(report(Outcome.VIOLATED))
-    read = itf_py.trace_from_json(json.loads(itf(shown, report(Outcome.VIOLATED))))
+    (shown,) = exported_traces(report(Outcome.VIOLATED))
+    read = itf_py.trace_from_json(json.loads(itf_document(shown, report(Outcome.VIOLATED))))
     assert read.vars == ["Acceptor.promised", "Acceptor.voted", "sent", "count"]
     assert len(read.states) == 13 and read.loop is None
     assert dict(read.states[3].values["Acceptor.promised"]) == {"a0": 0, "a1": 0, "a2": "none"}
@@ -342,8 +344,8 @@ def test_itf_has_params_for_constants() -> None:
     first = verdict.properties[0]
     assert first.trace is not None
     changed = replace(first, trace=replace(first.trace, constants=(("Limit", 3),)))
-    given = Report((of_verdict(replace(verdict, properties=(changed,))),))
-    data = json.loads(itf(traces(given)[0], given))
+    given = Report((verdict_result(replace(verdict, properties=(changed,))),))
+    data = json.loads(itf_document(exported_traces(given)[0], given))
     assert data["params"] == ["Limit"] and data["states"][0]["Limit"] == {"#bigint": "3"}
 
 
@@ -354,9 +356,9 @@ def test_itf_encodes_integers_and_renames_reserved_fields() -> None:
 
 
 def test_witnesses_are_exported_on_request() -> None:
-    given = Report((of_verdict(holding()),))
-    assert traces(given) == ()
-    (shown,) = traces(given, frozenset({"SomethingIsChosen"}))
+    given = Report((verdict_result(holding()),))
+    assert exported_traces(given) == ()
+    (shown,) = exported_traces(given, frozenset({"SomethingIsChosen"}))
     assert shown.status == "ok" and shown.file_name == "Paxos-small-SomethingIsChosen.itf.json"
 
 
@@ -366,7 +368,7 @@ def test_witnesses_are_exported_on_request() -> None:
 def test_warnings_of_files_are_findings_with_their_place() -> None:
     span = Span(Source("a.spec", "spec A\n"), 1, 6, 1, 7)
     given = Report((), (Diagnostic("Q0802", "nothing to check", span, severity=Severity.WARNING),))
-    (found,) = findings(given)
+    (found,) = collect_findings(given)
     assert (found.rule, found.level, found.place, found.end) == (
         "Q0802",
         "warning",
@@ -380,27 +382,27 @@ def test_warnings_of_files_are_findings_with_their_place() -> None:
 def idle(verdict: Verdict, *names: str) -> Result:
     counts = tuple(replace(a, taken=0) if a.name in names else a for a in verdict.census.actions)
     vacuous = (Clause("a => b", (), Place("specs/paxos.spec", 7, 1)),) if names else ()
-    return of_verdict(replace(verdict, census=replace(verdict.census, actions=counts, vacuous=vacuous)))
+    return verdict_result(replace(verdict, census=replace(verdict.census, actions=counts, vacuous=vacuous)))
 
 
 def test_an_action_is_reported_only_if_no_instance_takes_it() -> None:
     one, other = idle(holding(), "prepare", "propose"), idle(holding(), "propose")
-    assert [f.title for f in remarks([one, other])] == [
+    assert [f.title for f in spec_warnings([one, other])] == [
         "propose is never taken in any instance; a bound may prevent it",
         "vacuous: the left side of `a => b` is never true in any instance",
     ]
-    assert remarks([one, idle(holding())]) == ()
-    assert remarks([idle(violated(), "propose")]) == (), "after a search that ended early, this is unknown"
+    assert spec_warnings([one, idle(holding())]) == ()
+    assert spec_warnings([idle(violated(), "propose")]) == (), "after a search that ended early, this is unknown"
 
 
 def test_the_overview_shows_traces_of_new_violations_only() -> None:
-    assert len(failures(report(Outcome.VIOLATED, Outcome.KNOWN, Outcome.PASSED), Style())) == 1
-    text = tally(report(Outcome.PASSED, Outcome.PASSED), Style())
+    assert len(failure_reports(report(Outcome.VIOLATED, Outcome.KNOWN, Outcome.PASSED), Style())) == 1
+    text = totals_line(report(Outcome.PASSED, Outcome.PASSED), Style())
     assert text == "1 spec, 2 instances, no proofs: all as expected"
 
 
 def test_results_in_a_document_keep_their_files() -> None:
-    data = json.loads(json.dumps(document(report(Outcome.INVALID, Outcome.VIOLATED, Outcome.PASSED))))
+    data = json.loads(json.dumps(report_to_json(report(Outcome.INVALID, Outcome.VIOLATED, Outcome.PASSED))))
     assert [(r.file, r.outcome) for r in read_results(data)] == [
         ("specs/paxos.spec", Outcome.VIOLATED),
         ("specs/paxos.spec", Outcome.PASSED),

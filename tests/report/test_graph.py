@@ -8,7 +8,7 @@ from collections.abc import Callable
 from dataclasses import replace
 
 import pytest
-from quorate.report.html.graph import dot, draw, graph_page, heading
+from quorate.report.html.graph import draw, drawing_to_dot, graph_page, size_line
 from quorate.report.html.graph_layout import layout
 from quorate.verdict import Edge, MapValue, StateGraph, Step, Variable
 
@@ -39,7 +39,7 @@ def test_each_state_is_a_node() -> None:
     ]
     assert len(drawing.arcs) == 4
     assert drawing.nodes[3].violated == ("Deadlock",)
-    assert heading(drawing) == "4 states, 4 steps"
+    assert size_line(drawing) == "4 states, 4 steps"
 
 
 def test_states_with_equal_variables_are_merged() -> None:
@@ -54,7 +54,7 @@ def test_states_with_equal_variables_are_merged() -> None:
         (1, 0, "change", ()),
         (1, 2, "break", ("NeverDark",)),
     ]
-    assert heading(drawing) == "4 states, 4 steps; 3 nodes by shows"
+    assert size_line(drawing) == "4 states, 4 steps; 3 nodes by shows"
 
 
 def test_an_unknown_variable_is_refused() -> None:
@@ -69,13 +69,13 @@ def test_steps_of_one_action_are_one_edge() -> None:
 
 
 def test_dot(golden: Callable[[str, str], None]) -> None:
-    golden("graph_light", dot(draw(light())) + dot(draw(light(), ["shows"])))
+    golden("graph_light", drawing_to_dot(draw(light())) + drawing_to_dot(draw(light(), ["shows"])))
 
 
 def test_dot_of_a_large_graph_uses_numbers_as_labels() -> None:
     states = tuple((n,) for n in range(100))
     big = StateGraph("Big", "all", (Variable("x"),), states, tuple(range(100)), 1, (), ((),) * 100, frozenset({99}))
-    text = dot(draw(big))
+    text = drawing_to_dot(draw(big))
     assert 's7 [label="7", tooltip="x = 7"];' in text
     assert 's99 [label="99", tooltip="x = 99", style="rounded,filled,dashed"];' in text
 
@@ -98,8 +98,8 @@ def evil() -> StateGraph:
 
 
 def test_names_cannot_escape_from_dot_strings() -> None:
-    assert _strings_closed(dot(draw(light())))
-    assert _strings_closed(dot(draw(evil())))
+    assert _strings_closed(drawing_to_dot(draw(light())))
+    assert _strings_closed(drawing_to_dot(draw(evil())))
 
 
 def test_names_cannot_inject_html() -> None:

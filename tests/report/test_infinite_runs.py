@@ -13,12 +13,12 @@ import pytest
 from junitparser import Failure, JUnitXml
 from quorate.cli import run
 from quorate.language.load import load_source
-from quorate.report.formats.github import summary, workflow_commands
-from quorate.report.formats.json import NotAVerdict, document, read_document, trace_to_json
-from quorate.report.formats.mermaid import MOST_STEPS, sequence_diagram
-from quorate.report.html.diagram import actors, journeys
+from quorate.report.formats.github import markdown_summary, workflow_commands
+from quorate.report.formats.json import NotAVerdict, read_document, report_to_json, trace_to_json
+from quorate.report.formats.mermaid import MAX_STEPS, sequence_diagram
+from quorate.report.html.diagram import message_paths, step_lanes
 from quorate.report.html.page import page
-from quorate.report.results import PLAIN, Report, of_verdict
+from quorate.report.results import PLAIN, Report, verdict_result
 from quorate.report.text.verdicts import report
 from quorate.search.check import check
 from quorate.source import Source
@@ -147,7 +147,7 @@ def test_the_page_shows_only_values_that_the_loop_keeps() -> None:
 
 def test_messages_sent_in_a_loop_are_received_when_it_repeats() -> None:
     trace = trace_of(verdict_of(RING))
-    assert [way.fate for way in journeys(trace, actors(trace))] == ["received"] * 4 + ["next"]
+    assert [way.fate for way in message_paths(trace, step_lanes(trace))] == ["received"] * 4 + ["next"]
     assert "sent in step 5, received when the steps repeat" in page(trace)
 
 
@@ -162,26 +162,26 @@ def test_sequence_diagrams_have_a_frame_for_the_loop() -> None:
 
 
 def test_a_truncated_sequence_diagram_begins_within_the_loop() -> None:
-    steps = tuple(Step("go", "action", (), "n0") for _ in range(MOST_STEPS + 7))
+    steps = tuple(Step("go", "action", (), "n0") for _ in range(MAX_STEPS + 7))
     lines = sequence_diagram(Trace((), ((),) * (len(steps) + 1), steps, loop_from=2)).splitlines()
     assert lines[2:4] == [
         "    Note over n0: 7 steps before are not drawn",
-        f"    loop steps 3 to {MOST_STEPS + 7} repeat forever",
+        f"    loop steps 3 to {MAX_STEPS + 7} repeat forever",
     ]
     assert lines.count("    end") == 1
 
 
 def test_github_shows_how_the_run_goes_on(example: tuple[Verdict, str]) -> None:
     verdict, words = example
-    given = Report((of_verdict(verdict),), exit_code=1)
+    given = Report((verdict_result(verdict),), exit_code=1)
     (annotation,) = (line for line in workflow_commands(given) if line.startswith("::error"))
     assert "title=Quorate%3A violated-liveness" in annotation and annotation.count(words) == 3
-    assert f"### Ends is violated if {words}" in summary(given)
+    assert f"### Ends is violated if {words}" in markdown_summary(given)
 
 
 def test_json_fits_its_schema_and_is_read_again(example: tuple[Verdict, str]) -> None:
     verdict, _ = example
-    data = json.loads(json.dumps(document(Report((of_verdict(verdict),), exit_code=1))))
+    data = json.loads(json.dumps(report_to_json(Report((verdict_result(verdict),), exit_code=1))))
     VERDICTS.validate(data)
     assert read_document(data) == (verdict,)
 

@@ -11,8 +11,8 @@ import jsonschema
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
-from quorate.report.formats.json import NotAVerdict, document, read_document, trace_to_json, verdict_to_json
-from quorate.report.results import Report, of_verdict
+from quorate.report.formats.json import NotAVerdict, read_document, report_to_json, trace_to_json, verdict_to_json
+from quorate.report.results import Report, verdict_result
 from quorate.source import Diagnostic, Source, Span
 from quorate.verdict import (
     Assurance,
@@ -85,7 +85,7 @@ def test_values_survive_the_round_trip(value: ShownValue) -> None:
 
 @pytest.mark.parametrize("verdict", [violated(), violated_as_expected(), holding()])
 def test_documents_survive_the_round_trip_and_fit_the_schema(verdict: Verdict) -> None:
-    data = through_text(document(Report((of_verdict(verdict),), exit_code=1)))
+    data = through_text(report_to_json(Report((verdict_result(verdict),), exit_code=1)))
     VALIDATOR.validate(data)
     assert read_document(data) == (verdict,)
     assert read_document(data["verdicts"][0]) == (verdict,)
@@ -182,7 +182,7 @@ def test_every_field_is_encoded() -> None:
         assert part is not None
         for field in dataclasses.fields(part):
             assert getattr(part, field.name) != field.default, f"give {field.name} a value here"
-    data = through_text(document(Report((of_verdict(verdict),))))
+    data = through_text(report_to_json(Report((verdict_result(verdict),))))
     VALIDATOR.validate(data)
     assert read_document(data) == (verdict,)
 
@@ -195,7 +195,9 @@ def test_a_trace_alone_is_read() -> None:
 
 def test_diagnostics_have_their_places() -> None:
     span = Span(Source("a.spec", "x = 1\n"), 1, 3, 1, 4)
-    data = through_text(document(Report((), (Diagnostic("Q0101", "no", span, "yes"), Diagnostic("Q0711", "what")))))
+    data = through_text(
+        report_to_json(Report((), (Diagnostic("Q0101", "no", span, "yes"), Diagnostic("Q0711", "what"))))
+    )
     VALIDATOR.validate(data)
     first, second = data["diagnostics"]
     assert first["place"] == {"file": "a.spec", "line": 1, "column": 3, "end_line": 1, "end_column": 4}
@@ -231,7 +233,7 @@ def test_invalid_documents_are_refused_with_a_message(data: Any, sentence: str) 
 @pytest.mark.slow
 @given(st.data())
 def test_damaged_documents_never_cause_a_crash(data: st.DataObject) -> None:
-    damaged = through_text(document(Report((of_verdict(violated()),))))
+    damaged = through_text(report_to_json(Report((verdict_result(violated()),))))
     junk = data.draw(st.recursive(scalars, lambda inner: st.lists(inner) | st.dictionaries(names, inner)))
     where: Any = damaged
     for _ in range(data.draw(st.integers(1, 6))):

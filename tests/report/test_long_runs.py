@@ -9,7 +9,7 @@ from quorate.interpret import reads
 from quorate.language.load import load_source
 from quorate.report.formats.json import verdict_from_json, verdict_to_json
 from quorate.report.html.page import page
-from quorate.report.story import story
+from quorate.report.story import explain_run
 from quorate.report.text.exploration import report
 from quorate.report.text.style import Style
 from quorate.report.text.trace import View
@@ -88,7 +88,7 @@ def values(formula):
     (result,) = verdict_of(
         f"{SHOP}{'step' if 'old' in formula.split('(') else 'invariant'} P\n    {formula}"
     ).violations
-    return {each.text: each.since for each in story(result.trace, result.clauses).values}
+    return {each.text: each.since for each in explain_run(result.trace, result.clauses).values}
 
 
 @pytest.mark.parametrize(
@@ -159,7 +159,7 @@ def test_the_story_of_a_huge_run_is_short_and_stays_text(work):
     verdict = replace(work, properties=(replace(work.violations[0], trace=trace, clauses=clauses),))
     text = report(verdict, Style(200))
     end = text.partition("At the end")[2]
-    assert len(story(trace, clauses).steps) == MOST_KEY_STEPS
+    assert len(explain_run(trace, clauses).steps) == MOST_KEY_STEPS
     assert len(end.splitlines()) < 40 and "\x1b" not in text and "(7 of 20)" in end
     assert text.count("7 other steps (--full)") == MOST_KEY_STEPS
     assert "<img" not in page([verdict])
@@ -216,7 +216,7 @@ SILENT = ("        send Opened", "            send Opened")
 
 def key_steps(*edits):
     (result,) = verdict_of(replaced(DOOR, *edits)).violations
-    return {step.event: step.effects for step in story(result.trace, result.clauses).steps}
+    return {step.event: step.effects for step in explain_run(result.trace, result.clauses).steps}
 
 
 @pytest.mark.parametrize(

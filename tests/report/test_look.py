@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from hypothesis import given
 from hypothesis import strategies as st
-from quorate.report.text.style import Style, flow, printable, sentence, table, wrap
+from quorate.report.text.style import Style, flow_items, paint_answer, printable, table, wrap
 
 words = st.text(st.characters(codec="ascii", categories=("L", "N", "P")), min_size=1, max_size=30)
 
@@ -19,12 +19,12 @@ def test_wrapping_keeps_the_text_within_the_width(text: str, width: int, indent:
 
 def test_an_answer_that_is_longer_than_a_line_is_shown_once():
     text = "holds, assuming that a long view hides nothing: all 3 states"
-    assert sentence((text, "warn"), Style(width=30)).split() == text.split()
+    assert paint_answer((text, "warn"), Style(width=30)).split() == text.split()
 
 
 @given(st.lists(words, min_size=1, max_size=8), st.integers(40, 80))
 def test_flow_separates_items_and_breaks_between_them(items: list[str], width: int) -> None:
-    lines = flow(items, width)
+    lines = flow_items(items, width)
     assert " ".join(lines) == "; ".join(items)
     assert all(len(line) <= width for line in lines)
 

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 from quorate.cli import run
 from quorate.report.html.page import html
-from quorate.report.results import Report, of_verdict
+from quorate.report.results import Report, verdict_result
 from quorate.verdict.repair import ProofRepair
 
 from tests.report.page_reading import Reading
@@ -48,7 +48,7 @@ def test_failures_come_first_and_link_to_their_runs() -> None:
 def test_an_unfinished_search_shows_its_candidates_as_not_proved() -> None:
     verdict = replace(holding(), cut="time")
     found = ProofRepair(verdict, "", candidates=("a <b> c",))
-    text = Reading(html(Report((replace(of_verdict(verdict), repair=found),)))).text
+    text = Reading(html(Report((replace(verdict_result(verdict), repair=found),)))).text
     assert "the search ran out of time" in text and "NOT proved" in text and "a <b> c" in text
 
 

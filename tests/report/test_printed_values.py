@@ -9,7 +9,7 @@ import pytest
 from quorate.cli import run
 from quorate.debugger.session import Session
 from quorate.language.load import load_source
-from quorate.report.text.state_changes import brief
+from quorate.report.text.state_changes import brief_text
 from quorate.source import Source, SpecError
 from quorate.verdict import show
 from quorate.verdict.values import readable_sizes
@@ -70,7 +70,7 @@ def test_a_printed_value_equals_that_value_and_no_other(session: Session, name: 
         value = session.value(name)[0]
         for read_at in (0, 1):
             session.go_to(read_at)
-            for text in {brief(value), show(value)}:
+            for text in {brief_text(value), show(value)}:
                 assert session.value(f"{name} == {text}")[0] is (read_at == printed_at), text
 
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from quorate.report.text.state_changes import Change, brief, changes
+from quorate.report.text.state_changes import Change, brief_text, diff_values
 from quorate.verdict import BagValue, MapValue, RecordValue, SeqValue, SetValue, ShownValue
 
 
@@ -12,7 +12,7 @@ def entry(term: int, value: str) -> RecordValue:
 
 
 def lines(before: ShownValue, after: ShownValue) -> list[str]:
-    return [f"{c.path}: {c.text}" for c in changes(before, after)]
+    return [f"{c.path}: {c.text}" for c in diff_values(before, after)]
 
 
 LONG = SetValue(("acceptor0", "acceptor1", "acceptor2"))
@@ -62,17 +62,17 @@ def test_change(before: ShownValue, after: ShownValue, expected: list[str]) -> N
 
 
 def test_ascii_arrow() -> None:
-    assert changes(None, 1, "->") == [Change("", "none -> 1")]
+    assert diff_values(None, 1, "->") == [Change("", "none -> 1")]
 
 
 def test_a_map_lists_its_most_frequent_value_once() -> None:
-    assert brief(MapValue((("a0", None), ("a1", 3), ("a2", None)))) == "[a0 -> none, a1 -> 3, a2 -> none]"
-    assert brief(MapValue((("a0", None), ("a1", None), ("a2", None)))) == "[_ -> none]"
-    assert brief(MapValue(((0, 1), (1, 2), (2, 1), (3, 1)))) == "[1 -> 2, _ -> 1]"
-    assert brief(MapValue((("a0", 1), ("a1", 2)))) == "[a0 -> 1, a1 -> 2]"
+    assert brief_text(MapValue((("a0", None), ("a1", 3), ("a2", None)))) == "[a0 -> none, a1 -> 3, a2 -> none]"
+    assert brief_text(MapValue((("a0", None), ("a1", None), ("a2", None)))) == "[_ -> none]"
+    assert brief_text(MapValue(((0, 1), (1, 2), (2, 1), (3, 1)))) == "[1 -> 2, _ -> 1]"
+    assert brief_text(MapValue((("a0", 1), ("a1", 2)))) == "[a0 -> 1, a1 -> 2]"
 
 
 def test_records_with_more_than_two_fields_show_field_names() -> None:
-    assert brief(RecordValue("P", (("x", 1), ("y", None)))) == "P(1, none)"
-    assert brief(RecordValue("P", (("x", 1), ("y", 2), ("z", 3)))) == "P(x: 1, y: 2, z: 3)"
-    assert brief(RecordValue("Unit", ())) == "Unit"
+    assert brief_text(RecordValue("P", (("x", 1), ("y", None)))) == "P(1, none)"
+    assert brief_text(RecordValue("P", (("x", 1), ("y", 2), ("z", 3)))) == "P(x: 1, y: 2, z: 3)"
+    assert brief_text(RecordValue("Unit", ())) == "Unit"

@@ -7,7 +7,7 @@ from collections.abc import Callable
 import pytest
 import quorate
 from quorate.report.text.style import Style
-from quorate.report.text.trace import DEFAULT_VIEW, View, event, render_trace
+from quorate.report.text.trace import DEFAULT_VIEW, View, event_text, render_trace
 from quorate.report.text.verdicts import report
 from quorate.verdict import MapValue, RecordValue, SetValue, ShownValue, Step, Trace, Variable
 
@@ -112,19 +112,20 @@ def test_copies_of_a_message_are_combined() -> None:
 
 def test_events() -> None:
     vote = RecordValue("Vote", (("term", 2), ("from", "n1"), ("to", "n0")))
-    assert event(Step("Server.on Vote", "on", node="n0", received=vote)) == "n0 on Vote(term: 2) from n1"
+    assert event_text(Step("Server.on Vote", "on", node="n0", received=vote)) == "n0 on Vote(term: 2) from n1"
     picked = Step("Server.on Vote", "on", (("v", "x1"),), node="n0", received=vote)
-    assert event(picked) == "n0 on Vote(term: 2) from n1 with v = x1"
-    assert event(Step("Server.crash", "crash", node="n2")) == "n2 crashes and restarts"
-    assert event(Step("lose Vote", "lose", received=vote)) == "Vote(term: 2) from n1 to n0 is lost"
+    assert event_text(picked) == "n0 on Vote(term: 2) from n1 with v = x1"
+    assert event_text(Step("Server.crash", "crash", node="n2")) == "n2 crashes and restarts"
+    assert event_text(Step("lose Vote", "lose", received=vote)) == "Vote(term: 2) from n1 to n0 is lost"
     assert (
-        event(Step("partition", "partition", (("side", SetValue(("n0", "n1"))),))) == "partition: n0, n1 | all others"
+        event_text(Step("partition", "partition", (("side", SetValue(("n0", "n1"))),)))
+        == "partition: n0, n1 | all others"
     )
-    assert event(Step("heal", "heal")) == "the partition heals"
-    assert event(Step("Server.cut Disk", "partition", (("to", "d0"),), node="n2")) == "n2 no longer reaches d0"
-    assert event(Step("Server.mend Disk", "heal", (("to", "d0"),), node="n2")) == "n2 reaches d0 again"
+    assert event_text(Step("heal", "heal")) == "the partition heals"
+    assert event_text(Step("Server.cut Disk", "partition", (("to", "d0"),), node="n2")) == "n2 no longer reaches d0"
+    assert event_text(Step("Server.mend Disk", "heal", (("to", "d0"),), node="n2")) == "n2 reaches d0 again"
     lead = Step("lead", "action", (("q", SetValue(("n0", "n1"))),), node="n0")
-    assert event(lead) == "n0 lead(q: {n0, n1})"
+    assert event_text(lead) == "n0 lead(q: {n0, n1})"
 
 
 def test_repeated_steps_without_effect_are_one_line() -> None:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from quorate.report.text.style import Style, seconds
+from quorate.report.text.style import Style, format_seconds
 from quorate.report.text.verdicts import report, verdict_line
 from quorate.verdict import (
     Assurance,
@@ -186,4 +186,4 @@ def test_ghosts_of_the_failing_clause_are_shown() -> None:
     ],
 )
 def test_durations(duration: float, text: str) -> None:
-    assert seconds(duration) == text
+    assert format_seconds(duration) == text

@@ -13,7 +13,7 @@ from quorate.bundle import manual
 from quorate.cli import run
 from quorate.cli.exit_codes import Exit, exit_code_for
 from quorate.prove.failures.refutation import Refuter
-from quorate.report.cases import cases
+from quorate.report.cases import cases_of_result
 from quorate.report.text.summary import result_answer
 from quorate.report.text.verdicts import answer, status_cell
 from quorate.verdict import Assurance, Census, Expectation, Outcome, ProofGraph, PropertyResult, Status, Verdict
@@ -82,7 +82,7 @@ def test_the_word_of_a_row_agrees_with_its_status() -> None:
 def test_each_outcome_of_a_project_has_its_word_in_ci_and_in_pytest(outcome: Outcome) -> None:
     words = {Outcome.PASSED: "holds", Outcome.KNOWN: "violated", Outcome.VIOLATED: "violated"}
     assert first_word(result_answer(result(outcome))[0]) == words.get(outcome, "unknown")
-    failing = {first_word(case.line) for case in cases(result(outcome)) if case.answer}
+    failing = {first_word(case.line) for case in cases_of_result(result(outcome)) if case.answer}
     assert failing <= {"violated", "unknown"} and bool(failing) == (outcome is not Outcome.PASSED)
     assert ("violated" in failing) == (words.get(outcome) == "violated")
 

@@ -18,7 +18,7 @@ from quorate.language.passes import links
 from quorate.language.passes.pipelines import prepare_for_fair_runs
 from quorate.prove.prove import prove
 from quorate.prove.solver.discharge import ProofOptions
-from quorate.report.text.trace import event
+from quorate.report.text.trace import event_text
 from quorate.search.check import check
 from quorate.search.liveness import graphs
 from quorate.search.liveness.check import check_liveness
@@ -325,7 +325,7 @@ instance i
 @pytest.mark.every_commit
 def test_a_message_without_a_receiver_is_lost_for_one_node_at_a_time(name) -> None:
     trace = result(verdict(TWO_ROLES, name)).trace
-    assert "Item to r0 is lost" in map(event, trace.steps)
+    assert "Item to r0 is lost" in map(event_text, trace.steps)
     assert [message.name for step in trace.steps for message in step.sent] == ["Item"]
     loaded = spec(TWO_ROLES)
     run = run_from_trace(trace).without_fair_steps(loaded)

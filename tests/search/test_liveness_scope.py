@@ -7,14 +7,14 @@ from unittest.mock import patch
 
 import pytest
 from quorate.check.engines import engine
-from quorate.report.findings import findings
-from quorate.report.formats.github import summary
+from quorate.report.findings import collect_findings
+from quorate.report.formats.github import markdown_summary
 from quorate.report.formats.gitlab import gitlab
-from quorate.report.formats.json import document
+from quorate.report.formats.json import report_to_json
 from quorate.report.formats.junit import junit
 from quorate.report.formats.sarif import sarif
 from quorate.report.html.page import html
-from quorate.report.results import PLAIN, Report, of_verdict
+from quorate.report.results import PLAIN, Report, verdict_result
 from quorate.report.text.verdicts import answer, report
 from quorate.search.liveness.proving import scope
 from quorate.search.liveness.proving.abstraction.check import Failure
@@ -126,7 +126,7 @@ def test_a_premise_that_is_never_true_within_the_bounds_gets_both_remarks() -> N
         replaced(job("done and clock == zero leads to false"), ("    require opened in {zero, clock}\n", ""))
     )
     assert result(verdict, "L").message.endswith("because of a bound; only within the bounds of Time")
-    rules = {finding.rule for finding in findings(Report((of_verdict(verdict, "a.spec"),)))}
+    rules = {finding.rule for finding in collect_findings(Report((verdict_result(verdict, "a.spec"),)))}
     assert {"vacuous-liveness", "only-within-bounds"} <= rules
 
 
@@ -141,11 +141,18 @@ def test_the_random_comparison_does_not_excuse_a_bound_that_is_reached(monkeypat
 
 def test_each_format_shows_the_scope() -> None:
     verdict = verdict_of(WITHIN["a choice"])
-    whole, said = Report((of_verdict(verdict, "a.spec"),)), "only within the bounds of Time"
+    whole, said = Report((verdict_result(verdict, "a.spec"),)), "only within the bounds of Time"
     assert answer(verdict)[0].endswith(f"; L: {said}") and f"liveness  holds {said}" in report(verdict, PLAIN)
-    for text in (json.dumps(document(whole)), junit(whole), sarif(whole), gitlab(whole), summary(whole), html(whole)):
+    for text in (
+        json.dumps(report_to_json(whole)),
+        junit(whole),
+        sarif(whole),
+        gitlab(whole),
+        markdown_summary(whole),
+        html(whole),
+    ):
         assert said in text
-    assert [finding.level for finding in findings(whole)] == ["note"]  # so `deny-warnings` passes
+    assert [finding.level for finding in collect_findings(whole)] == ["note"]  # so `deny-warnings` passes
 
 
 @pytest.mark.parametrize("initial", ["start", "first", "start + 0", "rows"])

@@ -14,9 +14,9 @@ from quorate.language.passes.views import applied_view
 from quorate.native import build
 from quorate.native.compiler.program import generate
 from quorate.native.disk.storage import Storage
-from quorate.report.cases import cases
+from quorate.report.cases import cases_of_result
 from quorate.report.formats.json import verdict_from_json, verdict_to_json
-from quorate.report.results import of_verdict
+from quorate.report.results import verdict_result
 from quorate.report.text.verdicts import answer
 from quorate.search.check import check
 from quorate.search.interpreted.history_errors import interpreter_of
@@ -113,7 +113,7 @@ def test_each_claim_names_the_assumption():
     verdict, words = checked(counter("h := h + 1", more, lines, top=9999)), "assuming that `view x` hides nothing"
     assert verdict.outcome is Outcome.PASSED and words in answer(verdict)[0]
     assert [p.message for p in verdict.properties] == [words] * 2
-    assert [case.message.endswith(words) for case in cases(of_verdict(verdict))] == [True] * 4
+    assert [case.message.endswith(words) for case in cases_of_result(verdict_result(verdict))] == [True] * 4
     assert verdict_from_json(verdict_to_json(verdict)).assumption == words
     assert answer(checked(counter("h := h + 1", top=9999)))[0].startswith("holds, assuming that `view without h`")
     assert "assuming" in answer(check(*typed(counter("h := h + 1")), Options(depth=1)))[0]

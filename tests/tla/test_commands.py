@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 from quorate.cli import run
 from quorate.report.formats.json import NotAVerdict, verdict_from_json, verdict_to_json
-from quorate.report.text.state_changes import brief
+from quorate.report.text.state_changes import brief_text
 from quorate.source import SpecError
 from quorate.tla import importer
 from quorate.tla.comparison import Difference
@@ -419,7 +419,7 @@ def test_itf_has_plain_strings_and_records(quorate):
     ],
 )
 def test_a_shown_value_carries_its_notation(value, text):
-    assert brief(shown(value, Order(["len", "items"]))) == text
+    assert brief_text(shown(value, Order(["len", "items"]))) == text
 
 
 def test_a_constant_can_be_set(quorate):

@@ -9,9 +9,9 @@ from pathlib import Path
 import pytest
 from quorate.cli import run
 from quorate.cli.commands.explore import _run_interactive
-from quorate.report.arrivals import marks
+from quorate.report.arrivals import arrival_marks
 from quorate.report.html.page import page
-from quorate.report.processes import with_processes
+from quorate.report.processes import infer_processes
 
 from tests.tla.importing import direct_verdict_of, written
 
@@ -161,7 +161,7 @@ Inv == cell = <<1, 2>>
 
 def drawn(tmp_path, text):
     verdict = direct_verdict_of(written(tmp_path, text))
-    return with_processes(verdict.violations[0].trace), page([verdict])
+    return infer_processes(verdict.violations[0].trace), page([verdict])
 
 
 def test_the_ends_of_messages_are_the_lanes(tmp_path):
@@ -169,7 +169,10 @@ def test_the_ends_of_messages_are_the_lanes(tmp_path):
     client = trace.steps[-1].node
     assert [each.node for each in trace.steps] == ["Boss", "Boss", client, client]
     assert [each.received and each.received.name for each in trace.steps] == [None, None, "Revoke", "Grant"]
-    assert marks(trace) == {4: "late: sent in step 1, overtaken by Revoke in step 3"} and marks(trace)[4] in html
+    assert (
+        arrival_marks(trace) == {4: "late: sent in step 1, overtaken by Revoke in step 3"}
+        and arrival_marks(trace)[4] in html
+    )
 
 
 def test_a_process_of_pluscal_without_a_parameter_has_its_lane(tmp_path):

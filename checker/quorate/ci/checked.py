@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection
 from typing import Any
 
-from quorate.report.formats.cache import VerdictCache, is_answer
+from quorate.report.formats.cache import VerdictCache, is_final
 from quorate.report.formats.json import verdict_from_json, verdict_to_json
 from quorate.source import Diagnostic, Severity, Source, Span
 from quorate.support.frozen import frozen
@@ -31,7 +31,7 @@ class JobVerdict:
 
     def store_if_final(self, cache: VerdictCache, key: str, baseline: Collection[str]) -> None:
         """Store this in the cache if the verdict is final. `baseline` names the known violations."""
-        if is_answer(self.verdict, baseline):
+        if is_final(self.verdict, baseline):
             warnings = {"warnings": [*map(_warning_to_json, self.warnings)]} if self.warnings else {}
             cache.write(key, verdict_to_json(self.verdict) | warnings)
 

@@ -16,8 +16,8 @@ from quorate.ci.jobs import Job
 from quorate.ci.model_jobs import is_tla_file
 from quorate.ci.plan import path_from_root
 from quorate.ci.settings import JobLimits, ProjectSettings, Required, matches_pattern
-from quorate.report.findings import findings
-from quorate.report.results import Report, Result, invalid
+from quorate.report.findings import collect_findings
+from quorate.report.results import Report, Result, invalid_result
 from quorate.source import Diagnostic, Severity, SpecError
 from quorate.verdict import Assurance, Outcome, Status, Verdict
 from quorate.verdict.agenda import NO_ERRORS, WHOLE_PROOF, Standing, Topic
@@ -48,7 +48,7 @@ def _answer_to_result(settings: ProjectSettings, job: Job, answer: JobAnswer, *,
     )
     match answer:
         case SpecError():
-            return replace(invalid(answer.diagnostics, job.file, job.name), kind=job.kind, place=job.place)
+            return replace(invalid_result(answer.diagnostics, job.file, job.name), kind=job.kind, place=job.place)
         case Crash():
             diagnostics = (_internal_error(answer, job),)
             return replace(plain, message=answer.message, diagnostics=diagnostics)
@@ -75,7 +75,7 @@ def _assess_verdict(settings: ProjectSettings, job: Job, result: Result, verdict
     holding = {p.name for p in verdict.properties if p.status is Status.HOLDS}
     relying = tuple(p.name for p in job.outline.liveness if p.assumes_delivery and p.name in holding)
     result = replace(result, assume_delivery=relying)
-    if result.unchecked and (weakness := _weakening_text(job.limits, verdict, result.unchecked)):
+    if result.unchecked_entries and (weakness := _weakening_text(job.limits, verdict, result.unchecked_entries)):
         return replace(
             result, outcome=Outcome.WEAK, message=f"{weakness}, but the settings require {job.limits.assurance}"
         )
@@ -148,7 +148,7 @@ def is_failure(result: Result) -> bool:
 def warning_failures(report: Report) -> Iterator[Result]:
     """Yield a failure for each file with warnings, for projects with `deny-warnings`."""
     titles: dict[str, list[str]] = {}
-    for finding in findings(report):
+    for finding in collect_findings(report):
         if finding.level == "warning":
             titles.setdefault(finding.source, []).append(finding.title)
     for file, file_titles in titles.items():

@@ -16,7 +16,7 @@ from quorate.ci.saved_proofs import refuse_stray_proofs, require_all_properties
 from quorate.ci.settings import ProjectSettings, matches_pattern
 from quorate.ci.spec_files import configurations_in, modules_with_configuration, shown_path
 from quorate.report.formats.cache import VerdictCache
-from quorate.report.results import Result, invalid
+from quorate.report.results import Result, invalid_result
 from quorate.source import SpecError, digests, is_configuration, is_module
 from quorate.tla.proofs.saved import find_saved_proof
 from quorate.tla.request import Request
@@ -108,7 +108,7 @@ def plan_models(
             of_saved = saved and replace(outline, sources=_source_digests(saved)[0])
         except SpecError as error:
             if may_refuse:
-                refused.append(invalid(error.diagnostics, request.path, name))
+                refused.append(invalid_result(error.diagnostics, request.path, name))
             continue
         sources = (*outline.sources, *(of_saved.sources if of_saved else ()))
         if (

@@ -18,7 +18,7 @@ from quorate.ci.jobs import Job, LivenessOutline, Outline
 from quorate.ci.settings import ProjectSettings, matches_pattern
 from quorate.ci.spec_files import specs_at
 from quorate.report.formats.cache import VerdictCache
-from quorate.report.results import Result, invalid, unknown
+from quorate.report.results import Result, invalid_result, out_of_budget_result
 from quorate.source import Diagnostic, SpecError, digests, has_spec_suffix
 from quorate.support.budget import Stopped
 from quorate.support.frozen import frozen
@@ -85,11 +85,11 @@ def plan_specs(
             with ResourceGuard(limits.timeout, limits.memory):
                 outline = outline_of(file, cache)
         except Stopped as reason:
-            refused.append(unknown(file, "", "file", str(reason)))
+            refused.append(out_of_budget_result(file, "", "file", str(reason)))
             continue
         except SpecError as error:  # the specs that it extends are unknown
             if changed is None or is_affected(file, changed) or any(map(_may_be_base, changed)):
-                refused.append(invalid(error.diagnostics, file))
+                refused.append(invalid_result(error.diagnostics, file))
             continue
         file_jobs = list(_jobs_of_spec(settings, file, outline, cache))
         names.update(job.name for job in file_jobs)

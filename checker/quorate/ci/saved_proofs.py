@@ -8,7 +8,7 @@ from pathlib import Path
 from quorate.ci.models import ProjectModel, listed_models
 from quorate.ci.plan import path_from_root
 from quorate.ci.settings import ProjectSettings, matches_pattern
-from quorate.report.results import Result, invalid
+from quorate.report.results import Result, invalid_result
 from quorate.source import Diagnostic, SpecError
 from quorate.tla.proofs.saved import extended_modules, is_proof_of, saved_config, saved_proofs_in
 from quorate.tla.request import Request
@@ -25,7 +25,7 @@ def refuse_stray_proofs(settings: ProjectSettings, models: Sequence[ProjectModel
             try:
                 _require_model(proof, modules, requests)
             except SpecError as error:
-                yield invalid(error.diagnostics, proof, "proof")
+                yield invalid_result(error.diagnostics, proof, "proof")
 
 
 def _require_model(proof: str, modules: set[Path], requests: Sequence[Request]) -> None:

@@ -13,7 +13,7 @@ from quorate.cli.next_command import expression_options, report_and_recommend
 from quorate.cli.output.console import Console
 from quorate.cli.output.progress import SearchProgress
 from quorate.cli.output.report_files import Formats
-from quorate.report.results import Result, interrupted, invalid, of_verdict, unknown
+from quorate.report.results import Result, interrupted_result, invalid_result, out_of_budget_result, verdict_result
 from quorate.source import SpecError, did_you_mean
 from quorate.support.budget import Budget, Stopped
 from quorate.support.frozen import frozen
@@ -132,7 +132,7 @@ class Exploration:
             else:
                 self.print_verdict(verdict, first=not verdicts)
                 verdicts.append(verdict)
-                results.append(of_verdict(verdict, path))
+                results.append(verdict_result(verdict, path))
             if results[-1].outcome is Outcome.INTERRUPTED:
                 break
         if len(verdicts) > 1:
@@ -163,14 +163,14 @@ class Exploration:
             return self._report_spec_error(reason, path, name)
         if isinstance(reason, Stopped):
             self.console.diagnose([limit_diagnostic(reason)])
-            return unknown(path, name, "instance", str(reason))
-        result = interrupted(path, name, "instance")
+            return out_of_budget_result(path, name, "instance", str(reason))
+        result = interrupted_result(path, name, "instance")
         self.console.note(f"{result.title}: {result.message}")
         return result
 
     def _report_spec_error(self, error: SpecError, path: str = "", name: str = "") -> Result:
         self.console.diagnose(error.diagnostics)
-        return invalid(error.diagnostics, path, name)
+        return invalid_result(error.diagnostics, path, name)
 
     def _selected_instances(self, found: LoadedSpecs) -> list[tuple[str, Spec, InstanceDecl]]:
         """The selected instances of all files; by default that of a saved run, or else all. Raises SpecError."""
@@ -204,18 +204,18 @@ class Exploration:
 
     def print_report(self, verdict: Verdict, line: Cell, whole: Callable[[], str], *, first: bool) -> None:
         """Prints the `whole` text about an instance, or only a `line` when quiet, unless a program reads stdout."""
-        from quorate.report.text.style import named_sentence
+        from quorate.report.text.style import named_answer
 
         if self.formats.uses_stdout:
             return
         if self.console.quiet:
-            self.console.print_result(named_sentence(f"{verdict.spec} {verdict.instance}", line, self.console.style))
+            self.console.print_result(named_answer(f"{verdict.spec} {verdict.instance}", line, self.console.style))
         else:
             self.console.print_result(whole() if first else f"\n{_RULE}\n\n{whole()}")
 
     def _print_recap(self, verdicts: list[Verdict]) -> None:
         """Prints one line for each instance."""
-        from quorate.report.text.verdicts import recap
+        from quorate.report.text.verdicts import recap_table
 
         if not (self.console.quiet or self.formats.uses_stdout):
-            self.console.print_result(f"\n{_RULE}\n\n{recap(verdicts, self.console.style)}")
+            self.console.print_result(f"\n{_RULE}\n\n{recap_table(verdicts, self.console.style)}")

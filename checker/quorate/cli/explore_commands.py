@@ -18,13 +18,13 @@ from quorate.interpret.instance import selected_instances
 from quorate.interpret.watching import Watcher
 from quorate.language.ir import InstanceDecl, Spec
 from quorate.language.load import load
-from quorate.report.arrivals import marks
+from quorate.report.arrivals import arrival_marks
 from quorate.report.formats.json import trace_to_json
 from quorate.report.text.conform import obstacle_lines
-from quorate.report.text.exploration import labelled, why_deadlock, witnesses
-from quorate.report.text.state_changes import brief
+from quorate.report.text.exploration import deadlock_reason, labelled_lines, witness_lines
+from quorate.report.text.state_changes import brief_text
 from quorate.report.text.style import Cell, printable, table
-from quorate.report.text.trace import View, effects, event, render_trace, state_lines
+from quorate.report.text.trace import View, effect_texts, event_text, render_trace, state_lines
 from quorate.search.answer import ERROR, Answer, End
 from quorate.source import SpecError, did_you_mean, is_module
 from quorate.support.frozen import frozen
@@ -155,7 +155,7 @@ class Commands:
             )
 
     def _effects_text(self, trace: Trace, n: int) -> str:
-        return "; ".join(effects(trace, n, self.console.style))
+        return "; ".join(effect_texts(trace, n, self.console.style))
 
     def _step_or_value(self, line: str) -> None:
         """Take the step that the line names, or print the value of an expression."""
@@ -191,10 +191,10 @@ class Commands:
     def _show_since(self, position: int) -> None:
         """Print the steps after a state of the run, and the watched expressions."""
         trace = self.session.trace
-        marked = marks(trace)
+        marked = arrival_marks(trace)
         rows: list[list[Cell]] = []
         for n, step in enumerate(trace.steps[position:], start=position + 1):
-            rows.append([(str(n), "soft"), (event(step), "strong"), (self._effects_text(trace, n), "plain")])
+            rows.append([(str(n), "soft"), (event_text(step), "strong"), (self._effects_text(trace, n), "plain")])
             if n in marked:
                 rows.append([("", "soft"), (f"  ! {marked[n]}", "warn")])
         if rows:
@@ -278,11 +278,11 @@ class Commands:
 
     def value(self, text: str) -> None:
         shown, clauses = self.session.value(text)
-        self._print(f"  {brief(shown)}")
+        self._print(f"  {brief_text(shown)}")
         for clause in clauses:
             if not (clause.witnesses or any(part.witnesses or part.because for part in clause.because)):
                 continue  # the text says it all
-            self._print("\n".join(witnesses(clause, self.console.style, 4)))
+            self._print("\n".join(witness_lines(clause, self.console.style, 4)))
 
     def show_state(self, _: str) -> None:
         trace = self.session.trace
@@ -299,7 +299,7 @@ class Commands:
     def _show_watched(self) -> None:
         for number, text in enumerate(self.session.watched, start=1):
             try:
-                shown = brief(self.session.value(text)[0])
+                shown = brief_text(self.session.value(text)[0])
             except SpecError as error:
                 shown = f"undefined ({error})"
             self._print_indented(f"watch {number}: {text.strip()} = {shown}")
@@ -314,12 +314,12 @@ class Commands:
 
     def _result_lines(self, result: PropertyResult) -> Iterator[str]:
         if result.kind == "deadlock" and result.status is Status.VIOLATED:
-            yield f"  Deadlock: {why_deadlock(result)}"
+            yield f"  Deadlock: {deadlock_reason(result)}"
             return
         yield f"  {result.name} is {'undefined: ' + result.message if result.message else 'false'}"
         for clause in result.clauses:
-            yield from labelled("fails:", clause.text, clause.place, self.console.style)
-            yield from witnesses(clause, self.console.style, 11)
+            yield from labelled_lines("fails:", clause.text, clause.place, self.console.style)
+            yield from witness_lines(clause, self.console.style, 11)
 
     # --- output -------------------------------------------------------------------------------------
 
@@ -338,7 +338,7 @@ class Commands:
         """Do nothing: `run` ends the session."""
 
     def _print_indented(self, text: str) -> None:
-        self._print("\n".join(self.console.style.indented(printable(text), 2)))
+        self._print("\n".join(self.console.style.indent_lines(printable(text), 2)))
 
     def _print(self, text: str) -> None:
         if text:

@@ -9,8 +9,8 @@ from typing import TYPE_CHECKING
 from quorate.cli.errors import usage_error
 from quorate.cli.output.console import Console
 from quorate.cli.output.progress import ProgressLine, SearchProgress
-from quorate.report.results import Result, invalid
-from quorate.report.text.style import seconds
+from quorate.report.results import Result, invalid_result
+from quorate.report.text.style import format_seconds
 from quorate.source import Diagnostic, SpecError, is_module
 from quorate.support.frozen import frozen
 from quorate.support.resource_limits import ResourceGuard
@@ -44,7 +44,7 @@ class LoadedSpecs:
     @property
     def results(self) -> list[Result]:
         """The results for files with errors."""
-        return [invalid(diagnostics, path) for path, diagnostics in self.refused]
+        return [invalid_result(diagnostics, path) for path, diagnostics in self.refused]
 
     @property
     def warnings(self) -> tuple[Diagnostic, ...]:
@@ -131,7 +131,7 @@ def _load_proofs(requests: Sequence[Request], watches: Sequence[str], line: Prog
 
     def tick() -> None:
         if line.is_due(elapsed := line.clock.seconds):
-            line.show(f"translating the module, {seconds(elapsed)}", elapsed)
+            line.show(f"translating the module, {format_seconds(elapsed)}", elapsed)
 
     with line.start_early(), ResourceGuard(tick=tick):
         return [ModuleProof(each, watches) for each in requests]

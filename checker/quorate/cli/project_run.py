@@ -30,7 +30,7 @@ from quorate.cli.exit_codes import Exit, exit_code_for, worst_exit_code
 from quorate.cli.interrupts import debounce_sigterm
 from quorate.cli.output.console import Console
 from quorate.cli.output.report_files import report_of, utc_timestamp
-from quorate.report.formats.cache import VerdictCache, distrusted
+from quorate.report.formats.cache import VerdictCache, untrusted_cache_warnings
 from quorate.report.results import Report, Result
 from quorate.source import Diagnostic, did_you_mean
 from quorate.verdict import Outcome
@@ -48,7 +48,7 @@ class ProjectRun:
         self.settings, self.console, self.slots, self.fail_fast = settings, console, slots, fail_fast
         self.cache = VerdictCache.default() if cache else VerdictCache(None)
         self._search_warnings: dict[tuple[object, ...], Diagnostic] = {}
-        console.diagnose(distrusted() if cache else ())
+        console.diagnose(untrusted_cache_warnings() if cache else ())
 
     def run_and_report(
         self, paths: Sequence[str], revision: str | None, names: Sequence[str] = (), edited: Sequence[str] = ()

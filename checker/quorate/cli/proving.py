@@ -20,9 +20,9 @@ from quorate.cli.proof_limits import ProofLimits
 from quorate.language import ir
 from quorate.language.load import LoadedSpec
 from quorate.report.formats.cache import VerdictCache
-from quorate.report.results import Result, interrupted, of_verdict, unknown
-from quorate.report.text.proof import answer, dot, report
-from quorate.report.text.style import named_sentence, seconds
+from quorate.report.results import Result, interrupted_result, out_of_budget_result, verdict_result
+from quorate.report.text.proof import answer, proof_graph_to_dot, report
+from quorate.report.text.style import format_seconds, named_answer
 from quorate.report.text.trace import View
 from quorate.source import digests
 from quorate.support.budget import Budget, Stopped
@@ -72,10 +72,10 @@ def proof_results(
         try:
             result = proving()
         except Stopped as reason:
-            result = unknown(path, request.instance or "proof", "proof", str(reason))
+            result = out_of_budget_result(path, request.instance or "proof", "proof", str(reason))
             console.diagnose([limit_diagnostic(reason)])
         except KeyboardInterrupt:
-            result = interrupted(path, request.instance or "proof", "proof")
+            result = interrupted_result(path, request.instance or "proof", "proof")
             console.note(f"{result.title}: {result.message}")
         yield result
         if result.outcome is Outcome.INTERRUPTED:
@@ -112,7 +112,7 @@ def _prove(path: str, loaded: LoadedSpec, request: ProofRequest, console: Consol
         digests((*loaded.sources, *loaded.spec.source.invariants)), request, new_verdict
     )
     _print_verdict(verdict := verdict if watcher is None else watcher.annotate_verdict(verdict), request, console)
-    return replace(of_verdict(verdict, path), cached=is_cached)
+    return replace(verdict_result(verdict, path), cached=is_cached)
 
 
 def _prove_module(proof: ModuleProof, request: ProofRequest, console: Console) -> Result:
@@ -137,7 +137,7 @@ def _prove_module(proof: ModuleProof, request: ProofRequest, console: Console) -
 
     verdict, is_cached = _cached_or_new_verdict((digests(proof.sources), proof.request), request, new_verdict)
     _print_verdict(verdict, request, console)
-    return replace(of_verdict(verdict, proof.request.path), name=proof.request.proof_name, cached=is_cached)
+    return replace(verdict_result(verdict, proof.request.path), name=proof.request.proof_name, cached=is_cached)
 
 
 @contextmanager
@@ -156,16 +156,16 @@ def _cached_or_new_verdict(
     """The verdict, and whether it is a complete proof from the cache."""
     cache = VerdictCache.default() if request.reuses_verdict else VerdictCache(None)
     key = cache.key("proof", inputs, request.solver["timeout"], request.solver["seed"])
-    if (earlier := cache.verdict(key)) is not None:
+    if (earlier := cache.load_verdict(key)) is not None:
         return replace(earlier, notes=(*earlier.notes, _CACHED_NOTE)), True
     if (verdict := new_verdict()).assurance is Assurance.PROVED:
-        cache.keep_verdict(key, verdict)
+        cache.store_verdict(key, verdict)
     return verdict, False
 
 
 def _print_verdict(verdict: Verdict, request: ProofRequest, console: Console) -> None:
     if request.printed and console.quiet:
-        console.print_result(named_sentence(verdict.spec, answer(verdict), console.style))
+        console.print_result(named_answer(verdict.spec, answer(verdict), console.style))
     elif request.printed:
         console.print_result(report(verdict, console.style, View(request.full)))
 
@@ -206,7 +206,7 @@ def _run_proof(
             guard.renew()
             limits.check()
             if line.is_due(elapsed := line.clock.seconds):
-                line.show(f"not all are proved; hunting for a violation, {seconds(elapsed)}", elapsed)
+                line.show(f"not all are proved; hunting for a violation, {format_seconds(elapsed)}", elapsed)
 
         if request.instance is None:
             verdict = prove(spec, options, progress)
@@ -254,4 +254,4 @@ def list_obligations(found: LoadedSpecs, only: tuple[str, ...], json: str | None
 def draw_graphs(results: Iterable[Result], target: str) -> None:
     """Writes the proof graphs of all files for Graphviz."""
     verdicts = [result.verdict for result in results if result.verdict is not None]
-    save_text("".join(dot(v.graph, v.spec) for v in verdicts if v.graph is not None), target)
+    save_text("".join(proof_graph_to_dot(v.graph, v.spec) for v in verdicts if v.graph is not None), target)

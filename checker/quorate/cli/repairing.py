@@ -25,12 +25,12 @@ from quorate.cli.proof_limits import ProofLimits
 from quorate.cli.proving import proof_options
 from quorate.language import ir
 from quorate.language.load import LoadedSpec, load
-from quorate.report.formats.json import decode, document, encode
+from quorate.report.formats.json import decode, encode, report_to_json
 from quorate.report.formats.repair import repair_to_json
-from quorate.report.results import Result, interrupted, invalid, of_verdict, unknown
-from quorate.report.stored_names import without_branch
-from quorate.report.text.repair import answer, lacks_only_rankings, report
-from quorate.report.text.style import named_sentence, seconds
+from quorate.report.results import Result, interrupted_result, invalid_result, out_of_budget_result, verdict_result
+from quorate.report.stored_names import strip_branch
+from quorate.report.text.repair import answer, needs_only_rankings, report
+from quorate.report.text.style import format_seconds, named_answer
 from quorate.report.text.trace import View
 from quorate.source import Source, SpecError, digests
 from quorate.support.budget import Budget, Stopped
@@ -95,14 +95,14 @@ def repair_files(found: LoadedSpecs, request: RepairRequest, formats: Formats, c
             repair = search.find_repair()
         except Stopped as reason:
             console.diagnose([limit_diagnostic(reason)])
-            results.append(unknown(path, "proof", "proof", str(reason)))
+            results.append(out_of_budget_result(path, "proof", "proof", str(reason)))
             continue
         except SpecError as error:
             console.diagnose(error.diagnostics)
-            results.append(invalid(error.diagnostics, path))
+            results.append(invalid_result(error.diagnostics, path))
             continue
         except KeyboardInterrupt:
-            results.append(interrupted(path, "proof", "proof"))
+            results.append(interrupted_result(path, "proof", "proof"))
             console.note(f"{results[-1].title}: {results[-1].message}")
             break
         results.append(search.write_and_print(repair, settled, printed=not formats.uses_stdout))
@@ -115,7 +115,7 @@ def repair_files(found: LoadedSpecs, request: RepairRequest, formats: Formats, c
             break
     code = worst_exit_code(exit_code_for(result.outcome) for result in results)
     whole = report_of(results, found.warnings, code)
-    formats.write(console, whole, {**document(whole), "repairs": repairs})
+    formats.write(console, whole, {**report_to_json(whole), "repairs": repairs})
     recommend(console, formats, results, advice)
     return code
 
@@ -197,14 +197,14 @@ class _FileSearch:
                 refusal = error
         console = self.console
         if printed and console.quiet:
-            console.print_result(named_sentence(found.verdict.spec, answer(found, written), console.style))
+            console.print_result(named_answer(found.verdict.spec, answer(found, written), console.style))
         elif printed:
             console.print_result(report(found, console.style, View(self.request.full), written))
         if refusal is not None:
             console.diagnose(refusal.diagnostics)
-            return replace(invalid(refusal.diagnostics, self.path), repair=found)
+            return replace(invalid_result(refusal.diagnostics, self.path), repair=found)
         verdict = found.repaired if written and found.repaired else found.verdict
-        return replace(of_verdict(verdict, written or self.path), repair=found)
+        return replace(verdict_result(verdict, written or self.path), repair=found)
 
     def _write_repair(self, found: ProofRepair, settled: set[str]) -> tuple[str, ProofRepair]:
         """Returns the file that it has written, if any, and the repair as it is there. Raises SpecError (Q0715)."""
@@ -219,7 +219,7 @@ class _FileSearch:
         if found.repaired is not None and self.request.write and found.repaired.unprovable:
             return None
         if found.repaired is not None and self.request.write:
-            purpose = "look for a ranking" if lacks_only_rankings(found) else "search for what is still missing"
+            purpose = "look for a ranking" if needs_only_rankings(found) else "search for what is still missing"
             return NextCommand(purpose, ["infer", self.path])
         if found.repaired is not None and self.loaded.spec.source.invariants:
             return NextCommand(
@@ -231,7 +231,7 @@ class _FileSearch:
             return NextCommand(
                 "go on from these candidates", command_line.arguments_with(*[] if self.request.resume else ["--resume"])
             )
-        if lacks_only_rankings(found) and not found.verdict.cut:
+        if needs_only_rankings(found) and not found.verdict.cut:
             return ranking_advice(["infer", self.path], has_looked=self.request.solver.get("suggest", True))
         return None
 
@@ -338,10 +338,10 @@ class _LemmaSearchProgress(ProgressLine):
         self.limits.check()
         counts = [count(now.counterexamples, "counterexample"), count(now.lemmas, "candidate")]
         self.text = ", ".join([_STAGES[now.stage], *(counts if now.counterexamples else [])])
-        self.text += f", to prove {without_branch(now.subject)}" if now.subject else ""
+        self.text += f", to prove {strip_branch(now.subject)}" if now.subject else ""
 
     def refresh(self) -> None:
         self.limits.tick()
         elapsed = self.clock.seconds
         if self.is_due(elapsed):
-            self.show(f"{seconds(elapsed)}, {self.text}", elapsed)
+            self.show(f"{format_seconds(elapsed)}, {self.text}", elapsed)

@@ -17,7 +17,7 @@ from quorate.debugger.step_names import matching_indices
 from quorate.debugger.until import COMPILED_STATES
 from quorate.debugger.walk import DisabledSteps, NamedStep, StepReasons, Walk, command_error
 from quorate.report.formats.step_names import stored_event
-from quorate.report.text.trace import event
+from quorate.report.text.trace import event_text
 from quorate.search.answer import Answer, End, Found
 from quorate.search.problem import Options
 from quorate.search.progress import OnProgress
@@ -152,9 +152,13 @@ class ModuleSession(Walk[Successor]):
         groups: dict[tuple[str, object], list[Obstacle]] = defaultdict(list)
         for (action, arguments, _), reason in self._reference.blocked(self._state):
             step = Step(action, "action", tuple((name, shown(x, self._model.order)) for name, x in arguments))
-            if matching_indices(text, [event(step)]) if text else all(each.shown.action != action for each in enabled):
+            if (
+                matching_indices(text, [event_text(step)])
+                if text
+                else all(each.shown.action != action for each in enabled)
+            ):
                 clause = self._stepper.replay.traces.clause(reason, is_of_step=False)
-                groups[action, clause.place].append(Obstacle(event(step), "guard", clause=clause))
+                groups[action, clause.place].append(Obstacle(event_text(step), "guard", clause=clause))
         obstacles = tuple(replace(first, others=len(others)) for first, *others in groups.values())
         names = tuple(dict.fromkeys(each.name for each in enabled if text))
         if text and not (names or obstacles):

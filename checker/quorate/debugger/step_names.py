@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterator, Sequence
 
 from quorate.language import ir
 from quorate.report.formats.step_names import stored_event
-from quorate.report.text.trace import event
+from quorate.report.text.trace import event_text
 from quorate.support.frozen import frozen
 from quorate.verdict import Step
 
@@ -21,7 +21,7 @@ _OTHER_NODE = ("from", "to", "reaches")  # the node after such a word is not the
 
 def notation_of(text: str) -> Callable[[Step], str]:
     """How the text names steps. Scripts for earlier releases write maps as saved runs do, without arrows."""
-    return stored_event if "[" in text and "->" not in text else event
+    return stored_event if "[" in text and "->" not in text else event_text
 
 
 def matching_indices(text: str, names: Sequence[str], picks: frozenset[str] = frozenset()) -> list[int]:

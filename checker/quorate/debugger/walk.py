@@ -10,7 +10,7 @@ from typing import Generic, Protocol, TypeVar
 from quorate.bounds import Bound
 from quorate.check.steering.saved_runs import SavedRun
 from quorate.debugger.step_names import matching_indices, notation_of
-from quorate.report.text.trace import event
+from quorate.report.text.trace import event_text
 from quorate.search.answer import Answer
 from quorate.search.progress import OnProgress
 from quorate.source import Diagnostic, Span, SpecError
@@ -37,7 +37,7 @@ class NamedStep(Generic[_T]):
 
     @property
     def name(self) -> str:
-        return event(self.shown)
+        return event_text(self.shown)
 
 
 @frozen

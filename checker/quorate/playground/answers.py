@@ -15,7 +15,7 @@ from quorate.language.load import load_source
 from quorate.language.syntax.parser import source_of
 from quorate.report.html import page as html
 from quorate.report.text import verdicts as text
-from quorate.report.text.style import Style, clean
+from quorate.report.text.style import Style, sanitize
 from quorate.search.check import check
 from quorate.search.interpreted.reference import up_to
 from quorate.search.problem import Options
@@ -136,7 +136,7 @@ def _prove(spec: ir.Spec, notify: Notify) -> Verdict:
 
 def _result_fields(verdict: Verdict, warnings: Iterable[Diagnostic], width: int) -> dict[str, Any]:
     line, tone = text.answer(verdict)
-    report = clean(text.report(verdict, Style(width, color=True)), color=True)
+    report = sanitize(text.report(verdict, Style(width, color=True)), color=True)
     counterexample = any(p.trace for p in verdict.violations) or any(o.failure for o in verdict.obligations)
     return {
         "line": line,

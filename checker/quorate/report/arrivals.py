@@ -23,36 +23,36 @@ from quorate.report.stored_names import role_of
 from quorate.source import printable
 from quorate.verdict import BagValue, MapValue, RecordValue, SeqValue, SetValue, ShownValue, Step, Trace, show
 
-MOST_MARKS = 6
+MAX_MARKS = 6
 """The most marks of one kind for one type of message. If there are more, the first and the last ones are kept."""
 
 
-def marks(trace: Trace) -> dict[int, str]:
+def arrival_marks(trace: Trace) -> dict[int, str]:
     """The marks by number of the step, such as `late: sent in step 2, before n0 crashed in step 4`."""
-    past = _Past(trace)
+    past = _MessageHistory(trace)
     alike: dict[tuple[str, str], list[tuple[int, str]]] = defaultdict(list)
     for n, step in enumerate(trace.steps, start=1):
-        if step.received is not None and (node := _node(step)) is not None and step.kind != "lose":
+        if step.received is not None and (node := _node_of_step(step)) is not None and step.kind != "lose":
             if again := past.again(step.received, node):
                 alike["again", step.received.name].append((n, again))
-            elif late := past.late(step.received, node):
+            elif late := past.late_note(step.received, node):
                 alike["late", step.received.name].append((n, late))
-        past.add(n)
+        past.record_step(n)
     return {
         n: printable(f"{kind}: {text}")
         for (kind, _), found in alike.items()
-        for n, text in (found[0], *found[1 - MOST_MARKS :])
+        for n, text in (found[0], *found[1 - MAX_MARKS :])
     }
 
 
-class _Past:
+class _MessageHistory:
     """The numbers of the steps so far, by message and by node. A vector clock has a step number for each node."""
 
     def __init__(self, trace: Trace) -> None:
         self._trace = trace
         self._sent: dict[RecordValue, list[int]] = defaultdict(list)
         start = zip(trace.variables, trace.states[0], strict=True)
-        for message, copies in _copies(value for variable, value in start if variable.network).items():
+        for message, copies in _count_copies(value for variable, value in start if variable.network).items():
             self._sent[message] = [0] * copies
         self._spent: Counter[tuple[RecordValue, str | None]] = Counter()  # the copies that have arrived or are lost
         self._received: dict[tuple[RecordValue, str], list[int]] = defaultdict(list)
@@ -65,12 +65,12 @@ class _Past:
         # message was sent after that step, and the step that received it.
         self._news: dict[tuple[str, str | None], list[tuple[int, bool, int]]] = defaultdict(list)
 
-    def add(self, n: int) -> None:
+    def record_step(self, n: int) -> None:
         """Record step `n`."""
         step = self._trace.steps[n - 1]
-        node = _node(step)
+        node = _node_of_step(step)
         if step.received is not None:
-            way = _way(step.received, node)
+            way = _delivery_key(step.received, node)
             self._spent[way] = min(self._spent[way] + 1, len(self._sent[step.received]))
         if step.kind == "lose":
             return
@@ -100,16 +100,16 @@ class _Past:
     def again(self, message: RecordValue, node: str) -> str:
         """When the message was sent and received. Empty if this arrival can be the first of a copy."""
         sent, received = self._sent[message], self._received[message, node]
-        if not received or self._spent[_way(message, node)] < len(sent):
+        if not received or self._spent[_delivery_key(message, node)] < len(sent):
             return ""
-        return (f"{_when(sent)}, " if sent else "") + f"already received in {_steps(received)}"
+        return (f"{_sent_text(sent)}, " if sent else "") + f"already received in {_step_numbers_text(received)}"
 
-    def late(self, message: RecordValue, node: str) -> str:
+    def late_note(self, message: RecordValue, node: str) -> str:
         """When the message was sent, and what has happened since then. Empty if it is not late."""
         if not any(sent := self._sent[message]):
             return ""
-        steps, last, when = self._trace.steps, sent[-1], _when(sent)
-        sender = _node(steps[last - 1])
+        steps, last, when = self._trace.steps, sent[-1], _sent_text(sent)
+        sender = _node_of_step(steps[last - 1])
         for each in (node, sender):
             if n := _first_after(self._crashes[each], last):
                 return f"{when}, before {each} crashed in step {n}"
@@ -126,7 +126,7 @@ class _Past:
         return ""
 
 
-def _copies(networks: Iterable[ShownValue]) -> Counter[RecordValue]:
+def _count_copies(networks: Iterable[ShownValue]) -> Counter[RecordValue]:
     """The copies of each message. Several variables or links can hold the same copy, so they do not add up."""
     found: Counter[RecordValue] = Counter()
     for value in networks:
@@ -136,20 +136,20 @@ def _copies(networks: Iterable[ShownValue]) -> Counter[RecordValue]:
             case BagValue(copies):
                 found |= Counter({each: n for each, n in copies if isinstance(each, RecordValue)})
             case MapValue(entries):
-                found |= _copies(link for _, link in entries)
+                found |= _count_copies(link for _, link in entries)
     return found
 
 
-def _way(message: RecordValue, node: str | None) -> tuple[RecordValue, str | None]:
+def _delivery_key(message: RecordValue, node: str | None) -> tuple[RecordValue, str | None]:
     """A message without a receiver has its own copies for each node."""
     return message, None if "to" in dict(message.fields) else node
 
 
-def _node(step: Step) -> str | None:
-    return None if step.node is None else _name(role_of(step), step.node)
+def _node_of_step(step: Step) -> str | None:
+    return None if step.node is None else _unique_node_name(role_of(step), step.node)
 
 
-def _name(role: str, node: str) -> str:
+def _unique_node_name(role: str, node: str) -> str:
     """A unique name of a node. The nodes of all ordered roles are numbers."""
     return f"{role} {node}" if node.isdigit() else node
 
@@ -158,7 +158,7 @@ def _changed_nodes(trace: Trace, n: int) -> set[str]:
     """The nodes among the arguments of step `n` with a field that it changes."""
     arguments = [value for _, value in trace.steps[n - 1].arguments]
     return {
-        _name(variable.role, show(key))
+        _unique_node_name(variable.role, show(key))
         for variable, old, new in zip(trace.variables, trace.states[n - 1], trace.states[n], strict=True)
         if variable.role is not None and not variable.ghost and isinstance(old, MapValue) and isinstance(new, MapValue)
         for (key, before), (_, after) in zip(old.entries, new.entries, strict=False)
@@ -171,14 +171,14 @@ def _first_after(steps: list[int], start: int) -> int | None:
     return steps[at] if at < len(steps) else None
 
 
-def _when(sent: list[int]) -> str:
+def _sent_text(sent: list[int]) -> str:
     if sent[0]:
-        return f"sent in {_steps(sent)}"
+        return f"sent in {_step_numbers_text(sent)}"
     later = [n for n in sent if n]
-    return "sent at the start" + (f" and in {_steps(later)}" if later else "")
+    return "sent at the start" + (f" and in {_step_numbers_text(later)}" if later else "")
 
 
-def _steps(numbers: list[int]) -> str:
+def _step_numbers_text(numbers: list[int]) -> str:
     """`step 2`, `steps 2 and 5`, or the first and the last of more."""
     first, last = numbers[0], numbers[-1]
     if first == last:

@@ -14,7 +14,7 @@ from quorate.report.results import KNOWN_GAP, PLAIN, Result
 from quorate.report.text import proof
 from quorate.report.text.exploration import headline, render_result
 from quorate.report.text.summary import result_answer
-from quorate.report.text.unchecked import not_checked
+from quorate.report.text.unchecked import unchecked_warning
 from quorate.report.text.verdicts import answer, status_cell
 from quorate.support.frozen import frozen
 from quorate.verdict import ObligationResult, Outcome, PropertyResult, Status, Verdict
@@ -52,7 +52,7 @@ class Case:
         return self.row or ": ".join(dict.fromkeys(filter(None, reasons)))
 
 
-_WHOLE: dict[Outcome, CaseStatus] = {
+_STATUS_BY_OUTCOME: dict[Outcome, CaseStatus] = {
     Outcome.PASSED: "",
     Outcome.KNOWN: "skipped",
     Outcome.VIOLATED: "failure",
@@ -68,44 +68,49 @@ _WHOLE: dict[Outcome, CaseStatus] = {
 }
 
 
-def cases(result: Result) -> tuple[Case, ...]:
+def cases_of_result(result: Result) -> tuple[Case, ...]:
     """The test cases of one result: at least one, and if the result is not a success, at least one that is not
     either."""
-    found = tuple(_cases(result))
-    last = whole(result)
+    found = tuple(_checklist_cases(result))
+    last = overall_case(result)
     if not found or last.answer == "error" or (last.answer and all(case.answer != last.answer for case in found)):
         return (*found, last)
     return found
 
 
-def whole(result: Result) -> Case:
+def overall_case(result: Result) -> Case:
     """The result as a whole as a case, with the name of its instance."""
     verdict = result.verdict
     message = result.message or (answer(verdict)[0] if verdict is not None else result.outcome.value)
     text = "\n\n".join(d.render() for d in result.diagnostics) or message
     return Case(
-        result.name or "spec", _WHOLE[result.outcome], result.outcome.value, message, text, result_answer(result)[0]
+        result.name or "spec",
+        _STATUS_BY_OUTCOME[result.outcome],
+        result.outcome.value,
+        message,
+        text,
+        result_answer(result)[0],
     )
 
 
-def _cases(result: Result) -> Iterator[Case]:
+def _checklist_cases(result: Result) -> Iterator[Case]:
     if (verdict := result.verdict) is not None:
-        unchecked = {entry.item for entry in result.unchecked}
+        unchecked = {entry.item for entry in result.unchecked_entries}
         for entry in result.entries:
             if entry.item in unchecked:
-                yield Case(entry.item.name, "skipped", NOT_CHECKED, not_checked([entry], verdict))
+                yield Case(entry.item.name, "skipped", NOT_CHECKED, unchecked_warning([entry], verdict))
             elif result.outcome is Outcome.WEAK and entry.falls_short_of(result.accepted):
-                yield replace(whole(result), name=entry.item.name)
+                yield replace(overall_case(result), name=entry.item.name)
             elif entry.standing is Standing.PASSED and entry.falls_short_of(result.accepted):
                 why = f"bounded to depth {verdict.depth_bound}, but the settings require all states"
-                yield Case(entry.item.name, *_open(result), why)
+                yield Case(entry.item.name, *_undecided_status(result), why)
             else:
-                yield _case(result, verdict, entry)
+                yield _entry_case(result, verdict, entry)
         for item in verdict.left_out:
             yield Case(item.name, "skipped", NOT_CHECKED, "not proved: without a ranking, only instances check it")
 
 
-def _case(result: Result, verdict: Verdict, entry: Entry) -> Case:
+def _entry_case(result: Result, verdict: Verdict, entry: Entry) -> Case:
     name, p, expectation = entry.item.name, entry.result, entry.expectation
     if entry.standing is Standing.PASSED:
         return Case(name, message=p.message if p is not None and p in verdict.qualified else "")
@@ -117,17 +122,19 @@ def _case(result: Result, verdict: Verdict, entry: Entry) -> Case:
             known = Outcome.KNOWN.value
             return Case(name, "skipped", known, f"{known}: {title}", text, f"{row}; {known}")
         if entry.is_open:
-            return Case(name, *_open(result), title, text, row)
+            return Case(name, *_undecided_status(result), title, text, row)
         return Case(name, "failure", p.kind, title, text, row)
     if p is not None:
-        return Case(name, *_open(result), p.message or "not decided", "\n\n".join(_obligations(verdict, p)))
+        return Case(
+            name, *_undecided_status(result), p.message or "not decided", "\n\n".join(_unproved_reasons(verdict, p))
+        )
     if expectation is not None and entry.standing is Standing.FAILED:
         found = f"found {expectation.found}"
         return Case(name, "failure", "expectation not met", found, row=f"{Word.VIOLATED} expectation: {found}")
-    return Case(name, *_open(result), "not decided" + (f": {expectation.found}" if expectation else ""))
+    return Case(name, *_undecided_status(result), "not decided" + (f": {expectation.found}" if expectation else ""))
 
 
-def _open(result: Result) -> tuple[CaseStatus, str]:
+def _undecided_status(result: Result) -> tuple[CaseStatus, str]:
     """The answer and type of an undecided case, by the outcome of the result as a whole."""
     if result.outcome in (Outcome.PASSED, Outcome.KNOWN):
         return "skipped", NOT_CHECKED
@@ -136,18 +143,18 @@ def _open(result: Result) -> tuple[CaseStatus, str]:
     return "error", result.outcome.value
 
 
-def _obligations(verdict: Verdict, p: PropertyResult) -> Iterator[str]:
+def _unproved_reasons(verdict: Verdict, p: PropertyResult) -> Iterator[str]:
     """The reasons why a property is not proved."""
 
     def reason(o: ObligationResult) -> str:
         if o.failure is not None:
             return proof.render_failure(o, PLAIN)
-        return f"{o.name}: {proof.why_undecided(o) or o.status.value}"
+        return f"{o.name}: {proof.undecided_reason(o) or o.status.value}"
 
     return (reason(o) for o in verdict.obligations if o.property == p.name and o.status is not Status.HOLDS)
 
 
-def numbers(result: Result) -> Iterator[tuple[str, str]]:
+def result_statistics(result: Result) -> Iterator[tuple[str, str]]:
     """The scope and the statistics of a result, as names and texts."""
     yield "outcome", result.outcome.value
     yield "cached", "true" if result.cached else "false"

@@ -11,12 +11,12 @@ from hashlib import blake2b
 from typing import Literal, TypeVar
 
 from quorate.report.results import PLAIN, Report, Result
-from quorate.report.shared_runs import length
+from quorate.report.shared_runs import trace_length
 from quorate.report.text import proof
 from quorate.report.text.exploration import headline, render_result
 from quorate.report.text.look import render_run, run_warning
 from quorate.report.text.trace import View
-from quorate.report.text.unchecked import not_checked
+from quorate.report.text.unchecked import unchecked_warning
 from quorate.source import Diagnostic, Severity, is_option
 from quorate.support.frozen import frozen
 from quorate.verdict import Assurance, ObligationResult, Outcome, Place, PropertyResult, Status, Trace, Verdict
@@ -133,19 +133,19 @@ class Finding:
         return blake2b(text.encode(errors="surrogatepass"), digest_size=16).hexdigest()
 
 
-def findings(report: Report) -> tuple[Finding, ...]:
+def collect_findings(report: Report) -> tuple[Finding, ...]:
     """All findings of all results, in order, then warnings about the files."""
-    found = [f for result in report.results for f in (*_of_result(result), *_within_bounds(result))]
-    found += [*(_of_diagnostic(d, "") for d in report.warnings), *remarks(report.results)]
-    return tuple(_numbered(map(_in_a_file, found)))
+    found = [f for result in report.results for f in (*_result_findings(result), *_bounded_liveness_notes(result))]
+    found += [*(_diagnostic_finding(d, "") for d in report.warnings), *spec_warnings(report.results)]
+    return tuple(_number_duplicates(map(_drop_option_place, found)))
 
 
-def _in_a_file(finding: Finding) -> Finding:
+def _drop_option_place(finding: Finding) -> Finding:
     """A finding in the value of an option belongs to the checked file as a whole."""
     return replace(finding, place=None, end=None) if is_option(finding.source) else finding
 
 
-def _within_bounds(result: Result) -> Iterator[Finding]:
+def _bounded_liveness_notes(result: Result) -> Iterator[Finding]:
     """Notes on the scope of liveness properties. They are not warnings, because a correct spec can have them."""
     for p in result.verdict.properties if result.verdict is not None else ():
         if p.only_within_bounds:
@@ -153,7 +153,7 @@ def _within_bounds(result: Result) -> Iterator[Finding]:
             yield Finding("only-within-bounds", "note", result.file, title, title, f"{result.name} {p.name}", p.place)
 
 
-def _numbered(found: Iterable[Finding]) -> Iterator[Finding]:
+def _number_duplicates(found: Iterable[Finding]) -> Iterator[Finding]:
     """Add a number to `about` where different findings have the same, such as two fields of one name."""
     seen: dict[tuple[str, ...], dict[tuple[Place | None, str], int]] = {}
     for f in found:
@@ -162,20 +162,20 @@ def _numbered(found: Iterable[Finding]) -> Iterator[Finding]:
         yield replace(f, about=f"{f.about}\0{number}") if number else f
 
 
-def _of_result(result: Result) -> Iterator[Finding]:
-    found = [*(_of_diagnostic(d, result.file) for d in result.diagnostics)]
+def _result_findings(result: Result) -> Iterator[Finding]:
+    found = [*(_diagnostic_finding(d, result.file) for d in result.diagnostics)]
     if result.verdict is not None:
-        found += _of_verdict(result, result.verdict)
+        found += _verdict_findings(result, result.verdict)
     if result.outcome in _BY_OUTCOME and not any(f.level == "error" for f in found):
-        found.append(_whole(result))
+        found.append(_outcome_finding(result))
     elif result.outcome in (Outcome.INTERRUPTED, Outcome.BUDGET, Outcome.WEAK, Outcome.INTERNAL):
-        found.append(_whole(result))  # the findings so far are not complete
+        found.append(_outcome_finding(result))  # the findings so far are not complete
     yield from found
 
 
-def _of_verdict(result: Result, verdict: Verdict) -> Iterator[Finding]:
+def _verdict_findings(result: Result, verdict: Verdict) -> Iterator[Finding]:
     for violation in (*verdict.failures, *verdict.doubts):
-        yield _violation(result, verdict, violation)
+        yield _violation_finding(result, verdict, violation)
     for expectation in verdict.expectations:
         if expectation.met is False:
             title = f"{result.name}: expected {expectation.text.removeprefix('expect ')}, found {expectation.found}"
@@ -186,20 +186,20 @@ def _of_verdict(result: Result, verdict: Verdict) -> Iterator[Finding]:
         known = result.outcome is Outcome.KNOWN or o.property in result.known
         level: Level = "note" if known else "error"
         if o.failure is not None:
-            yield replace(_not_inductive(result, o), level=level, known=known)
+            yield replace(_induction_finding(result, o), level=level, known=known)
         elif o.status is Status.UNKNOWN and not cut:
             title = f"{o.name} was not decided"
-            why = proof.why_undecided(o) or title
-            yield Finding("not-proved", level, result.file, title, why, _subject(o), o.place, known=known)
+            why = proof.undecided_reason(o) or title
+            yield Finding("not-proved", level, result.file, title, why, _obligation_identity(o), o.place, known=known)
 
 
-def _violation(result: Result, verdict: Verdict, violation: PropertyResult) -> Finding:
+def _violation_finding(result: Result, verdict: Verdict, violation: PropertyResult) -> Finding:
     unreached = violation.status is Status.UNREACHED
     rule = "unreachable" if unreached else _BY_KIND.get(violation.kind, "violated-invariant")
     rule = "unknown" if violation in verdict.doubts else rule
     title = f"{headline(violation, verdict)} ({verdict.spec}, {result.name})"
     known = not result.is_new(violation)
-    is_long = length(violation) >= LONG_RUN
+    is_long = trace_length(violation) >= LONG_RUN
     return Finding(
         rule,
         "note" if known else "error",
@@ -214,7 +214,7 @@ def _violation(result: Result, verdict: Verdict, violation: PropertyResult) -> F
     )
 
 
-def _not_inductive(result: Result, o: ObligationResult) -> Finding:
+def _induction_finding(result: Result, o: ObligationResult) -> Finding:
     assert o.failure is not None
     return Finding(
         "not-inductive",
@@ -222,24 +222,24 @@ def _not_inductive(result: Result, o: ObligationResult) -> Finding:
         result.file,
         proof.headline(o),
         proof.render_failure(o, PLAIN),
-        _subject(o),
+        _obligation_identity(o),
         o.place,
         trace=(o.failure.spurious or o.failure).trace,
     )
 
 
-def _subject(o: ObligationResult) -> str:
+def _obligation_identity(o: ObligationResult) -> str:
     return " ".join((o.kind, o.property, o.action, "" if o.place is None else o.place.text.strip()))
 
 
-def _whole(result: Result) -> Finding:
+def _outcome_finding(result: Result) -> Finding:
     """The result itself as a finding, if it has no more specific one."""
     why = result.message or (result.verdict.reason if result.verdict is not None else "")
     title = f"{result.name or result.file}: {result.outcome.value}" + (f": {why}" if why else "")
     return Finding(_BY_OUTCOME[result.outcome], "error", result.file, title, title, result.name, result.place)
 
 
-def _of_diagnostic(diagnostic: Diagnostic, file: str) -> Finding:
+def _diagnostic_finding(diagnostic: Diagnostic, file: str) -> Finding:
     span = diagnostic.span
     place = None if span is None else Place(span.source.name, span.line, span.column, span.source.line(span.line))
     if span is not None and not is_option(name := (span.source.host or span.source).name):
@@ -259,7 +259,7 @@ def _of_diagnostic(diagnostic: Diagnostic, file: str) -> Finding:
 # --- warnings about a spec as a whole ---------------------------------------------------------------
 
 
-def remarks(results: Iterable[Result]) -> tuple[Finding, ...]:
+def spec_warnings(results: Iterable[Result]) -> tuple[Finding, ...]:
     """Open entries, actions that no instance takes, implications that no instance tests, and unused lemmas.
 
     An action or implication is reported only if a fully explored instance lacks it, and no instance covers it.
@@ -271,35 +271,35 @@ def remarks(results: Iterable[Result]) -> tuple[Finding, ...]:
     for result in results:
         if result.verdict is not None:
             by_file.setdefault(result.file, []).append(result.verdict)
-            found += _not_checked(result, result.verdict)
-            found += _open_runs(result, result.verdict)
-            found += _larger_run(result, result.verdict)
-    found += _assumed_delivery(results)
+            found += _unchecked_findings(result, result.verdict)
+            found += _open_run_findings(result, result.verdict)
+            found += _larger_run_findings(result, result.verdict)
+    found += _assumed_delivery_notes(results)
     needed = {place for verdicts in by_file.values() for verdict in verdicts for place in _inherited_premises(verdict)}
-    return (*found, *(f for file, verdicts in by_file.items() for f in _remarks(file, verdicts, needed)))
+    return (*found, *(f for file, verdicts in by_file.items() for f in _file_warnings(file, verdicts, needed)))
 
 
-def _not_checked(result: Result, verdict: Verdict) -> Iterator[Finding]:
-    if entries := result.unchecked:
+def _unchecked_findings(result: Result, verdict: Verdict) -> Iterator[Finding]:
+    if entries := result.unchecked_entries:
         rule = "assumed-view" if verdict.assumes_view else "not-checked"
-        title = f"{result.name}: {not_checked(entries, verdict)}"
+        title = f"{result.name}: {unchecked_warning(entries, verdict)}"
         yield Finding(rule, "warning", result.file, title, title, result.name, result.place or entries[0].item.place)
 
 
-def _open_runs(result: Result, verdict: Verdict) -> Iterator[Finding]:
+def _open_run_findings(result: Result, verdict: Verdict) -> Iterator[Finding]:
     for run in verdict.open_runs:
-        finding = _violation(result, verdict, run)
+        finding = _violation_finding(result, verdict, run)
         yield replace(finding, rule="open-run", level="note" if finding.known else "warning")
 
 
-def _larger_run(result: Result, verdict: Verdict) -> Iterator[Finding]:
+def _larger_run_findings(result: Result, verdict: Verdict) -> Iterator[Finding]:
     if verdict.look and (run := verdict.look.run) and (text := render_run(verdict, PLAIN)):
-        finding = _violation(result, verdict, run.violation)
+        finding = _violation_finding(result, verdict, run.violation)
         title = f"{result.name}: {run_warning(run)}"
         yield replace(finding, rule="larger-instance", level="warning", title=title, text=text)
 
 
-def _assumed_delivery(results: Iterable[Result]) -> Iterator[Finding]:
+def _assumed_delivery_notes(results: Iterable[Result]) -> Iterator[Finding]:
     """One note for each file, because the table of a project has no room for the notes of its verdicts."""
     by_file: dict[str, dict[str, Place | None]] = {}
     for result in results:
@@ -319,7 +319,7 @@ def _inherited_premises(verdict: Verdict) -> Iterator[Place]:
         yield from (p for p in map(places.get, premises) if p is not None and own is not None and p.file != own.file)
 
 
-def _remarks(file: str, verdicts: list[Verdict], needed: set[Place]) -> Iterator[Finding]:
+def _file_warnings(file: str, verdicts: list[Verdict], needed: set[Place]) -> Iterator[Finding]:
     whole = [v for v in verdicts if v.assurance is Assurance.EXHAUSTIVE]
     if all(v.assumes_view for v in whole):  # a view can hide the steps of an action
         whole = []
@@ -327,14 +327,14 @@ def _remarks(file: str, verdicts: list[Verdict], needed: set[Place]) -> Iterator
     level: Level = "note" if any(v.is_large for v in verdicts) else "warning"
     partial = [v for v in verdicts if v.assurance is not Assurance.EXHAUSTIVE and v.graph is None]
     scope = "any fully explored instance" if partial else "any instance"
-    idle = _in_all([{a.name for a in v.census.actions if a.taken == 0} for v in whole])
+    idle = _intersect_all([{a.name for a in v.census.actions if a.taken == 0} for v in whole])
     idle -= {name for v in partial for name in _taken_actions(v)}
     for action in whole[0].census.actions if whole else ():
         if action.name in idle:
             title = f"{action.name} is never taken in {scope}"
             title += "; a bound may prevent it" if any(cut for v in whole for _, cut in v.census.bounds) else ""
             yield Finding("idle-action", level, file, title, title, action.name, action.place)
-    untested = _in_all([{(c.text, c.place) for c in v.census.vacuous} for v in whole])
+    untested = _intersect_all([{(c.text, c.place) for c in v.census.vacuous} for v in whole])
     violated = [clause.text for v in partial for p in v.violations for clause in p.clauses]
     for clause in whole[0].census.vacuous if whole else ():
         if (clause.text, clause.place) in untested and not any(clause.text in text for text in violated):
@@ -363,5 +363,5 @@ def _taken_actions(verdict: Verdict) -> Iterator[str]:
     yield from (step.action for p in verdict.properties if p.trace is not None for step in p.trace.steps)
 
 
-def _in_all(sets: list[set[_T]]) -> set[_T]:
+def _intersect_all(sets: list[set[_T]]) -> set[_T]:
     return set.intersection(*sets) if sets else set()

@@ -36,19 +36,21 @@ def _is_tla(value: ShownValue) -> bool:
     return is_own or (isinstance(value, SetValue) and any(map(_is_tla, value.items)))
 
 
-def with_processes(trace: Trace) -> Trace | None:
+def infer_processes(trace: Trace) -> Trace | None:
     """The run as that of a spec with one role and a network, or None if no process is evident."""
     held = _messages_in_states(trace)
     steps = [_with_messages(step, held[n], held[n + 1]) for n, step in enumerate(trace.steps)]
     ends = [x for state in held for message in state for name, x in message.fields if name in ("from", "to")]
-    processes = _processes(trace, [each for each in ends if _is_atom(each)])
-    actors = [_actor(trace, n, step, processes) for n, step in enumerate(steps)]
+    processes = _guess_processes(trace, [each for each in ends if _is_atom(each)])
+    actors = [_guess_actor(trace, n, step, processes) for n, step in enumerate(steps)]
     if all(each is None for each in actors):
         return None
-    steps = [_taken_by(step, actor) for step, actor in zip(steps, actors, strict=True)]
+    steps = [_assign_actor(step, actor) for step, actor in zip(steps, actors, strict=True)]
     state = MapValue(tuple((each, None) for each in processes)), SetValue((*held[0],))
     variables = Variable(_ROLE, _ROLE), Variable("network", network=True)
-    return replace(trace, variables=variables, states=(state,) * len(trace.states), steps=(*_without_doubts(steps),))
+    return replace(
+        trace, variables=variables, states=(state,) * len(trace.states), steps=(*_drop_uncertain_sends(steps),)
+    )
 
 
 # --- messages ---------------------------------------------------------------------------------------
@@ -57,15 +59,15 @@ def with_processes(trace: Trace) -> Trace | None:
 def _messages_in_states(trace: Trace) -> list[Counter[RecordValue]]:
     found = [Counter[RecordValue]() for _ in trace.states]
     for at, variable in enumerate(trace.variables):
-        own = [[*_items(trace.states[0][at], state[at], variable.name)] for state in trace.states]
+        own = [[*_collection_items(trace.states[0][at], state[at], variable.name)] for state in trace.states]
         has_receivers = all(any(map(_RECEIVER.fullmatch, _fields(item))) for state in own for _, item in state)
         if has_receivers or _NETWORK.search(variable.name):
             for counts, state in zip(found, own, strict=True):
-                counts.update(_message(item, variable.name, path) for path, item in state)
+                counts.update(_as_message(item, variable.name, path) for path, item in state)
     return found
 
 
-def _items(first: ShownValue, value: ShownValue, path: str) -> Iterator[tuple[str, ShownValue]]:
+def _collection_items(first: ShownValue, value: ShownValue, path: str) -> Iterator[tuple[str, ShownValue]]:
     """The elements of the sets, queues and bags in a value. The `first` value of the run shows where these are."""
     if not isinstance(first, _COLLECTIONS):
         return
@@ -74,12 +76,12 @@ def _items(first: ShownValue, value: ShownValue, path: str) -> Iterator[tuple[st
         yield from ((path, key) for key, n in table.items() if isinstance(n, int) for _ in range(min(n, 9)))
     elif channels and not any(any(map(_RECEIVER.fullmatch, _fields(each))) for each in channels.values()):
         for key in (each for each in channels if each in table):
-            yield from _items(channels[key], table[key], f"{path}[{show(key)}]")
+            yield from _collection_items(channels[key], table[key], f"{path}[{show(key)}]")
     elif isinstance(value, SetValue | TlaSequence):
         yield from ((path, item) for item in value.items)
 
 
-def _message(item: ShownValue, variable: str, path: str) -> RecordValue:
+def _as_message(item: ShownValue, variable: str, path: str) -> RecordValue:
     fields = _fields(item) or {"value": item}
     kind = next((name for name in fields if _KIND.fullmatch(name) and _is_atom(fields[name])), None)
     ends = {end: next(filter(names.fullmatch, fields), None) for end, names in (("from", _SENDER), ("to", _RECEIVER))}
@@ -93,7 +95,7 @@ def _with_messages(step: Step, before: Counter[RecordValue], after: Counter[Reco
     """A step receives a message that it removes, or one of its arguments that its own sender could receive."""
     if _COPY.search(step.action):
         return step
-    named = (_message(value, "", "") for _, value in step.arguments if _fields(value))
+    named = (_as_message(value, "", "") for _, value in step.arguments if _fields(value))
     read = (
         x for own in named for x in before if own.name in ("", x.name) and x.fields[: len(own.fields)] == own.fields
     )
@@ -106,7 +108,7 @@ def _with_messages(step: Step, before: Counter[RecordValue], after: Counter[Reco
     return replace(step, kind=kind, received=received, sent=(*(after - before),))
 
 
-def _without_doubts(steps: Sequence[Step]) -> Iterator[Step]:
+def _drop_uncertain_sends(steps: Sequence[Step]) -> Iterator[Step]:
     """A message is not drawn as waiting if a later step may have read it unseen."""
     received = {step.received: n for n, step in enumerate(steps)}
     readers = {step.node: n for n, step in enumerate(steps) if step.received is None}
@@ -122,9 +124,9 @@ def _without_doubts(steps: Sequence[Step]) -> Iterator[Step]:
 # --- processes --------------------------------------------------------------------------------------
 
 
-def _processes(trace: Trace, ends: Sequence[ShownValue]) -> list[ShownValue]:
+def _guess_processes(trace: Trace, ends: Sequence[ShownValue]) -> list[ShownValue]:
     domains = [[*_entries(value)] for value in trace.states[0] if all(map(_is_atom, _entries(value)))]
-    if counters := _entries(_counters(trace, 0)):
+    if counters := _entries(_program_counters(trace, 0)):
         return [*dict.fromkeys((*counters, *ends))]
     if ends:
         return [*dict.fromkeys((*next((x for x in domains if not {*ends}.isdisjoint(x)), ()), *ends))]
@@ -137,11 +139,11 @@ def _processes(trace: Trace, ends: Sequence[ShownValue]) -> list[ShownValue]:
     return max(filter(own_steps, domains), key=own_steps, default=[])
 
 
-def _actor(trace: Trace, n: int, step: Step, processes: Sequence[ShownValue]) -> ShownValue:
+def _guess_actor(trace: Trace, n: int, step: Step, processes: Sequence[ShownValue]) -> ShownValue:
     """The process that takes the step after state `n`. The first kind of evidence that names only one decides."""
     if step.kind == "lose" or _COPY.search(step.action):
         return None
-    before, after = (_entries(_counters(trace, each)) for each in (n, n + 1))
+    before, after = (_entries(_program_counters(trace, each)) for each in (n, n + 1))
     evidence = (
         {value for name, value in step.arguments if name == "self"},
         {key for key, label in before.items() if after.get(key) != label},
@@ -153,14 +155,14 @@ def _actor(trace: Trace, n: int, step: Step, processes: Sequence[ShownValue]) ->
     return next((key for keys in evidence if len(keys) == 1 for key in keys if key in processes), None)
 
 
-def _taken_by(step: Step, actor: ShownValue) -> Step:
+def _assign_actor(step: Step, actor: ShownValue) -> Step:
     """Without a process, a step receives nothing."""
     if actor is None and step.kind != "lose":
         return replace(step, kind="action", received=None, arguments=())
     return replace(step, action=f"{_ROLE}.{step.action}", node=None if actor is None else show(actor))
 
 
-def _counters(trace: Trace, n: int) -> ShownValue:
+def _program_counters(trace: Trace, n: int) -> ShownValue:
     return next((value for x, value in zip(trace.variables, trace.states[n], strict=True) if x.name == "pc"), None)
 
 

@@ -57,7 +57,7 @@ class Result:
         return () if self.verdict is None else checklist(self.verdict, self.known)
 
     @property
-    def unchecked(self) -> tuple[Entry, ...]:
+    def unchecked_entries(self) -> tuple[Entry, ...]:
         """The entries that a success must warn about."""
         if self.verdict is None or self.outcome not in (Outcome.PASSED, Outcome.KNOWN):
             return ()
@@ -112,29 +112,29 @@ class Report:
         return path.removeprefix(f"{self.root}/") if self.root else path
 
 
-def of_verdict(verdict: Verdict, file: str = "") -> Result:
+def verdict_result(verdict: Verdict, file: str = "") -> Result:
     """The result for a single verdict. Without `file`, the path comes from the places in the verdict."""
     kind: Literal["instance", "proof"] = "proof" if verdict.graph is not None else "instance"
     name = "proof" if kind == "proof" else verdict.instance
-    return Result(file or _file(verdict), name, kind, verdict.outcome, verdict)
+    return Result(file or _guess_file(verdict), name, kind, verdict.outcome, verdict)
 
 
-def _file(verdict: Verdict) -> str:
+def _guess_file(verdict: Verdict) -> str:
     places = [p.place for p in verdict.properties] + [a.place for a in verdict.census.actions]
     return next((place.file for place in places if place is not None), f"{verdict.spec}.spec")
 
 
-def interrupted(file: str, name: str, kind: Literal["instance", "proof"]) -> Result:
+def interrupted_result(file: str, name: str, kind: Literal["instance", "proof"]) -> Result:
     """The result of a check that was interrupted before it had a verdict."""
     return Result(file, name, kind, Outcome.INTERRUPTED, message="interrupted before the first result")
 
 
-def unknown(file: str, name: str, kind: Literal["instance", "proof", "file"], why: str) -> Result:
+def out_of_budget_result(file: str, name: str, kind: Literal["instance", "proof", "file"], why: str) -> Result:
     """The result of a check that ran out of time or memory before it had a verdict."""
     return Result(file, name, kind, Outcome.BUDGET, message=why)
 
 
-def invalid(diagnostics: Iterable[Diagnostic], file: str = "", name: str = "") -> Result:
+def invalid_result(diagnostics: Iterable[Diagnostic], file: str = "", name: str = "") -> Result:
     """The result for a file, or an instance of it, that has errors."""
     found = tuple(diagnostics)
     named = next((d.span.source.name for d in found if d.span is not None and not is_option(d.span.source.name)), "")

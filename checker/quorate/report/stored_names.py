@@ -22,30 +22,30 @@ def role_of(step: Step) -> str:
     return step.action.partition(".")[0]
 
 
-def handled_by(action: str) -> str:
+def handled_message_type(action: str) -> str:
     """The type of message that an action handles: `Prepare` in `Acceptor.on Prepare`. Empty for other actions."""
     return action.partition(".on ")[2]
 
 
-def subject_of(step: Step) -> str:
+def short_step_name(step: Step) -> str:
     """The name of a step without its role. For a handler or a loss, it is the type of the message."""
     name = step.action.rsplit(".", 1)[-1]
     return name.removeprefix(f"{step.kind} ") if step.kind in ("on", "lose") else name
 
 
-def released_by(step: Step) -> RecordValue | None:
+def released_message(step: Step) -> RecordValue | None:
     """The message that has waited for the disk, if this is the step that sends it: `Acceptor.send Promise`."""
     queued = dict(step.arguments).get("m")
-    return queued if subject_of(step).startswith("send ") and isinstance(queued, RecordValue) else None
+    return queued if short_step_name(step).startswith("send ") and isinstance(queued, RecordValue) else None
 
 
-def interrupted_by(crash: Step) -> tuple[str, str]:
+def interrupted_step(crash: Step) -> tuple[str, str]:
     """The step and the number of the `sync` in `Acceptor.crash in Prepare at sync 2`. Each can be empty."""
     name, _, number = crash.action.partition(" in ")[2].partition(" at sync ")
     return name, number
 
 
-def lost_in(event: str) -> str:
+def lost_message_type(event: str) -> str:
     """The type of message in an event of a saved run such as `Prepare(ballot: 0) to a0 is lost`, or an empty text."""
     return event.split()[0].split("(")[0] if event.endswith(" is lost") else ""
 
@@ -63,7 +63,7 @@ def is_about_start(o: ObligationResult) -> bool:
     return o.kind in ("initially", "range", "defined") and not o.action
 
 
-def denial_of(o: ObligationResult) -> str:
+def negated_name(o: ObligationResult) -> str:
     """The opposite of the name of an obligation about definedness. Empty if its wording is unknown."""
     denial = o.name
     for claim, opposite in _DENIALS.items():
@@ -71,11 +71,11 @@ def denial_of(o: ObligationResult) -> str:
     return "" if denial == o.name else denial
 
 
-def variable_of(o: ObligationResult) -> str:
+def range_variable(o: ObligationResult) -> str:
     """The variable of an obligation about a range, whose property is `range of x`."""
     return o.property.removeprefix("range of ")
 
 
-def without_branch(obligation: str) -> str:
+def strip_branch(obligation: str) -> str:
     """The name of an obligation without the branch of its action, which is in brackets."""
     return obligation.partition(" [")[0]

@@ -11,7 +11,7 @@ from quorate import Assurance, Outcome, SpecError, Status
 from quorate.check.steering.waypoints import read_waypoints
 from quorate.cli import run
 from quorate.interpret.interpreter import Interpreter
-from quorate.report.formats.cache import is_answer
+from quorate.report.formats.cache import is_final
 from quorate.support.budget import stop_for
 
 from tests.edits import replaced
@@ -108,7 +108,7 @@ def test_a_steered_search_never_holds(options):
     assert check(SAFE).outcome is Outcome.PASSED
     verdict = check(SAFE, **options)
     assert verdict.assurance is Assurance.INCONCLUSIVE and verdict.outcome is Outcome.UNKNOWN
-    assert "steered" in verdict.reason and not is_answer(verdict)
+    assert "steered" in verdict.reason and not is_final(verdict)
     assert not [p for p in verdict.properties if p.status in (Status.HOLDS, Status.UNREACHED)]
     assert not verdict.expectations and "`expect states 324` is not compared" in verdict.notes[0]
 

@@ -11,7 +11,7 @@ from tempfile import TemporaryDirectory
 from unittest.mock import patch
 
 from quorate.prove.prove import ProofProgress
-from quorate.report.formats.cache import is_answer
+from quorate.report.formats.cache import is_final
 from quorate.support.budget import Budget
 from quorate.verdict import Assurance, ObligationResult, Status, Verdict
 
@@ -68,7 +68,7 @@ def _cut(case: Case, count: int, by: str) -> tuple[Verdict, list[ObligationResul
 
 
 def _claims_too_much(found: Verdict, had: list[ObligationResult]) -> str:
-    if found.assurance is Assurance.PROVED or is_answer(found):
+    if found.assurance is Assurance.PROVED or is_final(found):
         return "the verdict is final"
     if _about(found.obligations, Status.HOLDS) - _about(had, Status.HOLDS):
         return "an obligation without a result counts as proved"

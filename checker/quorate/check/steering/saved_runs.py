@@ -20,9 +20,9 @@ from quorate.language.passes.links import is_fair_set
 from quorate.language.passes.round_ends import FAULTS_END
 from quorate.language.passes.slow_steps import SLOWING
 from quorate.report.formats.itf import value_to_itf
-from quorate.report.formats.saved import read_json, saved_results, unsuitable
+from quorate.report.formats.saved import read_json, saved_results, unsuitable_file_error
 from quorate.report.formats.step_names import stored_event
-from quorate.report.stored_names import lost_in
+from quorate.report.stored_names import lost_message_type
 from quorate.source import Diagnostic, SpecError, did_you_mean
 from quorate.support.frozen import frozen
 from quorate.verdict import MapValue, ShownValue, Trace, Verdict
@@ -48,7 +48,7 @@ class SavedRun:
         """
         kinds = [decl.name for decl in spec.messages if is_fair_set(spec.network_of(decl.name))]
         added = FAULTS_END, SLOWING
-        kept = [n for n, name in enumerate(self.steps) if name not in added and lost_in(name) not in kinds]
+        kept = [n for n, name in enumerate(self.steps) if name not in added and lost_message_type(name) not in kinds]
         states = (self.states[0], *(self.states[n + 1] for n in kept))
         return replace(self, steps=tuple(self.steps[n] for n in kept), states=states)
 
@@ -127,7 +127,7 @@ def _run_from_itf(file: str, meta: object, states: Sequence[object]) -> SavedRun
             case {"#meta": {"event": str(name)}}:
                 steps.append(name)
     if len(states) != len(steps) + 1 or len(states) != len(values):
-        raise unsuitable(f"`{file}` is not a trace that `--itf` has written: it does not name each step")
+        raise unsuitable_file_error(f"`{file}` is not a trace that `--itf` has written: it does not name each step")
     match meta:
         case {"property": str(about), "instance": str(instance), "sizes": dict(sizes)}:
             return SavedRun(tuple(steps), values, about, instance, tuple((k, str(v)) for k, v in sizes.items()))

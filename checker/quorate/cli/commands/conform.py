@@ -98,8 +98,8 @@ def command(
     from quorate.cli.output.progress import CountProgress
     from quorate.conform.conformance import ConformanceOptions, conform
     from quorate.conform.resolve.map_file import read_map
-    from quorate.report.results import of_verdict
-    from quorate.report.text.conform import as_verdict, headline, quiet_report, report, sentence, to_json
+    from quorate.report.results import verdict_result
+    from quorate.report.text.conform import answer_sentence, as_verdict, headline, quiet_report, report, to_json
     from quorate.report.text.trace import View
 
     if not (traces := (*traces, *more_traces)):
@@ -143,7 +143,9 @@ def command(
         )
     code = _exit_code(answer)
     result = replace(
-        of_verdict(as_verdict(answer), task.path), log=answer, message=sentence(answer) if answer.is_empty else ""
+        verdict_result(as_verdict(answer), task.path),
+        log=answer,
+        message=answer_sentence(answer) if answer.is_empty else "",
     )
     formats.write(console, report_of([result], exit_code=code), to_json(answer))
     if not formats.uses_stdout:

@@ -52,7 +52,7 @@ def command(names: tuple[str, ...], everything: bool, out: Path) -> Exit:
         if (others := _conflicting_files(bases, out)) and not _conflicting_files(named, out):
             out /= Path(named[0].name).name
             console.print_result(
-                console.style.fitted(f"`{others[0]}` differs from the gallery, so the copies go to `{out}`.\n")
+                console.style.fit_to_terminal(f"`{others[0]}` differs from the gallery, so the copies go to `{out}`.\n")
             )
         bugs = [example.bug for example in named if example.bug]
         console.print_result(_copy_examples([*named, *bugs, *bases], out, console.style))

@@ -25,8 +25,8 @@ from quorate.cli.output.report_files import (
 from quorate.history.check import Workload, check_files
 from quorate.history.models import LEVELS, MODELS, TRANSACTIONAL, levels_of
 from quorate.history.transactions.levels import ISOLATION
-from quorate.report.results import Result, invalid
-from quorate.report.text.style import seconds
+from quorate.report.results import Result, invalid_result
+from quorate.report.text.style import format_seconds
 from quorate.source import Diagnostic, SpecError
 from quorate.support import machine
 from quorate.support.machine import memory_used
@@ -103,7 +103,7 @@ def command(
             try:
                 answers.extend(_answers_with_limits(checks, timeout, most, progress))
             except SpecError as error:
-                refused.append(invalid(error.diagnostics, " + ".join(paths), "history"))
+                refused.append(invalid_result(error.diagnostics, " + ".join(paths), "history"))
             if answers and answers[-1].cut == "interrupted":
                 break
     errors = list(dict.fromkeys(d for result in refused for d in result.diagnostics))
@@ -144,7 +144,7 @@ class _StageProgress(ProgressLine):
     def tick(self) -> None:
         elapsed = self.clock.seconds
         if self.is_due(elapsed):
-            self.show(f"{self.stage}, {seconds(elapsed)}, {memory_used() >> 20:,} MiB", elapsed)
+            self.show(f"{self.stage}, {format_seconds(elapsed)}, {memory_used() >> 20:,} MiB", elapsed)
 
 
 def _answers_with_limits(

@@ -10,11 +10,11 @@ from quorate.cli.former_names import RenamedOption
 from quorate.cli.options import console_options, witness_option
 from quorate.cli.output.console import Console
 from quorate.cli.output.report_files import Formats, JsonCommand, format_options, report_of
-from quorate.report.formats.itf_reader import is_itf, omitted_end
+from quorate.report.formats.itf_reader import continuation_sentence, is_itf
 from quorate.report.formats.json import NotAVerdict, read_outcomes, read_results
-from quorate.report.formats.saved import read_json, saved_results, unsuitable
+from quorate.report.formats.saved import read_json, saved_results, unsuitable_file_error
 from quorate.report.results import Report
-from quorate.report.text.style import named_sentence
+from quorate.report.text.style import named_answer
 from quorate.report.text.trace import View, render_trace
 from quorate.report.text.verdicts import answer, report
 from quorate.verdict import Outcome, Trace, Verdict
@@ -53,16 +53,18 @@ def command(
     )
     view = View(full, frozenset(only), frozenset(hide))
     if isinstance(found, Trace):
-        formats.write_trace(console, found, omitted_end(data))
+        formats.write_trace(console, found, continuation_sentence(data))
         if not formats.uses_stdout:
-            console.print_result(f"{render_trace(found, console.style, view)}\n\n{omitted_end(data)}".rstrip("\n"))
+            console.print_result(
+                f"{render_trace(found, console.style, view)}\n\n{continuation_sentence(data)}".rstrip("\n")
+            )
         if is_itf(data):
             console.note("ITF has no types, so sequences are counted from 1; `--json` saves the whole verdict", "soft")
         return Exit.OK
     formats.write(console, _saved_report(file, data) if formats.brief else report_of(read_results(data)))
     for verdict in () if formats.uses_stdout else found:
         if console.quiet:
-            console.print_result(named_sentence(f"{verdict.spec} {verdict.instance}", answer(verdict), console.style))
+            console.print_result(named_answer(f"{verdict.spec} {verdict.instance}", answer(verdict), console.style))
         else:
             console.print_result(report(verdict, console.style, view, frozenset(witness)) + "\n")
     return Exit.OK
@@ -73,7 +75,7 @@ def _saved_report(file: str, data: object) -> Report:
     try:
         results, code = read_outcomes(data)
     except NotAVerdict as error:
-        raise unsuitable(f"`{file}` has a result that cannot be read: {error}") from None
+        raise unsuitable_file_error(f"`{file}` has a result that cannot be read: {error}") from None
     codes = (exit_code_for(each.outcome) for each in results if each.outcome is not Outcome.SKIPPED)
     return report_of(results, exit_code=code or worst_exit_code(codes))
 

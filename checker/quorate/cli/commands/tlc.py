@@ -195,7 +195,7 @@ def _print_verdict(
 
 def _describe_success(verdict: Verdict, seed: int, console: Console) -> str:
     """Return the last line of a report. TLC passes in some cases in which that line would say `unknown`."""
-    from quorate.report.text.style import sentence
+    from quorate.report.text.style import paint_answer
     from quorate.report.text.translations import name_stale_translations
     from quorate.report.text.verdicts import verdict_line
 
@@ -207,7 +207,7 @@ def _describe_success(verdict: Verdict, seed: int, console: Console) -> str:
         text = "the search has ended; the configuration has no properties"
     else:
         return verdict_line(verdict, console.style)
-    return sentence(name_stale_translations((text, "plain"), verdict), console.style)
+    return paint_answer(name_stale_translations((text, "plain"), verdict), console.style)
 
 
 def _describe_error(error: SpecError | Stopped) -> TlcResult:

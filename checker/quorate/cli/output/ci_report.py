@@ -9,9 +9,9 @@ from quorate.cli.errors import usage_error
 from quorate.cli.exit_codes import Exit
 from quorate.cli.output.console import Console
 from quorate.cli.output.report_files import Formats
-from quorate.report.findings import remarks
+from quorate.report.findings import spec_warnings
 from quorate.report.results import Report
-from quorate.report.text.summary import failures, overview, tally
+from quorate.report.text.summary import failure_reports, results_table, totals_line
 
 
 def publish_report(console: Console, report: Report, formats: Formats, github: bool) -> None:
@@ -27,13 +27,16 @@ def _print_report(console: Console, report: Report) -> None:
     """Prints the failures with their traces, a table of all results, and a summary line."""
     style = console.style
     if not console.quiet:
-        blocks = [*failures(report, style), overview(report, style)]
+        blocks = [*failure_reports(report, style), results_table(report, style)]
         blocks += [
-            "\n".join(style.fitted(f"{f.level}: {f.title} ({f.source}:{f.line})") for f in remarks(report.results))
+            "\n".join(
+                style.fit_to_terminal(f"{f.level}: {f.title} ({f.source}:{f.line})")
+                for f in spec_warnings(report.results)
+            )
         ]
         if text := "\n\n".join(block for block in blocks if block):
             console.print_result(text + "\n")
-    console.print_result(style.fitted(tally(report, style)))
+    console.print_result(style.fit_to_terminal(totals_line(report, style)))
 
 
 def _report_to_github(console: Console, report: Report, formats: Formats) -> None:
@@ -41,10 +44,10 @@ def _report_to_github(console: Console, report: Report, formats: Formats) -> Non
 
     Annotations go to stderr if stdout is used by a report. The runner reads both.
     """
-    from quorate.report.formats.github import summary, workflow_commands
+    from quorate.report.formats.github import markdown_summary, workflow_commands
 
     console.print_ci_commands(workflow_commands(report), on_stderr=formats.uses_stdout)
-    _append_to_runner_file("GITHUB_STEP_SUMMARY", summary(report))
+    _append_to_runner_file("GITHUB_STEP_SUMMARY", markdown_summary(report))
     _append_to_runner_file(
         "GITHUB_OUTPUT", f"exit-code={report.exit_code}\noutcome={Exit(report.exit_code).name.lower()}\n"
     )

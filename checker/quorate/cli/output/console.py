@@ -13,7 +13,7 @@ from collections.abc import Iterable, Sequence
 from io import TextIOWrapper
 from typing import Literal, TextIO
 
-from quorate.report.text.style import Style, Tone, clean, inert
+from quorate.report.text.style import Style, Tone, escape_ci_commands, sanitize
 from quorate.source import Diagnostic, Severity, SpecError
 from quorate.support.frozen import frozen
 
@@ -47,14 +47,14 @@ class Console:
 
         Returns False if the reader has just closed the pipe.
         """
-        return _write(sys.stdout, inert(text, "&#{};" if text.startswith("<") else "\\u{:04x}") + "\n")
+        return _write(sys.stdout, escape_ci_commands(text, "&#{};" if text.startswith("<") else "\\u{:04x}") + "\n")
 
     def print_verbatim(self, text: str) -> None:
         """Prints a text unchanged and as UTF-8, for a program that reads it.
 
         Raises SpecError (Q0715) if the text could manipulate a terminal or a CI runner.
         """
-        if clean(text) != text:
+        if sanitize(text) != text:
             message = "the text contains control characters or commands for CI runners, and is not printed"
             raise SpecError([Diagnostic("Q0715", message, hint="delete them from its comments")])
         if isinstance(sys.stdout, TextIOWrapper):
@@ -92,10 +92,10 @@ class Console:
             self.note("")
 
     def _wrap_for_stderr(self, text: str) -> str:
-        return self._style_of(sys.stderr).fitted(text)
+        return self._style_of(sys.stderr).fit_to_terminal(text)
 
     def _print(self, stream: TextIO, text: str) -> None:
-        _write(stream, clean(text, color=self._style_of(stream).color) + "\n")
+        _write(stream, sanitize(text, color=self._style_of(stream).color) + "\n")
 
     def _style_of(self, stream: TextIO) -> Style:
         terminal = _is_terminal(stream)

@@ -37,7 +37,7 @@ class GraphRequest:
 
         Raises SpecError for too many states (Q0721) or unknown variables (Q0719).
         """
-        from quorate.report.html.graph import dot, draw, graph_page
+        from quorate.report.html.graph import draw, drawing_to_dot, graph_page
         from quorate.search.answer import TooManyStates
 
         most = MAX_MERGED_STATES if self.by else MAX_DRAWN_NODES
@@ -55,7 +55,7 @@ class GraphRequest:
                 verdict.instance, f"{len(drawing.nodes):,} nodes by {', '.join(drawing.names)}", MAX_DRAWN_NODES
             )
         if self.dot is not None:
-            save_text(dot(drawing), self.dot)
+            save_text(drawing_to_dot(drawing), self.dot)
         if self.page is not None:
             save_text(graph_page(drawing), self.page)
 

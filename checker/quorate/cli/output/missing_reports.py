@@ -19,7 +19,7 @@ from quorate.cli.exit_codes import Exit
 from quorate.cli.output.console import Console
 from quorate.cli.output.output_files import written_reports
 from quorate.cli.output.report_files import STDOUT, Formats, JsonCommand, report_of, with_json_values
-from quorate.report.results import Report, invalid
+from quorate.report.results import Report, invalid_result
 from quorate.source import Diagnostic, SpecError, has_spec_suffix
 from quorate.support.version import __version__
 from quorate.verdict import Outcome
@@ -37,7 +37,7 @@ _OUTCOMES = {Exit.USAGE: Outcome.INVALID, Exit.INCONCLUSIVE: Outcome.BUDGET, Exi
 
 def write_missing_reports(arguments: Sequence[str], code: Exit, diagnostics: Sequence[Diagnostic]) -> None:
     """Writes the failure as each report that was requested and is not written yet."""
-    result = replace(invalid(diagnostics), outcome=_OUTCOMES.get(code, Outcome.INTERNAL))
+    result = replace(invalid_result(diagnostics), outcome=_OUTCOMES.get(code, Outcome.INTERNAL))
     if code is Exit.INTERRUPTED:
         result = replace(result, message="interrupted")
     try:

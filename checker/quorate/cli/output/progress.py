@@ -10,7 +10,7 @@ from collections.abc import Sequence
 from typing import TYPE_CHECKING, Any, Self
 
 from quorate.cli.skipping import advice_to_skip
-from quorate.report.text.style import printable, seconds
+from quorate.report.text.style import format_seconds, printable
 from quorate.support.budget import Stopwatch
 from quorate.support.waiting import on_wait
 
@@ -36,7 +36,7 @@ def progress_text(progress: Progress, memory: int) -> str:
     from quorate.search.progress import WorkProgress
 
     if isinstance(progress, WorkProgress):
-        return f"{progress.stage}, {seconds(progress.seconds)}, {100 * progress.used:.0f} % of its budget"
+        return f"{progress.stage}, {format_seconds(progress.seconds)}, {100 * progress.used:.0f} % of its budget"
     reduced = isinstance(progress, ReducedProgress)
     states = "reduced states" if reduced else "states"
     if isinstance(progress, WalkProgress):
@@ -47,7 +47,7 @@ def progress_text(progress: Progress, memory: int) -> str:
     rate = new / progress.seconds if progress.seconds > 0 else 0.0
     parts = [
         *filter(None, [progress.stage]),
-        seconds(progress.seconds),
+        format_seconds(progress.seconds),
         f"{progress.states:,} {states}",
         work,
         *([] if reduced else [f"depth {progress.depth:,}"]),
@@ -59,14 +59,14 @@ def progress_text(progress: Progress, memory: int) -> str:
 
 def decisions_text(news: Sequence[Decision], open_: Sequence[str]) -> str:
     """The properties that have just been decided, and those that are left, on one line."""
-    from quorate.report.text.exploration import some_names
+    from quorate.report.text.exploration import abbreviate_names
     from quorate.verdict.words import engine_name, word_of_status
 
     groups: dict[str, list[str]] = {}
     for each in news:
         groups.setdefault(f"{word_of_status(each.status)} (engine {engine_name(each.engine)})", []).append(each.name)
     left = {"still open": open_} if open_ else {}
-    return "; ".join(f"{what}: {some_names(names)}" for what, names in {**groups, **left}.items())
+    return "; ".join(f"{what}: {abbreviate_names(names)}" for what, names in {**groups, **left}.items())
 
 
 def _disk_usage_text(disk: DiskProgress) -> str:
@@ -74,8 +74,8 @@ def _disk_usage_text(disk: DiskProgress) -> str:
     if not disk.left:
         return used
     if disk.total is None:
-        return f"{used}; estimate: {seconds(disk.left)} left in this level"
-    return f"{used}; estimate: {round(disk.total, 2 - len(str(disk.total))):,} states, {seconds(disk.left)} left"
+        return f"{used}; estimate: {format_seconds(disk.left)} left in this level"
+    return f"{used}; estimate: {round(disk.total, 2 - len(str(disk.total))):,} states, {format_seconds(disk.left)} left"
 
 
 class ProgressLine:
@@ -156,7 +156,7 @@ class SearchProgress(ProgressLine):
     def _show_waiting(self, activity: str) -> None:
         elapsed = self.clock.seconds
         if self.is_due(elapsed) and (self.live or elapsed >= FIRST_WAIT_SECONDS):
-            self.show(f"{activity}, {seconds(elapsed)}", elapsed)
+            self.show(f"{activity}, {format_seconds(elapsed)}", elapsed)
 
     def __call__(self, progress: Progress) -> None:
         if news := [each for each in progress.decided if each.name not in self.announced]:
@@ -183,7 +183,7 @@ class CountProgress(ProgressLine):
         elapsed = self.clock.seconds
         if self.is_due(elapsed):
             total = f" of {of:,}" if of else ""
-            self.show(f"{done:,}{total}, {seconds(elapsed)}", elapsed)
+            self.show(f"{done:,}{total}, {format_seconds(elapsed)}", elapsed)
 
 
 class ProofProgressLine(CountProgress):
@@ -199,13 +199,13 @@ class ProofProgressLine(CountProgress):
         """Show that work goes on before the first obligation is tried."""
         self._print_refusals()
         if not self.has_begun and self.is_due(elapsed := self.clock.seconds):
-            self.show(f"translating the spec, {seconds(elapsed)}", elapsed)
+            self.show(f"translating the spec, {format_seconds(elapsed)}", elapsed)
 
     def record_refusals(self, refused: Sequence[ObligationResult]) -> None:
         """Take note of what unsupported constructs prevent. It is printed before all other results."""
-        from quorate.report.text.proof import refusals_in_brief
+        from quorate.report.text.proof import refusal_lines
 
-        self.refusals += refusals_in_brief(refused)
+        self.refusals += refusal_lines(refused)
         self._print_refusals()
 
     def _print_refusals(self) -> None:
@@ -216,13 +216,13 @@ class ProofProgressLine(CountProgress):
 
     def record_result(self, latest: ObligationResult | None) -> None:
         """Take note of a result, and print the failures that are due."""
-        from quorate.report.text.proof import distinct, in_brief
+        from quorate.report.text.proof import distinct_failures, failure_line
         from quorate.verdict import Status
 
         self.has_begun = True
         self._print_refusals()
         if latest is not None and latest.status is not Status.HOLDS:
-            self.failures = distinct([*self.failures, latest])
+            self.failures = distinct_failures([*self.failures, latest])
         while self.printed < len(self.failures) and self.clock.seconds >= FIRST_PLAIN_SECONDS:
             self.printed += 1
-            self.print_permanent(in_brief(self.failures[self.printed - 1]))
+            self.print_permanent(failure_line(self.failures[self.printed - 1]))

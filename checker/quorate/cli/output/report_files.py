@@ -78,13 +78,13 @@ class Formats:
             if name == "itf":
                 self._write_traces(console, report, Path(target))
             elif name == "json" and self.brief:
-                from quorate.report.formats.brief import brief
+                from quorate.report.formats.brief import brief_report
 
-                save_report(brief(report, self.witnesses), target, console)
+                save_report(brief_report(report, self.witnesses), target, console)
             elif name == "json":
                 from quorate.report.formats import json
 
-                save_document(json.document(report) if document is None else document, target, console)
+                save_document(json.report_to_json(report) if document is None else document, target, console)
             else:
                 save_report(getattr(import_module(_TEXT_FORMATS[name]), name)(report), target, console)
 
@@ -102,14 +102,14 @@ class Formats:
 
     def _write_traces(self, console: Console, report: Report, target: Path) -> None:
         """Writes the first trace to a file, or all traces to a directory."""
-        from quorate.report.formats.itf import itf, traces
+        from quorate.report.formats.itf import exported_traces, itf_document
 
-        found = traces(report, self.witnesses)
+        found = exported_traces(report, self.witnesses)
         if not found:
             console.note(f"there is no counterexample, so {target} is not written", "soft")
             return
         if target.suffix == ".json":
-            save_text(itf(found[0], report), str(target))
+            save_text(itf_document(found[0], report), str(target))
             if len(found) > 1:
                 console.note(
                     f"{target} contains the first of {len(found)} traces; use `--itf DIRECTORY` to write all", "soft"
@@ -117,7 +117,7 @@ class Formats:
             return
         make_directory(target)
         for shown in found:
-            save_text(itf(shown, report), str(target / shown.file_name))
+            save_text(itf_document(shown, report), str(target / shown.file_name))
 
 
 def report_of(

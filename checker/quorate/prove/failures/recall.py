@@ -24,9 +24,9 @@ from quorate.verdict import ObligationResult
 class FailureStore(Protocol):
     """Keeps failures between runs."""
 
-    def failure(self, key: str) -> ObligationResult | None: ...
+    def load_failure(self, key: str) -> ObligationResult | None: ...
 
-    def keep_failure(self, key: str, failed: ObligationResult) -> None: ...
+    def store_failure(self, key: str, failed: ObligationResult) -> None: ...
 
 
 @dataclass
@@ -47,7 +47,7 @@ class EarlierFailures:
 
     def find_failure(self, o: Obligation) -> DischargeResult | None:
         """The counterexample to the obligation, or the result of an attempt with at least as much work."""
-        for r in filter(None, map(self.store.failure, self._lookup_keys(o))) if self.store else ():
+        for r in filter(None, map(self.store.load_failure, self._lookup_keys(o))) if self.store else ():
             if r.failure is not None:
                 return DischargeResult(o, "refuted", tried=r.tried, failure=r.failure, recalled=True)
             if r.diagnosis is not None and r.diagnosis.work >= self.timeout:
@@ -61,7 +61,7 @@ class EarlierFailures:
         if self.store is not None:
             o = found.obligation
             key = self._undecided_key(o, self.is_partial_proof) if found.failure is None else self._refuted_key(o)
-            self.store.keep_failure(key, to_obligation_result(found))
+            self.store.store_failure(key, to_obligation_result(found))
 
     def _lookup_keys(self, o: Obligation) -> Iterator[str]:
         yield self._refuted_key(o)

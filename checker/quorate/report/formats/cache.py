@@ -20,7 +20,7 @@ from quorate.verdict import Assurance, ObligationResult, Outcome, Verdict
 from quorate.verdict.check import unchecked
 
 
-def is_answer(verdict: Verdict, known: Collection[str] = ()) -> bool:
+def is_final(verdict: Verdict, known: Collection[str] = ()) -> bool:
     """Whether a verdict is final: the check was complete, so running it again would give the same verdict.
 
     One with unchecked entries is not, because a follow-up covers more where it can be compiled.
@@ -31,7 +31,7 @@ def is_answer(verdict: Verdict, known: Collection[str] = ()) -> bool:
     return settled and not verdict.cut and verdict.outcome in (Outcome.PASSED, Outcome.VIOLATED)
 
 
-def distrusted() -> tuple[Diagnostic, ...]:
+def untrusted_cache_warnings() -> tuple[Diagnostic, ...]:
     """A warning (Q0735) if the user's cache directory is not used because others may have written to it."""
     try:
         trusted("verdicts")
@@ -58,22 +58,22 @@ class VerdictCache:
         """The key of an entry that depends on these parts and on this program."""
         return digest(program_digest(), *(repr(part) for part in parts))
 
-    def verdict(self, key: str) -> Verdict | None:
+    def load_verdict(self, key: str) -> Verdict | None:
         """The verdict with this key, or None."""
         data = self.read(key)
         return None if data is None else verdict_from_json(data)
 
-    def keep_verdict(self, key: str, verdict: Verdict, known: Collection[str] = ()) -> None:
+    def store_verdict(self, key: str, verdict: Verdict, known: Collection[str] = ()) -> None:
         """Stores a verdict, if it is final. `known` names the violations of a baseline."""
-        if is_answer(verdict, known):
+        if is_final(verdict, known):
             self.write(key, verdict_to_json(verdict))
 
-    def failure(self, key: str) -> ObligationResult | None:
+    def load_failure(self, key: str) -> ObligationResult | None:
         """The failed proof obligation with this key, or None."""
         data = self.read(key)
         return None if data is None else decode(ObligationResult, data)
 
-    def keep_failure(self, key: str, failed: ObligationResult) -> None:
+    def store_failure(self, key: str, failed: ObligationResult) -> None:
         self.write(key, encode(failed))
 
     def read(self, key: str) -> Any:

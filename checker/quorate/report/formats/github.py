@@ -8,19 +8,19 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from quorate.report.findings import Finding, findings
-from quorate.report.formats.mermaid import MOST_STEPS, sequence_diagram
+from quorate.report.findings import Finding, collect_findings
+from quorate.report.formats.mermaid import MAX_STEPS, sequence_diagram
 from quorate.report.results import Report, Result
 from quorate.report.text.style import printable
-from quorate.report.text.summary import duration, result_answer
+from quorate.report.text.summary import duration_text, result_answer
 from quorate.verdict import Outcome
 
-MOST_SHOWN = 10
+MAX_SHOWN = 10
 """The most annotations of one level that GitHub shows for a step."""
 
-_MOST_UNITS = 4_096  # of UTF-16; the runner cuts a longer annotation
+_MAX_UNITS = 4_096  # of UTF-16; the runner cuts a longer annotation
 _GAP = "\n\n  … see the summary of this run …\n\n"
-_MOST_BYTES = 900_000  # GitHub takes a summary of 1 MiB
+_MAX_BYTES = 900_000  # GitHub takes a summary of 1 MiB
 _MARKDOWN = "\\`*_{}[]<>|~$&!#@"
 _MARKS = {
     Outcome.PASSED: ":white_check_mark:",
@@ -34,11 +34,11 @@ _MARKS = {
 
 def workflow_commands(report: Report) -> list[str]:
     """The lines to print: the first findings of each level, and a line with the number of the others."""
-    found = findings(report)
+    found = collect_findings(report)
     lines = []
     for level in ("error", "warning"):
         mine = [f for f in found if f.level == level]
-        shown = mine if len(mine) <= MOST_SHOWN else mine[: MOST_SHOWN - 1]
+        shown = mine if len(mine) <= MAX_SHOWN else mine[: MAX_SHOWN - 1]
         lines += [_annotation(report, f) for f in shown]
         if left := len(mine) - len(shown):
             lines.append(f"::{level} title=Quorate::{left} more; see the summary of this run")
@@ -53,24 +53,24 @@ def _annotation(report: Report, finding: Finding) -> str:
     if finding.end is not None:
         properties |= {"endLine": str(finding.end[0]), "endColumn": str(finding.end[1])}
     properties["title"] = f"Quorate: {finding.rule}"
-    options = ",".join(f"{name}={_escaped(value, ':,')}" for name, value in properties.items())
+    options = ",".join(f"{name}={_percent_escape(value, ':,')}" for name, value in properties.items())
     text = finding.title if finding.trace is None else f"{finding.title}\n\n{finding.text}"
-    if finding.excerpt and _shortened(text) != text:
+    if finding.excerpt and _truncate_annotation(text) != text:
         text = f"{finding.title}\n\n{finding.excerpt}"
-    return f"::{finding.level} {options}::{_escaped(_shortened(text))}"
+    return f"::{finding.level} {options}::{_percent_escape(_truncate_annotation(text))}"
 
 
-def _shortened(text: str) -> str:
+def _truncate_annotation(text: str) -> str:
     """A text that fits into an annotation. It keeps more of its start, which has the clause of a long run."""
     units = text.encode("utf-16-le", "replace")
-    if len(units) <= 2 * _MOST_UNITS:
+    if len(units) <= 2 * _MAX_UNITS:
         return text
-    quarter = 2 * ((_MOST_UNITS - len(_GAP)) // 4)
+    quarter = 2 * ((_MAX_UNITS - len(_GAP)) // 4)
     start, end = (part.decode("utf-16-le", "ignore") for part in (units[: 3 * quarter], units[-quarter:]))
     return (start.rpartition("\n")[0] or start) + _GAP + (end.partition("\n")[2] or end)
 
 
-def _escaped(text: str, more: str = "") -> str:
+def _percent_escape(text: str, more: str = "") -> str:
     for character in ("%", "\r", "\n", *more):
         text = text.replace(character, f"%{ord(character):02X}")
     return printable(text)
@@ -79,15 +79,15 @@ def _escaped(text: str, more: str = "") -> str:
 # --- the summary ------------------------------------------------------------------------------------
 
 
-def summary(report: Report) -> str:
+def markdown_summary(report: Report) -> str:
     """Markdown with a table of all results, then each finding with its diagram and trace."""
-    errors = [f for f in findings(report) if f.level != "note"]
-    blocks = [f"## Quorate: {_verdict(report)}", _table(report.results)]
+    errors = [f for f in collect_findings(report) if f.level != "note"]
+    blocks = [f"## Quorate: {_summary_headline(report)}", _table(report.results)]
     size = len("".join(blocks).encode())
     for i, finding in enumerate(errors):
-        block = _block(report, finding)
+        block = _finding_block(report, finding)
         size += len(block.encode()) + 2
-        if size > _MOST_BYTES:
+        if size > _MAX_BYTES:
             left = len(errors) - i
             blocks.append(f"**{left} more findings do not fit here;** see the output of the step.")
             break
@@ -95,7 +95,7 @@ def summary(report: Report) -> str:
     return "\n\n".join(blocks) + "\n"
 
 
-def _verdict(report: Report) -> str:
+def _summary_headline(report: Report) -> str:
     bad = [r for r in report.results if r.outcome not in _MARKS]
     if not report.results:
         return "nothing was checked"
@@ -109,28 +109,31 @@ def _table(results: Iterable[Result]) -> str:
     for r in results:
         said, _ = result_answer(r)
         mark = _MARKS.get(r.outcome, ":x:")
-        rows.append(f"| {mark} | {_cell(r.file)} | {_cell(r.name)} | {_cell(said)} | {duration(r)} |")
+        rows.append(
+            f"| {mark} | {_escape_markdown(r.file)} | {_escape_markdown(r.name)} | "
+            f"{_escape_markdown(said)} | {duration_text(r)} |"
+        )
     return "\n".join(rows)
 
 
-def _cell(text: str) -> str:
+def _escape_markdown(text: str) -> str:
     """The text, escaped so that it cannot contain a link, an image or the end of a table cell."""
     return "".join(f"\\{c}" if c in _MARKDOWN else c for c in printable(text))
 
 
-def _block(report: Report, finding: Finding) -> str:
+def _finding_block(report: Report, finding: Finding) -> str:
     where = report.path(finding.source)
-    parts = [f"### {_cell(finding.title)}", f"`{finding.rule}`, {_cell(where)}:{finding.line}"]
+    parts = [f"### {_escape_markdown(finding.title)}", f"`{finding.rule}`, {_escape_markdown(where)}:{finding.line}"]
     if finding.trace is not None and finding.trace.steps:
-        parts.append(_fenced(sequence_diagram(finding.trace), "mermaid"))
-        if len(finding.trace.steps) > MOST_STEPS:
-            parts.append(f"The run has {len(finding.trace.steps)} steps; the last {MOST_STEPS} are drawn.")
+        parts.append(_code_fence(sequence_diagram(finding.trace), "mermaid"))
+        if len(finding.trace.steps) > MAX_STEPS:
+            parts.append(f"The run has {len(finding.trace.steps)} steps; the last {MAX_STEPS} are drawn.")
     if finding.text != finding.title:
-        parts.append(f"<details><summary>Full report</summary>\n\n{_fenced(finding.text, 'text')}\n\n</details>")
+        parts.append(f"<details><summary>Full report</summary>\n\n{_code_fence(finding.text, 'text')}\n\n</details>")
     return "\n\n".join(parts)
 
 
-def _fenced(text: str, kind: str) -> str:
+def _code_fence(text: str, kind: str) -> str:
     fence = "```"
     while fence in text:
         fence += "`"

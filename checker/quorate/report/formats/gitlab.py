@@ -8,7 +8,7 @@ from __future__ import annotations
 import json
 from typing import Any
 
-from quorate.report.findings import Finding, findings
+from quorate.report.findings import Finding, collect_findings
 from quorate.report.results import Report
 
 _SEVERITY = {"error": "critical", "warning": "minor", "note": "info"}
@@ -16,7 +16,7 @@ _SEVERITY = {"error": "critical", "warning": "minor", "note": "info"}
 
 def gitlab(report: Report) -> str:
     """The complete file, as text. GitLab shows only one issue for each fingerprint, so duplicates are left out."""
-    issues = {issue["fingerprint"]: issue for issue in (_issue(report, f) for f in reversed(findings(report)))}
+    issues = {issue["fingerprint"]: issue for issue in (_issue(report, f) for f in reversed(collect_findings(report)))}
     return json.dumps(list(reversed(issues.values())), indent=1) + "\n"
 
 

@@ -65,7 +65,7 @@ class ExportedTrace:
         return f"{name}.itf.json"
 
 
-def traces(report: Report, witnesses: frozenset[str] = frozenset()) -> tuple[ExportedTrace, ...]:
+def exported_traces(report: Report, witnesses: frozenset[str] = frozenset()) -> tuple[ExportedTrace, ...]:
     """All counterexamples, expected or not, and the witnesses requested by name."""
     return tuple(shown for result in report.results for shown in _traces(result, witnesses))
 
@@ -85,7 +85,7 @@ def _traces(result: Result, witnesses: frozenset[str]) -> Iterator[ExportedTrace
             yield ExportedTrace(result, o.failure.trace, o.name, "counterexample to induction", "violation", clauses)
 
 
-def itf(shown: ExportedTrace, report: Report) -> str:
+def itf_document(shown: ExportedTrace, report: Report) -> str:
     """The complete file for one trace, as text."""
     trace = shown.trace
     names = [v.full_name for v in trace.variables]
@@ -93,10 +93,10 @@ def itf(shown: ExportedTrace, report: Report) -> str:
     first = {name: value_to_itf(value) for name, value in trace.constants}
     steps: list[Step | None] = [None, *trace.steps]
     states = [
-        {"#meta": _state_meta(n, step), **(first if n == 0 else {}), **_values(names, state)}
+        {"#meta": _state_meta(n, step), **(first if n == 0 else {}), **_state_to_itf(names, state)}
         for n, (step, state) in enumerate(zip(steps, trace.states, strict=True))
     ]
-    document: JsonObject = {"#meta": _meta(shown, report), "vars": names, "states": states}
+    document: JsonObject = {"#meta": _document_meta(shown, report), "vars": names, "states": states}
     if trace.loop_from is not None:
         document["loop"] = trace.loop_from
         if trace.loop_from < len(trace.steps):
@@ -106,11 +106,11 @@ def itf(shown: ExportedTrace, report: Report) -> str:
     return json.dumps(document, indent=1) + "\n"
 
 
-def _values(names: list[str], state: tuple[ShownValue, ...]) -> JsonObject:
+def _state_to_itf(names: list[str], state: tuple[ShownValue, ...]) -> JsonObject:
     return dict(zip(names, map(value_to_itf, state), strict=True))
 
 
-def _meta(shown: ExportedTrace, report: Report) -> JsonObject:
+def _document_meta(shown: ExportedTrace, report: Report) -> JsonObject:
     verdict, result = shown.result.verdict, shown.result
     assert verdict is not None
     meta: JsonObject = {
@@ -124,13 +124,13 @@ def _meta(shown: ExportedTrace, report: Report) -> JsonObject:
         "sizes": dict(verdict.sizes),
         "property": shown.about,
         "kind": shown.kind,
-        "clauses": [_clause(clause) for clause in shown.clauses],
+        "clauses": [_clause_json(clause) for clause in shown.clauses],
         "variables": {
             v.full_name: {"role": v.role, "network": v.network, "ghost": v.ghost}
             | ({"arbitrary": True} if v.arbitrary else {})
             for v in shown.trace.variables
         },
-        "renamed": _renamed(shown.trace),
+        "renamed": _renamed_fields(shown.trace),
     }
     if (names := model_values(shown.trace)) is not None:
         meta["model_values"] = names
@@ -141,13 +141,15 @@ def _meta(shown: ExportedTrace, report: Report) -> JsonObject:
     return meta
 
 
-def _renamed(trace: Trace) -> dict[str, list[str]]:
+def _renamed_fields(trace: Trace) -> dict[str, list[str]]:
     """For each type of message that a step sends or receives, the fields that stand for `from` and `to`."""
     messages = (each for step in trace.steps for each in (step.received, *step.sent) if each is not None)
-    return {m.name: [_field(key, m) for key, _ in m.fields if _field(key, m) != key] for m in messages}
+    return {
+        m.name: [_itf_field_name(key, m) for key, _ in m.fields if _itf_field_name(key, m) != key] for m in messages
+    }
 
 
-def _clause(clause: Clause) -> JsonObject:
+def _clause_json(clause: Clause) -> JsonObject:
     found: JsonObject = {
         "text": clause.text,
         "witnesses": {name: stored_text(value) for name, value in clause.witnesses},
@@ -189,7 +191,7 @@ def value_to_itf(value: ShownValue) -> Any:
         case TlaFunction() if named := value.fields:
             return {name: value_to_itf(v) for name, v in named.items()}
         case RecordValue(name, fields):
-            return {"tag": name, "value": {_field(key, value): value_to_itf(v) for key, v in fields}}
+            return {"tag": name, "value": {_itf_field_name(key, value): value_to_itf(v) for key, v in fields}}
         case SetValue(items):
             return {"#set": [value_to_itf(v) for v in items]}
         case BagValue(items):
@@ -202,7 +204,7 @@ def value_to_itf(value: ShownValue) -> Any:
             assert_never(value)
 
 
-def _field(name: str, value: RecordValue) -> str:
+def _itf_field_name(name: str, value: RecordValue) -> str:
     """`sender` for `from`, which is a keyword in some tools, unless the message has a field of that name."""
     other = _ENDS.get(name, name)
     return name if other in dict(value.fields) else other

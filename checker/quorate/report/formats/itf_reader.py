@@ -35,7 +35,7 @@ def read_itf(data: Any) -> Trace:
     return trace
 
 
-def omitted_end(data: object) -> str:
+def continuation_sentence(data: object) -> str:
     """A sentence on how the run of a document goes on after its trace. Empty for a finite run."""
     match data:
         case {"loop": int(start), "states": list(states)} if start == len(states) - 1:
@@ -52,31 +52,31 @@ class _Reader:
     def __init__(self, data: Any) -> None:
         self.data = data
         self.steps = [state["#meta"] for state in data["states"][1:]]
-        renamed = data["#meta"]["renamed"] if "renamed" in data["#meta"] else _evident_ends(self.steps)
+        renamed = data["#meta"]["renamed"] if "renamed" in data["#meta"] else _infer_renamed_fields(self.steps)
         self.ends = {(tag, end) for tag, ends in renamed.items() for end in ends}
         """The fields that stand for `from` and `to`, each with the name of its message."""
         self.model_values = data["#meta"].get("model_values")
 
     def trace(self) -> Trace:
         states, described = self.data["states"], self.data["#meta"]["variables"]
-        variables = tuple(_variable(name, described[name]) for name in self.data["vars"])
-        columns = [_column(v, [self.value(state[v.name]) for state in states]) for v in variables]
+        variables = tuple(_read_variable(name, described[name]) for name in self.data["vars"])
+        columns = [_restore_map_kinds(v, [self.value(state[v.name]) for state in states]) for v in variables]
         rows = tuple(tuple(column[n] for column in columns) for n in range(len(states)))
         constants = tuple((name, self.value(states[0][name])) for name in self.data.get("params", ()))
         return Trace(variables, rows, tuple(map(self.step, self.steps)), constants)
 
     def step(self, meta: Any) -> Step:
         arguments = tuple((name, self.value(value)) for name, value in meta["picks"].items())
-        received = self.record(meta["received"]) if "received" in meta else None
-        sent = tuple(map(self.record, meta.get("sent", ())))
+        received = self.read_record(meta["received"]) if "received" in meta else None
+        sent = tuple(map(self.read_record, meta.get("sent", ())))
         return Step(meta["action"], meta["kind"], arguments, meta.get("node"), received, sent)
 
-    def record(self, data: Any) -> RecordValue:
+    def read_record(self, data: Any) -> RecordValue:
         tag, fields = data["tag"], data["value"].items()
         return RecordValue(tag, tuple((_ENDS[k] if (tag, k) in self.ends else k, self.value(v)) for k, v in fields))
 
     def value(self, data: object) -> ShownValue:
-        if self.model_values is not None and (own := self.tla_value(data)) is not None:
+        if self.model_values is not None and (own := self.read_tla_value(data)) is not None:
             return own
         match data:
             case "none":
@@ -92,9 +92,9 @@ class _Reader:
             case {"#map": list(pairs)}:
                 return MapValue(tuple((self.value(key), self.value(value)) for key, value in pairs))
             case _:
-                return self.record(data)
+                return self.read_record(data)
 
-    def tla_value(self, data: object) -> ShownValue:
+    def read_tla_value(self, data: object) -> ShownValue:
         """A value of a module. None for a number or a set, which is read as in a spec."""
         match data:
             case bool() | str():
@@ -108,7 +108,7 @@ class _Reader:
         return None
 
 
-def _evident_ends(steps: list[Any]) -> dict[str, list[str]]:
+def _infer_renamed_fields(steps: list[Any]) -> dict[str, list[str]]:
     """For an older file: the renamed fields of received messages. Their events name the declared fields."""
     return {
         message["tag"]: [end for end in _ENDS if f"{end}: " not in step["event"] and _ENDS[end] not in message["value"]]
@@ -117,18 +117,18 @@ def _evident_ends(steps: list[Any]) -> dict[str, list[str]]:
     }
 
 
-def _variable(name: str, meta: Any) -> Variable:
+def _read_variable(name: str, meta: Any) -> Variable:
     return Variable(name, meta["role"], meta["network"], meta["ghost"], meta.get("arbitrary", False))
 
 
-def _column(variable: Variable, values: list[ShownValue]) -> list[ShownValue]:
+def _restore_map_kinds(variable: Variable, values: list[ShownValue]) -> list[ShownValue]:
     """The values of a variable in all states. A map whose keys change is a bag of messages, or else sparse."""
     maps = [value for value in values if isinstance(value, MapValue)]
     if len(maps) == len(values) and len({tuple(key for key, _ in each.entries) for each in maps}) == 1:
         return values
-    return [_with_changing_keys(variable, value) if isinstance(value, MapValue) else value for value in values]
+    return [_as_bag_or_sparse_map(variable, value) if isinstance(value, MapValue) else value for value in values]
 
 
-def _with_changing_keys(variable: Variable, value: MapValue) -> ShownValue:
+def _as_bag_or_sparse_map(variable: Variable, value: MapValue) -> ShownValue:
     copies = tuple((key, n) for key, n in value.entries if isinstance(n, int))
     return BagValue(copies) if variable.network and len(copies) == len(value.entries) else replace(value, sparse=True)

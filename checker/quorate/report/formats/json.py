@@ -14,8 +14,8 @@ from collections.abc import Mapping
 from enum import Enum
 from typing import Any, TypeVar
 
-from quorate.report.formats.tla_notation import field_types, model_values, quote_clashing_strings, restore_notation
-from quorate.report.results import Report, Result, of_verdict
+from quorate.report.formats.tla_notation import field_types, model_values, quote_ambiguous_strings, restore_notation
+from quorate.report.results import Report, Result, verdict_result
 from quorate.source import Diagnostic, Span
 from quorate.verdict import (
     BagValue,
@@ -47,7 +47,7 @@ class NotAVerdict(ValueError):
 # --- to JSON ----------------------------------------------------------------------------------------
 
 
-def document(report: Report) -> JsonObject:
+def report_to_json(report: Report) -> JsonObject:
     """A report as one JSON value: its results, their verdicts in order, and all diagnostics."""
     verdicts = [r.verdict for r in report.results if r.verdict is not None]
     numbers = iter(range(len(verdicts)))
@@ -93,7 +93,7 @@ def verdict_to_json(verdict: Verdict) -> JsonObject:
     later = ("left_out", "error_free_but_liveness", "is_safe_without_ranges", "look")
     of_modules = ("depth_limit", "unconfigured", "stale_translations")
     names = model_values(verdict)
-    members = encode(quote_clashing_strings(verdict, names) if names else verdict)
+    members = encode(quote_ambiguous_strings(verdict, names) if names else verdict)
     members = {name: value for name, value in members.items() if value or name not in (*optional, *later, *of_modules)}
     return members if names is None else members | {"model_values": names}
 
@@ -178,7 +178,7 @@ def read_results(data: object) -> tuple[Result, ...]:
                 match each:
                     case {"verdict": int(number), "file": str(file)}:
                         files[number] = file
-    return tuple(of_verdict(verdict, files.get(i, "")) for i, verdict in enumerate(found))
+    return tuple(verdict_result(verdict, files.get(i, "")) for i, verdict in enumerate(found))
 
 
 def read_outcomes(data: object) -> tuple[tuple[Result, ...], int]:
@@ -191,7 +191,7 @@ def read_outcomes(data: object) -> tuple[tuple[Result, ...], int]:
 
 
 def _result_from_json(data: Any, verdicts: dict[int, Verdict]) -> Result:
-    fields, names = _object(data, "result"), ("file", "name", "kind", "outcome", "message", "known")
+    fields, names = _require_object(data, "result"), ("file", "name", "kind", "outcome", "message", "known")
     members = {name: _decode(field_types(Result)[name], fields.get(name), name) for name in names}
     return Result(**members, verdict=verdicts.get(_decode(int | None, fields.get("verdict"), "verdict")))
 
@@ -234,16 +234,16 @@ def decode(kind: type[_T], data: Any) -> _T:
 
 def trace_from_json(data: Any) -> Trace:
     """The inverse of `trace_to_json`; raises NotAVerdict on anything else."""
-    fields = _object(data, "trace")
+    fields = _require_object(data, "trace")
     variables: tuple[Variable, ...] = _decode(field_types(Trace)["variables"], fields.get("variables"), "variables")
     steps = _decode(field_types(Trace)["steps"], fields.get("steps"), "steps")
     constants = _decode(field_types(Trace)["constants"], fields.get("constants"), "constants")
     states = _decode(tuple[Any, ...], fields.get("states"), "states")
     if len(states) != len(steps) + 1:
         raise NotAVerdict(f"a trace of {len(steps)} steps has {len(steps) + 1} states, not {len(states)}")
-    found = tuple(_state(state, variables) for state in states)
+    found = tuple(_decode_state(state, variables) for state in states)
     for variable, values in zip(variables, zip(*found, strict=True), strict=True):
-        if variable.role is not None and len(set(map(_keys, values))) > 1:
+        if variable.role is not None and len(set(map(_map_keys, values))) > 1:
             raise NotAVerdict(f"{variable.full_name!r} has different nodes in different states")
     loop_from: int | None = _decode(int | None, fields.get("loop_from"), "loop_from")
     if loop_from is not None and not 0 <= loop_from <= len(steps):
@@ -262,21 +262,21 @@ def trace_from_json(data: Any) -> Trace:
     return Trace(variables, found, steps, constants, loop_from, repeats, watched, key_steps)
 
 
-def _keys(value: ShownValue) -> tuple[ShownValue, ...]:
+def _map_keys(value: ShownValue) -> tuple[ShownValue, ...]:
     return tuple(key for key, _ in value.entries) if isinstance(value, MapValue) else ()
 
 
-def _state(data: Any, variables: tuple[Variable, ...]) -> tuple[ShownValue, ...]:
-    values = _object(data, "state")
+def _decode_state(data: Any, variables: tuple[Variable, ...]) -> tuple[ShownValue, ...]:
+    values = _require_object(data, "state")
     if missing := [v.full_name for v in variables if v.full_name not in values]:
         raise NotAVerdict(f"a state has no value for {missing[0]!r}")
-    return tuple(_value(values[v.full_name]) for v in variables)
+    return tuple(_decode_value(values[v.full_name]) for v in variables)
 
 
 def _decode(hint: Any, data: Any, what: str) -> Any:
     """The value, decoded as the type `hint`. Error messages name it `what`."""
     if hint == ShownValue:
-        return _value(data)
+        return _decode_value(data)
     if hint is Any:
         return data
     arguments = typing.get_args(hint)
@@ -284,11 +284,11 @@ def _decode(hint: Any, data: Any, what: str) -> Any:
         case types.UnionType | typing.Union:  # always X | None; the union `ShownValue` is handled above
             return None if data is None else _decode(arguments[0], data, what)
         case typing.Literal:
-            return _one_of(arguments, data, what)
+            return _require_one_of(arguments, data, what)
         case builtin if builtin is tuple and arguments[-1] is ...:
-            return tuple(_decode(arguments[0], item, what) for item in _array(data, what))
+            return tuple(_decode(arguments[0], item, what) for item in _require_array(data, what))
         case builtin if builtin is tuple:
-            items = _array(data, what)
+            items = _require_array(data, what)
             if len(items) != len(arguments):
                 raise NotAVerdict(f"{what}: {items!r} must have {len(arguments)} items")
             return tuple(_decode(each, item, what) for each, item in zip(arguments, items, strict=True))
@@ -300,22 +300,22 @@ def _decode_class(class_: type, data: Any, what: str) -> Any:
     if class_ is Trace:
         return trace_from_json(data)
     if class_ is RecordValue:
-        value = _value(data)
+        value = _decode_value(data)
         if not isinstance(value, RecordValue):
             raise NotAVerdict(f"{what}: {data!r} is not a message")
         return value
     if issubclass(class_, Enum):
-        return class_[_one_of(tuple(member.name.lower() for member in class_), data, what).upper()]
+        return class_[_require_one_of(tuple(member.name.lower() for member in class_), data, what).upper()]
     if dataclasses.is_dataclass(class_):
-        return _decode_fields(class_, _object(data, what))
+        return _decode_fields(class_, _require_object(data, what))
     if class_ is float and type(data) in (int, float):
-        return _finite(data, what)
+        return _require_finite(data, what)
     if type(data) is not class_:  # isinstance would accept a bool as an int
         raise NotAVerdict(f"{what}: {data!r} is not of type {class_.__name__}")
     return data
 
 
-def _finite(data: float, what: str) -> float:
+def _require_finite(data: float, what: str) -> float:
     try:
         number = float(data)
     except OverflowError:
@@ -336,26 +336,26 @@ def _decode_fields(class_: type, data: Mapping[str, Any]) -> Any:
     return class_(**values)
 
 
-def _value(data: Any) -> ShownValue:
+def _decode_value(data: Any) -> ShownValue:
     try:
         return value_from_json(data)
     except (ValueError, TypeError) as error:
         raise NotAVerdict(str(error)) from None
 
 
-def _one_of(known: tuple[Any, ...], data: Any, what: str) -> Any:
+def _require_one_of(known: tuple[Any, ...], data: Any, what: str) -> Any:
     if data not in known:
         raise NotAVerdict(f"{what}: {data!r} must be one of {', '.join(map(str, known))}")
     return data
 
 
-def _array(data: Any, what: str) -> list[Any]:
+def _require_array(data: Any, what: str) -> list[Any]:
     if not isinstance(data, list):
         raise NotAVerdict(f"{what}: {data!r} is not a list")
     return data
 
 
-def _object(data: Any, what: str) -> Mapping[str, Any]:
+def _require_object(data: Any, what: str) -> Mapping[str, Any]:
     if not isinstance(data, dict):
         raise NotAVerdict(f"{what}: {data!r} is not an object")
     return data

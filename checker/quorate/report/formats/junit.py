@@ -9,7 +9,7 @@ import re
 import xml.etree.ElementTree as ET
 from collections.abc import Sequence
 
-from quorate.report.cases import Case, cases, numbers
+from quorate.report.cases import Case, cases_of_result, result_statistics
 from quorate.report.results import PLAIN, Report, Result
 from quorate.report.text import history
 from quorate.source import SUFFIXES
@@ -30,8 +30,8 @@ def junit_of_histories(answers: Sequence[Consistency], refused: Sequence[Result]
     for file in dict.fromkeys(answer.file for answer in answers):
         timed = [(_level_case(answer), answer.seconds) for answer in answers if answer.file == file]
         suite = ET.Element("testsuite", {"name": file, "file": file})
-        suite.extend([_element(case, file, seconds) for case, seconds in timed])
-        suites.append(_counted(suite, [case for case, _ in timed], sum(seconds for _, seconds in timed)))
+        suite.extend([_testcase_element(case, file, seconds) for case, seconds in timed])
+        suites.append(_set_counts(suite, [case for case, _ in timed], sum(seconds for _, seconds in timed)))
     return _document(suites)
 
 
@@ -62,17 +62,17 @@ def _suite(report: Report, result: Result) -> ET.Element:
     if report.started:
         suite.set("timestamp", report.started)
     properties = ET.SubElement(suite, "properties")
-    for name, value in numbers(result):
+    for name, value in result_statistics(result):
         ET.SubElement(properties, "property", {"name": name, "value": value})
-    found = cases(result)
+    found = cases_of_result(result)
     seconds = 0.0 if result.cached else result.seconds
     for i, case in enumerate(found):
         # one search answers all cases, so its time is reported for the first case only
-        suite.append(_element(case, _class(path, result), seconds if i == 0 else 0.0))
-    return _counted(suite, found, seconds)
+        suite.append(_testcase_element(case, _class_name(path, result), seconds if i == 0 else 0.0))
+    return _set_counts(suite, found, seconds)
 
 
-def _counted(suite: ET.Element, found: Sequence[Case], seconds: float) -> ET.Element:
+def _set_counts(suite: ET.Element, found: Sequence[Case], seconds: float) -> ET.Element:
     counts = {"failures": "failure", "errors": "error", "skipped": "skipped"}
     suite.set("tests", str(len(found)))
     for attribute, answer in counts.items():
@@ -81,7 +81,7 @@ def _counted(suite: ET.Element, found: Sequence[Case], seconds: float) -> ET.Ele
     return suite
 
 
-def _element(case: Case, classname: str, seconds: float) -> ET.Element:
+def _testcase_element(case: Case, classname: str, seconds: float) -> ET.Element:
     element = ET.Element("testcase", {"classname": classname, "name": case.name, "time": f"{seconds:.3f}"})
     if case.answer:
         attributes = {"message": case.message}
@@ -93,7 +93,7 @@ def _element(case: Case, classname: str, seconds: float) -> ET.Element:
     return element
 
 
-def _class(path: str, result: Result) -> str:
+def _class_name(path: str, result: Result) -> str:
     """The path with dots, then the instance: what GitLab shows as the suite of a case."""
     stem = path.rpartition(".")[0] if path.endswith(SUFFIXES) else path
     parts = stem.strip("./").split("/")

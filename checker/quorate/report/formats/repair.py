@@ -7,7 +7,7 @@ from quorate.verdict import Assurance, Status
 from quorate.verdict.check import scope_of_holding
 from quorate.verdict.repair import ProofRepair
 
-_AS_THEY_ARE = (
+_COPIED_FIELDS = (
     "assumptions",
     "lemmas",
     "proofs",
@@ -34,5 +34,5 @@ def repair_to_json(found: ProofRepair, file: str, written: bool) -> JsonObject:
         "unused_guesses": encode(found.guesses.unused),
         "open_ranges": [*verdict.open_ranges],
         "undecided": [*found.undecided],
-        **{name: encode(getattr(found, name)) for name in _AS_THEY_ARE},
+        **{name: encode(getattr(found, name)) for name in _COPIED_FIELDS},
     }

@@ -12,17 +12,17 @@ from functools import cache
 from urllib.parse import quote
 
 from quorate.explain import codes, page
-from quorate.report.findings import RULES, Finding, findings
+from quorate.report.findings import RULES, Finding, collect_findings
 from quorate.report.formats.json import JsonObject
 from quorate.report.formats.line_hashes import line_hashes
 from quorate.report.results import PLAIN, Report
-from quorate.report.text.trace import effects, event, forever
+from quorate.report.text.trace import continuation_text, effect_texts, event_text
 from quorate.verdict import Outcome, Place, Trace
 
 SCHEMA = "https://docs.oasis-open.org/sarif/sarif/v2.1.0/errata01/os/schemas/sarif-schema-2.1.0.json"
 
-_MOST_RESULTS = 5_000
-_MOST_STEPS = 1_000
+_MAX_RESULTS = 5_000
+_MAX_STEPS = 1_000
 
 _UNSUCCESSFUL = (
     Outcome.INTERRUPTED,
@@ -37,7 +37,7 @@ _UNSUCCESSFUL = (
 
 def sarif(report: Report) -> str:
     """The complete file, as text."""
-    found = findings(report)
+    found = collect_findings(report)
     rules = list(dict.fromkeys(f.rule for f in found))
     hashes = cache(line_hashes)
     driver: JsonObject = {
@@ -52,18 +52,18 @@ def sarif(report: Report) -> str:
         "columnKind": "unicodeCodePoints",
         "automationDetails": {"id": "quorate/"},
         "originalUriBaseIds": {"%SRCROOT%": {"description": {"text": "The root of the repository."}}},
-        "invocations": [_invocation(report, len(found) - _MOST_RESULTS)],
-        "results": [_result(report, f, rules.index(f.rule), hashes) for f in found[:_MOST_RESULTS]],
+        "invocations": [_invocation(report, len(found) - _MAX_RESULTS)],
+        "results": [_result(report, f, rules.index(f.rule), hashes) for f in found[:_MAX_RESULTS]],
     }
     return json.dumps({"$schema": SCHEMA, "version": "2.1.0", "runs": [run]}, indent=1) + "\n"
 
 
 def _message(text: str) -> JsonObject:
     """Plain text, in which `[x](y)` would be a link (SARIF 3.11.6)."""
-    return {"text": _without_placeholders(text).replace("](", "] (")}
+    return {"text": _escape_braces(text).replace("](", "] (")}
 
 
-def _without_placeholders(text: str) -> str:
+def _escape_braces(text: str) -> str:
     """A single brace would begin a placeholder (SARIF 3.11.5)."""
     return text.replace("{", "{{").replace("}", "}}")
 
@@ -78,7 +78,7 @@ def _rule(name: str) -> JsonObject:
         "name": camel,
         "shortDescription": _message(sentence),
         "fullDescription": _message(sentence),
-        "help": {**_message(text), "markdown": _without_placeholders(text)},
+        "help": {**_message(text), "markdown": _escape_braces(text)},
         "defaultConfiguration": {"level": "error"},
         "properties": {"tags": ["protocol", "model-checking"]},
     }
@@ -147,13 +147,13 @@ def _location(report: Report, place: Place, end: tuple[int, int] | None = None) 
 
 def _code_flow(report: Report, finding: Finding, trace: Trace) -> JsonObject:
     """The steps of the run. Of a longer run only the last thousand steps are included."""
-    first = max(0, len(trace.steps) - _MOST_STEPS)
+    first = max(0, len(trace.steps) - _MAX_STEPS)
     flow: list[JsonObject] = []
-    last = [forever(trace)] if trace.goes_on else []
+    last = [continuation_text(trace)] if trace.goes_on else []
     for n, step in enumerate(trace.steps[first:], first + 1):
-        text = "; ".join([event(step), *effects(trace, n, PLAIN), *(last if n == len(trace.steps) else [])])
+        text = "; ".join([event_text(step), *effect_texts(trace, n, PLAIN), *(last if n == len(trace.steps) else [])])
         place = step.place or Place(finding.file, 1, 1)
         location = {**_location(report, place), "message": _message(f"{n}. {text}")}
         flow.append({"location": location, "executionOrder": n, "importance": "essential"})
-    text = finding.title if first == 0 else f"{finding.title} (its last {_MOST_STEPS:,} steps)"
+    text = finding.title if first == 0 else f"{finding.title} (its last {_MAX_STEPS:,} steps)"
     return {"message": _message(text), "threadFlows": [{"id": "run", "message": _message(text), "locations": flow}]}

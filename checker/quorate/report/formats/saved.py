@@ -17,12 +17,12 @@ def read_json(file: str) -> object:
     try:
         return json.loads(read_text(file))
     except RecursionError:
-        raise unsuitable(f"`{file}` is nested too deeply: {stack_limit()}") from None
+        raise unsuitable_file_error(f"`{file}` is nested too deeply: {stack_limit()}") from None
     except json.JSONDecodeError as error:
         why = f"line {error.lineno}, column {error.colno}: {error.msg}" if error.doc.strip() else "it is empty"
-        raise unsuitable(f"`{file}` is not JSON: {why}") from None
+        raise unsuitable_file_error(f"`{file}` is not JSON: {why}") from None
     except ValueError:
-        raise unsuitable(f"`{file}` is not JSON") from None
+        raise unsuitable_file_error(f"`{file}` is not JSON") from None
 
 
 def saved_results(file: str, data: object) -> tuple[Verdict, ...] | Trace:
@@ -33,10 +33,10 @@ def saved_results(file: str, data: object) -> tuple[Verdict, ...] | Trace:
     try:
         return read_itf(data) if is_itf(data) else read_document(data)
     except NotAVerdict as error:
-        raise unsuitable(f"`{file}` does not contain a verdict or trace: {error}") from None
+        raise unsuitable_file_error(f"`{file}` does not contain a verdict or trace: {error}") from None
     except RecursionError:
-        raise unsuitable(f"`{file}` is nested too deeply: {stack_limit()}") from None
+        raise unsuitable_file_error(f"`{file}` is nested too deeply: {stack_limit()}") from None
 
 
-def unsuitable(message: str) -> SpecError:
+def unsuitable_file_error(message: str) -> SpecError:
     return SpecError([Diagnostic("Q0717", message, hint="name a file written by `quorate check --json=FILE`")])

@@ -21,13 +21,13 @@ field_types: Callable[[type], dict[str, Any]] = cache(get_type_hints)
 
 def model_values(data: object) -> list[str] | None:
     """The model values in a verdict or a trace. None if no value in it needs the notation of TLA+."""
-    specific = (each for each in _values(data) if type(each) not in (int, str, SetValue))
+    specific = (each for each in _walk_values(data) if type(each) not in (int, str, SetValue))
     if not isinstance(next(specific, None), TlaLiteral | TlaSequence | TlaFunction):
         return None
-    return sorted({each for each in _values(data) if isinstance(each, str)})
+    return sorted({each for each in _walk_values(data) if isinstance(each, str)})
 
 
-def quote_clashing_strings(data: _T, names: Collection[str]) -> _T:
+def quote_ambiguous_strings(data: _T, names: Collection[str]) -> _T:
     """The data in which a string has quotes if it is also among the `names` of the model values."""
     quoted: dict[ShownValue, ShownValue] = {TlaLiteral(name): json.dumps(name) for name in names}
     return _map_values(data, lambda part: quoted.get(part, part))
@@ -51,7 +51,7 @@ def restore_notation(data: _T, names: Collection[str]) -> _T:
     return _map_values(data, restore)
 
 
-def _members(data: Any, hint: Any) -> Iterable[tuple[Any, Any]]:
+def _typed_members(data: Any, hint: Any) -> Iterable[tuple[Any, Any]]:
     """The members of a tuple or a data class, each with its declared type, which distinguishes values from names."""
     if isinstance(data, tuple) and get_origin(hint) is tuple:
         hints = get_args(hint)
@@ -60,17 +60,17 @@ def _members(data: Any, hint: Any) -> Iterable[tuple[Any, Any]]:
     return [(getattr(data, name), own) for name, own in types.items()]
 
 
-def _values(data: Any, hint: Any = None) -> Iterator[ShownValue]:
+def _walk_values(data: Any, hint: Any = None) -> Iterator[ShownValue]:
     """Each value in the data, and each part of a value. A watch of a module can have None, which is left out."""
     if hint == ShownValue and data is not None:
         yield data
-    for member, own in _members(data, hint):
-        yield from _values(member, own)
+    for member, own in _typed_members(data, hint):
+        yield from _walk_values(member, own)
 
 
 def _map_values(data: _T, convert: Callable[[ShownValue], ShownValue], hint: Any = None) -> _T:
     """Convert each value in the data, after its parts."""
     found: Any = data
-    if members := tuple(_map_values(member, convert, own) for member, own in _members(data, hint)):
+    if members := tuple(_map_values(member, convert, own) for member, own in _typed_members(data, hint)):
         found = members if isinstance(data, tuple) else type(data)(*members)
     return cast("_T", convert(found) if hint == ShownValue else found)

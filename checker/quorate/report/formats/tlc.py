@@ -43,22 +43,24 @@ def tlc_error(code: TlcExit, *sentences: str) -> TlcResult:
     return TlcResult(code, tuple(f"Error: {sentence}" for sentence in sentences))
 
 
-def tlc_result(verdict: Verdict, doubts: Sequence[Diagnostic] = (), predicates: Collection[str] = ()) -> TlcResult:
+def tlc_result(verdict: Verdict, warnings: Sequence[Diagnostic] = (), predicates: Collection[str] = ()) -> TlcResult:
     """Return the lines for each violation with the code of the first, or else a success, or else an error.
 
-    `doubts` are warnings that TLC's result may differ. With one of them, there is no success, and a violation counts
+    `warnings` are warnings that TLC's result may differ. With one of them, there is no success, and a violation counts
     only if it is real in any case. `predicates` names the results that are about only the initial states.
     """
-    if real := [each for each in verdict.failures if all(_is_real_despite(each, doubt) for doubt in doubts)]:
+    if real := [each for each in verdict.failures if all(_is_real_despite(each, doubt) for doubt in warnings)]:
         failures = [_describe_failure(each, predicates) for each in real]
         has_steps = any(each.trace and each.trace.steps for each in real)
         lines = [line for failure in failures for line in failure.lines]
         return TlcResult(failures[0].code, (*lines, _RUN_FOLLOWS) if has_steps else (*lines,))
-    if doubts:
-        return tlc_error(TlcExit.OTHER, f"The result is unknown: see the warning {doubts[0].code}.")
+    if warnings:
+        return tlc_error(TlcExit.OTHER, f"The result is unknown: see the warning {warnings[0].code}.")
     for result in verdict.properties:
         if result.kind == "postcondition" and result.code == _NO_VALUE_CODE:
-            return tlc_error(TlcExit.ASSUMPTION, f"Evaluating postcondition {result.name}{_at(result)} failed.")
+            return tlc_error(
+                TlcExit.ASSUMPTION, f"Evaluating postcondition {result.name}{_place_suffix(result)} failed."
+            )
     if _is_complete_search(verdict) or (_has_ended(verdict, Assurance.SAMPLED) and not is_simulation(verdict)):
         return TlcResult(TlcExit.SUCCESS, (_SUCCESS,))
     if not _has_ended(verdict, Assurance.SAMPLED):
@@ -78,7 +80,7 @@ def is_simulation(verdict: Verdict) -> bool:
     return verdict.seed is not None
 
 
-def _at(result: PropertyResult) -> str:
+def _place_suffix(result: PropertyResult) -> str:
     return f" at {result.place.file}:{result.place.line}" if result.place else ""
 
 
@@ -108,7 +110,7 @@ def _describe_failure(result: PropertyResult, predicates: Collection[str]) -> Tl
         case "invariant":
             return tlc_error(TlcExit.INVARIANT, f"Invariant {result.name} is violated.")
         case "postcondition":
-            return tlc_error(TlcExit.ASSUMPTION, f"Postcondition {result.name}{_at(result)} is false.")
+            return tlc_error(TlcExit.ASSUMPTION, f"Postcondition {result.name}{_place_suffix(result)} is false.")
         case "step":
             return tlc_error(TlcExit.PROPERTY, f"Action property {result.name} is violated.")
         case "liveness":  # TLC has changed this line, and scripts search for either form

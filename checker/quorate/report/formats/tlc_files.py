@@ -15,7 +15,7 @@ _COLORS = 12  # of the scheme `paired12` of Graphviz
 
 def dump_entries(states: Iterable[Mapping[str, ShownValue]]) -> Iterator[str]:
     for number, state in enumerate(states, 1):
-        yield f"State {number}:\n{_formula(state)}\n\n"
+        yield f"State {number}:\n{_state_formula(state)}\n\n"
 
 
 def dot_lines(graph: StateGraph, *, has_labels: bool, has_colors: bool) -> Iterator[str]:
@@ -23,7 +23,7 @@ def dot_lines(graph: StateGraph, *, has_labels: bool, has_colors: bool) -> Itera
     yield "strict digraph DiskGraph {\n"
     yield 'node [shape=box,style=rounded]\nedge [colorscheme="paired12"]\n'
     for number, values in enumerate(graph.states):
-        label = _quoted(_formula(_by_name(graph.variables, values)))
+        label = _quoted(_state_formula(_state_by_name(graph.variables, values)))
         yield f"{number} [label={label}{',style = filled' if number < graph.initial else ''}]\n"
     colors: dict[str, int] = {}
     for edge in graph.edges:
@@ -36,7 +36,7 @@ def dot_lines(graph: StateGraph, *, has_labels: bool, has_colors: bool) -> Itera
 def trace_json(trace: Trace) -> str:
     """States are numbered from 1. The last action of a loop leads to an earlier number."""
     states: list[Any] = [
-        [number, {name: _plain(value) for name, value in _by_name(trace.variables, values).items()}]
+        [number, {name: _to_plain_json(value) for name, value in _state_by_name(trace.variables, values).items()}]
         for number, values in enumerate(trace.states, 1)
     ]
     visited = states
@@ -48,11 +48,11 @@ def trace_json(trace: Trace) -> str:
     return json.dumps({"counterexample": {"action": actions, "state": states}, "vars": names}) + "\n"
 
 
-def _by_name(variables: Sequence[Variable], values: Sequence[ShownValue]) -> dict[str, ShownValue]:
+def _state_by_name(variables: Sequence[Variable], values: Sequence[ShownValue]) -> dict[str, ShownValue]:
     return {variable.name: value for variable, value in zip(variables, values, strict=True)}
 
 
-def _formula(state: Mapping[str, ShownValue]) -> str:
+def _state_formula(state: Mapping[str, ShownValue]) -> str:
     bullet = "/\\ " if len(state) > 1 else ""
     return "\n".join(f"{bullet}{name} = {show(value)}" for name, value in state.items())
 
@@ -73,24 +73,24 @@ def _action_json(step: Step) -> dict[str, Any]:
         action["location"] = {"beginLine": place.line, "beginColumn": place.column, "module": module}
     if step.arguments:
         action["parameters"] = [name for name, _ in step.arguments]
-        action["context"] = {name: _plain(value) for name, value in step.arguments}
+        action["context"] = {name: _to_plain_json(value) for name, value in step.arguments}
     return action
 
 
-def _plain(value: ShownValue) -> Any:
+def _to_plain_json(value: ShownValue) -> Any:
     """Convert a value as the module `Json` does: sets and sequences to arrays, and other functions to objects."""
     match value:
         case TlaLiteral(literal):
             return literal
         case SetValue(items) | SeqValue(items):
-            return [*map(_plain, items)]
+            return [*map(_to_plain_json, items)]
         case MapValue(entries):
-            return {_key(key): _plain(entry) for key, entry in entries}
+            return {_json_key(key): _to_plain_json(entry) for key, entry in entries}
         case int():
             return value
         case _:
             return show(value)
 
 
-def _key(key: ShownValue) -> str:
+def _json_key(key: ShownValue) -> str:
     return key.value if isinstance(key, TlaLiteral) and isinstance(key.value, str) else show(key)

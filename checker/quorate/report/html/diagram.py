@@ -2,7 +2,7 @@
 
 The drawing is divided into one slice for each row of the page, so that each row can be as high as its text. Horizontal
 positions are percentages of the width. Vertical positions are pixels from the top of the slice, or its full height
-(`FULL`). Slices are independent of one another.
+(`FULL_HEIGHT`). Slices are independent of one another.
 """
 
 from __future__ import annotations
@@ -14,18 +14,18 @@ from typing import Literal, TypeAlias
 
 from quorate.report.stored_names import role_of
 from quorate.report.text.style import printable
-from quorate.report.text.trace import message
+from quorate.report.text.trace import message_text
 from quorate.support.frozen import frozen
 from quorate.verdict import BagValue, Clause, MapValue, RecordValue, SeqValue, SetValue, ShownValue, Step, Trace, show
 from quorate.verdict.values import TlaLiteral
 
-EVENT = 18
+EVENT_OFFSET = 18
 """The distance of an event from the top of its row, in pixels."""
 
-FULL = "100%"
+FULL_HEIGHT = "100%"
 """The full height of a slice."""
 
-CROWD = 10
+MAX_IDLE_LANES = 10
 """If there are more nodes than this, nodes without an event have no lane."""
 
 COLORS = 8
@@ -42,7 +42,7 @@ Fate: TypeAlias = Literal["received", "again", "lost", "next", "waiting", "open"
 
 
 @frozen
-class Journey:
+class MessagePath:
     """The path of a message from the row in which it was sent (0: before the run) to the row in which it ended.
 
     `fate`: received; received again, as a duplicate; lost; next, because it is received when a loop repeats; waiting,
@@ -118,32 +118,37 @@ class Diagram:
         return [(role, len(list(lanes))) for role, lanes in groupby(lane.role for lane in self.lanes)]
 
 
-def without_lanes(trace: Trace) -> Diagram:
+def empty_diagram(trace: Trace) -> Diagram:
     return Diagram((), (DiagramRow(),) * len(trace.states), (), (), (), ())
 
 
-def diagram(trace: Trace, clauses: Sequence[Clause] = (), handled: frozenset[str] | None = None) -> Diagram:
+def build_diagram(trace: Trace, clauses: Sequence[Clause] = (), handled: frozenset[str] | None = None) -> Diagram:
     """The diagram of a trace. Its last row marks the nodes that are witnesses of `clauses`.
 
     `handled` has the kinds of messages that steps of the spec receive, if they are known.
     """
-    owners = actors(trace)
-    ways = journeys(trace, owners, handled)
-    witnesses = _witnesses(clauses)
-    places, undrawn = _lanes(trace, owners, ways, set(witnesses))
+    owners = step_lanes(trace)
+    ways = message_paths(trace, owners, handled)
+    witnesses = _witness_names(clauses)
+    places, undrawn = _choose_lanes(trace, owners, ways, set(witnesses))
     lanes = tuple(
-        Lane(printable(name), printable(role), _percent(i + 0.5, len(places)), name not in _busy(owners, ways, trace))
+        Lane(
+            printable(name),
+            printable(role),
+            _percent(i + 0.5, len(places)),
+            name not in _lanes_with_events(owners, ways, trace),
+        )
         for i, (name, role) in enumerate(places)
     )
     colors = {name: i % COLORS for i, name in enumerate(dict.fromkeys(way.message.name for way in ways))}
-    slices = _Slices([name for name, _ in places], len(trace.states), colors)
+    slices = _SliceBuilder([name for name, _ in places], len(trace.states), colors)
     slices.events(trace, owners)
     for number, way in enumerate(ways):
         slices.journey(number, way)
     slices.witnesses(witnesses)
     return Diagram(
         lanes,
-        slices.done(),
+        slices.build(),
         undrawn,
         tuple(colors.items()),
         tuple(dict.fromkeys(way.fate for way in ways)),
@@ -154,7 +159,7 @@ def diagram(trace: Trace, clauses: Sequence[Clause] = (), handled: frozenset[str
 # --- lanes ------------------------------------------------------------------------------------------
 
 
-def nodes(trace: Trace) -> dict[str, str]:
+def node_roles(trace: Trace) -> dict[str, str]:
     """The names of all nodes, each with its role."""
     found: dict[str, str] = {}
     for i, variable in enumerate(trace.variables):
@@ -167,24 +172,24 @@ def nodes(trace: Trace) -> dict[str, str]:
     return found
 
 
-def actors(trace: Trace) -> tuple[str, ...]:
+def step_lanes(trace: Trace) -> tuple[str, ...]:
     """The lane of each step: that of its node, of the sender, or of a node or process among its arguments."""
-    known = set(nodes(trace)) or set(_processes(trace)[1])
-    return tuple(_actor(step, known) for step in trace.steps)
+    known = set(node_roles(trace)) or set(_guess_processes(trace)[1])
+    return tuple(_lane_of_step(step, known) for step in trace.steps)
 
 
-def _actor(step: Step, known: set[str]) -> str:
+def _lane_of_step(step: Step, known: set[str]) -> str:
     if step.node is not None:
         return step.node
     if step.kind == "lose":
         return NOWHERE
-    senders = {name for sent in step.sent if (name := end(sent, "from")) is not None}
+    senders = {name for sent in step.sent if (name := message_endpoint(sent, "from")) is not None}
     if len(senders) == 1:
         return senders.pop()
     return next((name for _, value in step.arguments[:1] if (name := show(value)) in known), NOWHERE)
 
 
-def _processes(trace: Trace) -> tuple[str, tuple[str, ...]]:
+def _guess_processes(trace: Trace) -> tuple[str, tuple[str, ...]]:
     """For a spec without roles: the parameter and the map keys that are the first argument of most steps."""
     best: tuple[int, str, tuple[str, ...]] = (0, "", ())
     for i, variable in enumerate(trace.variables):
@@ -199,29 +204,29 @@ def _processes(trace: Trace) -> tuple[str, tuple[str, ...]]:
     return best[1], best[2]
 
 
-def end(sent: RecordValue, which: Literal["from", "to"]) -> str | None:
+def message_endpoint(sent: RecordValue, which: Literal["from", "to"]) -> str | None:
     """The sender or receiver of a message; None if the message has no such field."""
     return next((show(value) for name, value in sent.fields if name == which), None)
 
 
-def _busy(owners: tuple[str, ...], ways: list[Journey], trace: Trace) -> set[str]:
+def _lanes_with_events(owners: tuple[str, ...], ways: list[MessagePath], trace: Trace) -> set[str]:
     """The lanes with an event."""
     acts = {owner for owner, step in zip(owners, trace.steps, strict=True) if step.kind != "lose"}
     return acts | {name for way in ways for name in (way.source, way.target) if name is not None}
 
 
-def _lanes(
-    trace: Trace, owners: tuple[str, ...], ways: list[Journey], wanted: set[str]
+def _choose_lanes(
+    trace: Trace, owners: tuple[str, ...], ways: list[MessagePath], wanted: set[str]
 ) -> tuple[list[tuple[str, str]], tuple[str, ...]]:
     """The names of the lanes with their roles, and the names of nodes without a lane."""
-    roles = nodes(trace)
+    roles = node_roles(trace)
     if not roles:
-        parameter, keys = _processes(trace)
+        parameter, keys = _guess_processes(trace)
         roles = dict.fromkeys(keys, parameter)
-    busy = _busy(owners, ways, trace)
+    busy = _lanes_with_events(owners, ways, trace)
     roles |= {name: "" for name in sorted(busy) if name not in roles and name != NOWHERE}
     names = ([NOWHERE] if NOWHERE in busy or not roles else []) + list(roles)
-    kept = names if len(names) <= CROWD else [name for name in names if name in busy | wanted] or names[:1]
+    kept = names if len(names) <= MAX_IDLE_LANES else [name for name in names if name in busy | wanted] or names[:1]
     return [(name, roles.get(name, "")) for name in kept], tuple(printable(n) for n in names if n not in kept)
 
 
@@ -230,7 +235,7 @@ def _percent(x: float, lanes: int) -> float:
     return round(100 * x / lanes, 2)
 
 
-def _witnesses(clauses: Sequence[Clause]) -> dict[str, list[str]]:
+def _witness_names(clauses: Sequence[Clause]) -> dict[str, list[str]]:
     """The values of the outermost variables of the clauses, each with the names of these variables."""
     found: dict[str, list[str]] = {}
     for clause in clauses:
@@ -245,7 +250,7 @@ def _witnesses(clauses: Sequence[Clause]) -> dict[str, list[str]]:
 
 
 @dataclass
-class _Sent:
+class _SentMessage:
     """A message that was sent, and its receivers so far."""
 
     message: RecordValue
@@ -255,17 +260,17 @@ class _Sent:
     lost: bool = False
 
 
-def journeys(trace: Trace, owners: tuple[str, ...], handled: frozenset[str] | None = None) -> list[Journey]:
+def message_paths(trace: Trace, owners: tuple[str, ...], handled: frozenset[str] | None = None) -> list[MessagePath]:
     """The paths of all messages in the order of their ends, then those of messages that were not received.
 
     A receipt belongs to the first equal message that its node has not received yet, otherwise to the last one.
     """
-    sent = [_Sent(m, 0, end(m, "from") or NOWHERE) for m in _on_the_way(trace)]
-    ways: list[Journey] = []
+    sent = [_SentMessage(m, 0, message_endpoint(m, "from") or NOWHERE) for m in _initial_messages(trace)]
+    ways: list[MessagePath] = []
     for row, (step, owner) in enumerate(zip(trace.steps, owners, strict=True), start=1):
         if step.received is not None:
-            ways.append(_arrival(step.received, step, owner, row, sent))
-        sent += [_Sent(m, row, end(m, "from") or owner) for m in step.sent]
+            ways.append(_record_arrival(step.received, step, owner, row, sent))
+        sent += [_SentMessage(m, row, message_endpoint(m, "from") or owner) for m in step.sent]
     waiting = [each for each in sent if not each.receivers and not each.lost and each.row]
     looped = {step.received for step in trace.steps[trace.loop.start - 1 :] if step.kind != "lose"}
 
@@ -274,47 +279,52 @@ def journeys(trace: Trace, owners: tuple[str, ...], handled: frozenset[str] | No
             return "open"
         return "next" if message in looped else "waiting"
 
-    return ways + [Journey(m.message, m.row, m.source, m.row, end(m.message, "to"), fate(m.message)) for m in waiting]
+    return ways + [
+        MessagePath(m.message, m.row, m.source, m.row, message_endpoint(m.message, "to"), fate(m.message))
+        for m in waiting
+    ]
 
 
-def _arrival(received: RecordValue, step: Step, owner: str, row: int, sent: list[_Sent]) -> Journey:
+def _record_arrival(received: RecordValue, step: Step, owner: str, row: int, sent: list[_SentMessage]) -> MessagePath:
     alike = [each for each in sent if each.message == received and not each.lost]
-    addressed = end(received, "to") is not None
+    addressed = message_endpoint(received, "to") is not None
     fresh = [e for e in alike if not (e.receivers if addressed else owner in e.receivers)]
     if not alike:  # the trace does not show who sent it
-        alike = [_Sent(received, 0, end(received, "from") or NOWHERE)]
+        alike = [_SentMessage(received, 0, message_endpoint(received, "from") or NOWHERE)]
         sent += alike
         fresh = alike
     origin = fresh[0] if fresh else alike[-1]
     if step.kind == "lose":
         origin.lost = not origin.receivers and step.node is None  # other nodes can still receive their copies
-        return Journey(received, origin.row, origin.source, row, step.node or end(received, "to"), "lost")
+        return MessagePath(
+            received, origin.row, origin.source, row, step.node or message_endpoint(received, "to"), "lost"
+        )
     origin.receivers.append(owner)
-    return Journey(received, origin.row, origin.source, row, owner, "received" if fresh else "again")
+    return MessagePath(received, origin.row, origin.source, row, owner, "received" if fresh else "again")
 
 
-def _on_the_way(trace: Trace) -> Iterator[RecordValue]:
+def _initial_messages(trace: Trace) -> Iterator[RecordValue]:
     """The messages in the network of the first state, which need not be an initial state."""
     for variable, value in zip(trace.variables, trace.states[0], strict=True):
         if variable.network:
-            yield from messages(value)
+            yield from messages_in(value)
 
 
-def messages(network: ShownValue) -> Iterator[RecordValue]:
+def messages_in(network: ShownValue) -> Iterator[RecordValue]:
     """The messages in the value of a network variable."""
     match network:
         case RecordValue():
             yield network
         case SetValue(items) | SeqValue(items):
             for item in items:
-                yield from messages(item)
+                yield from messages_in(item)
         case BagValue(counts):
             for item, count in counts:
                 for _ in range(count):
-                    yield from messages(item)
+                    yield from messages_in(item)
         case MapValue(entries):
             for _, value in entries:
-                yield from messages(value)
+                yield from messages_in(value)
         case _:
             pass
 
@@ -322,7 +332,7 @@ def messages(network: ShownValue) -> Iterator[RecordValue]:
 # --- drawing ----------------------------------------------------------------------------------------
 
 
-class _Slices:
+class _SliceBuilder:
     """Builds the slices. Positions are in lanes here, and in percent in the result."""
 
     def __init__(self, lanes: list[str], rows: int, colors: dict[str, int]) -> None:
@@ -331,7 +341,7 @@ class _Slices:
         self.strands: list[list[Strand]] = [[] for _ in range(rows)]
         self.broken: list[set[float]] = [set() for _ in range(rows)]
 
-    def done(self) -> tuple[DiagramRow, ...]:
+    def build(self) -> tuple[DiagramRow, ...]:
         parts = zip(self.marks, self.strands, self.broken, strict=True)
         return tuple(DiagramRow(tuple(m), tuple(s), frozenset(b)) for m, s, b in parts)
 
@@ -349,14 +359,20 @@ class _Slices:
             if node in self.at:
                 self.marks[-1].append(Mark(self._percent(self.at[node]), "witness", printable(", ".join(called))))
 
-    def journey(self, number: int, way: Journey) -> None:
+    def journey(self, number: int, way: MessagePath) -> None:
         x = self.at.get(way.source)
         if x is None:
             return
         if way.fate in ("next", "waiting", "open"):
-            self._add(number, way, way.sent, (x, f"{EVENT}", x + self._reach(x, way.target), f"{EVENT + 14}"), True)
+            self._add_strand(
+                number,
+                way,
+                way.sent,
+                (x, f"{EVENT_OFFSET}", x + self._stub_length(x, way.target), f"{EVENT_OFFSET + 14}"),
+                True,
+            )
             return
-        to = x + self._reach(x, way.target) if way.fate == "lost" else self.at[way.target or NOWHERE]
+        to = x + self._stub_length(x, way.target) if way.fate == "lost" else self.at[way.target or NOWHERE]
         rows = way.ended - way.sent
         if rows == 0:
             return
@@ -364,20 +380,22 @@ class _Slices:
         for k in range(rows + 1):
             enters = x + (to - x) * (k - 0.4) / rows + bend if k else x
             leaves = x + (to - x) * (k + 0.6) / rows + bend if k < rows else to
-            top, bottom = f"{EVENT}" if k == 0 else "0", f"{EVENT}" if k == rows else FULL
-            self._add(number, way, way.sent + k, (enters, top, leaves, bottom), k == rows)
+            top, bottom = f"{EVENT_OFFSET}" if k == 0 else "0", f"{EVENT_OFFSET}" if k == rows else FULL_HEIGHT
+            self._add_strand(number, way, way.sent + k, (enters, top, leaves, bottom), k == rows)
 
     def _percent(self, x: float) -> float:
         return _percent(x, len(self.at))
 
-    def _reach(self, x: float, target: str | None) -> float:
+    def _stub_length(self, x: float, target: str | None) -> float:
         """The signed length of the arrow of a message that does not arrive."""
         to = self.at.get(target) if target is not None else None
         if to is None or to == x:
             return _STUB if x < len(self.at) - 0.5 else -_STUB
         return _STUB if to > x else -_STUB
 
-    def _add(self, number: int, way: Journey, row: int, line: tuple[float, str, float, str], head: bool) -> None:
+    def _add_strand(
+        self, number: int, way: MessagePath, row: int, line: tuple[float, str, float, str], head: bool
+    ) -> None:
         x1, y1, x2, y2 = line
         strand = Strand(
             x1=self._percent(x1),
@@ -387,13 +405,13 @@ class _Slices:
             color=self.colors[way.message.name],
             fate=way.fate,
             head=head,
-            title=_title(way),
+            title=_path_description(way),
             journey=number,
         )
         self.strands[row].append(strand)
 
 
-def _title(way: Journey) -> str:
+def _path_description(way: MessagePath) -> str:
     """The description of a message's path."""
     begun = f"sent in step {way.sent}" if way.sent else "sent before this run"
     ended: dict[Fate, str] = {
@@ -404,4 +422,4 @@ def _title(way: Journey) -> str:
         "next": "received when the steps repeat",
         "waiting": "not received in this run",
     }
-    return printable(f"{message(way.message)}: {begun}, {ended[way.fate]}")
+    return printable(f"{message_text(way.message)}: {begun}, {ended[way.fate]}")

@@ -11,14 +11,14 @@ from collections.abc import Sequence
 from quorate.report.html.diagram import COLORS
 from quorate.report.html.graph_layout import Point, layout
 from quorate.report.html.page import render
-from quorate.report.text.state_changes import brief
+from quorate.report.text.state_changes import brief_text
 from quorate.report.text.style import printable
-from quorate.report.text.trace import event
+from quorate.report.text.trace import event_text
 from quorate.support.frozen import frozen
 from quorate.support.plurals import count
 from quorate.verdict import StateGraph
 
-_FEW = 60
+_MAX_LABELLED_NODES = 60
 """Up to this number of nodes, DOT shows values and events as labels; in larger graphs they are tooltips."""
 
 _PALETTE = ("#1f6fc4", "#b3541e", "#2e7d4f", "#8a3fa8", "#a8326b", "#00757d", "#6d6a1c", "#565b9c")
@@ -72,8 +72,8 @@ def draw(graph: StateGraph, by: Sequence[str] | None = None) -> Drawing:
 
     Raises KeyError for a name that is not a variable.
     """
-    chosen = _chosen(graph, by)
-    node_of, members = _classes(graph, chosen, merge=by is not None)
+    chosen = _variable_indices(graph, by)
+    node_of, members = _group_states(graph, chosen, merge=by is not None)
     actions = {name: i for i, name in enumerate(dict.fromkeys(edge.step.action for edge in graph.edges))}
     events: dict[tuple[int, int, int], dict[str, None]] = {}
     violates: dict[tuple[int, int, int], set[str]] = {}
@@ -83,12 +83,12 @@ def draw(graph: StateGraph, by: Sequence[str] | None = None) -> Drawing:
         if key[0] == key[1] and by is not None:
             inner[key[0]] += 1
             continue
-        events.setdefault(key, {})[event(edge.step)] = None
+        events.setdefault(key, {})[event_text(edge.step)] = None
         violates.setdefault(key, set()).update(edge.violates)
     nodes = tuple(
         GraphNode(
             number,
-            values=tuple(printable(brief(graph.states[states[0]][i])) for i in chosen),
+            values=tuple(printable(brief_text(graph.states[states[0]][i])) for i in chosen),
             states=len(states),
             depth=graph.depths[states[0]],
             initial=states[0] < graph.initial,
@@ -110,14 +110,14 @@ def draw(graph: StateGraph, by: Sequence[str] | None = None) -> Drawing:
     )
 
 
-def _chosen(graph: StateGraph, by: Sequence[str] | None) -> list[int]:
+def _variable_indices(graph: StateGraph, by: Sequence[str] | None) -> list[int]:
     if by is None:
         return list(range(len(graph.variables)))
     known = {name: i for i, v in enumerate(graph.variables) for name in (v.short_name, v.full_name)}
     return sorted({known[name] for name in by})
 
 
-def _classes(graph: StateGraph, chosen: list[int], *, merge: bool) -> tuple[dict[int, int], list[list[int]]]:
+def _group_states(graph: StateGraph, chosen: list[int], *, merge: bool) -> tuple[dict[int, int], list[list[int]]]:
     """The node number of each state, and the states of each node."""
     classes: dict[object, list[int]] = {}
     for s, state in enumerate(graph.states):
@@ -126,7 +126,7 @@ def _classes(graph: StateGraph, chosen: list[int], *, merge: bool) -> tuple[dict
     return {s: number for number, states in enumerate(members) for s in states}, members
 
 
-def heading(drawing: Drawing) -> str:
+def size_line(drawing: Drawing) -> str:
     """The size of the drawing, in one line."""
     nodes, states = len(drawing.nodes), drawing.states
     text = f"{count(states, 'state')}, {count(drawing.steps, 'step')}"
@@ -140,16 +140,16 @@ def heading(drawing: Drawing) -> str:
 # --- DOT --------------------------------------------------------------------------------------------
 
 
-def dot(drawing: Drawing) -> str:
+def drawing_to_dot(drawing: Drawing) -> str:
     """The drawing in DOT. Initial states have a double border, and states that violate a property are red."""
     lines = [
-        f"// {drawing.title}: {heading(drawing)}",
+        f"// {drawing.title}: {size_line(drawing)}",
         *(f"// {_PALETTE[i % COLORS]}: {name}" for i, name in enumerate(drawing.actions)),
-        f"digraph {_quoted(drawing.title)} {{",
+        f"digraph {_dot_string(drawing.title)} {{",
         '  node [shape=box, style="rounded,filled", fillcolor="#ffffff", fontname=Helvetica, fontsize=11];',
         "  edge [fontname=Helvetica, fontsize=9];",
     ]
-    few = len(drawing.nodes) <= _FEW or drawing.merged
+    few = len(drawing.nodes) <= _MAX_LABELLED_NODES or drawing.merged
     lines += [f"  s{node.number} [{_dot_node(drawing, node, few)}];" for node in drawing.nodes]
     lines += [f"  s{arc.source} -> s{arc.target} [{_dot_arc(drawing, arc, few)}];" for arc in drawing.arcs]
     return "\n".join([*lines, "}", ""])
@@ -160,7 +160,7 @@ def _dot_node(drawing: Drawing, node: GraphNode, few: bool) -> str:
     lines += [f"violates {name}" for name in node.violated]
     lines += [f"{node.states} states"] if node.states > 1 else []
     label = lines if few else [str(node.number)]
-    parts = [f"label={_quoted(*label)}", f"tooltip={_quoted(*lines)}"]
+    parts = [f"label={_dot_string(*label)}", f"tooltip={_dot_string(*lines)}"]
     parts += ["peripheries=2"] if node.initial else []
     parts += ['color="#b3261e", penwidth=2, fillcolor="#fdecea"'] if node.violated else []
     parts += ['style="rounded,filled,dashed"'] if node.unexplored else []
@@ -170,13 +170,15 @@ def _dot_node(drawing: Drawing, node: GraphNode, few: bool) -> str:
 def _dot_arc(drawing: Drawing, arc: Arc, few: bool) -> str:
     color = _PALETTE[arc.action % COLORS]
     label = arc.events if few else (drawing.actions[arc.action],)
-    parts = [f'color="{color}"', f'fontcolor="{color}"', f"label={_quoted(*label)}"]
-    parts += [f"edgetooltip={_quoted(*arc.events)}"] if not few else []
-    parts += [f"penwidth=2.5, headlabel={_quoted(*(f'violates {name}' for name in arc.violates))}"] * bool(arc.violates)
+    parts = [f'color="{color}"', f'fontcolor="{color}"', f"label={_dot_string(*label)}"]
+    parts += [f"edgetooltip={_dot_string(*arc.events)}"] if not few else []
+    parts += [f"penwidth=2.5, headlabel={_dot_string(*(f'violates {name}' for name in arc.violates))}"] * bool(
+        arc.violates
+    )
     return ", ".join(parts)
 
 
-def _quoted(*lines: str) -> str:
+def _dot_string(*lines: str) -> str:
     """A DOT string with left-aligned lines."""
     escaped = [line.replace("\\", "\\\\").replace('"', '\\"') for line in lines]
     return '"' + (escaped[0] if len(escaped) == 1 else "".join(f"{line}\\l" for line in escaped)) + '"'
@@ -200,10 +202,10 @@ def graph_page(drawing: Drawing) -> str:
         "graph.html",
         "graph.js",
         title=drawing.title,
-        heading=heading(drawing),
+        heading=size_line(drawing),
         drawing=drawing,
         places=places,
-        paths=[_path(places[arc.source], places[arc.target], arc.source == arc.target) for arc in drawing.arcs],
+        paths=[_svg_path(places[arc.source], places[arc.target], arc.source == arc.target) for arc in drawing.arcs],
         width=max((p.x for p in places), default=0.0) + 60,
         height=max((p.y for p in places), default=0.0) + 60,
         data=data,
@@ -211,7 +213,7 @@ def graph_page(drawing: Drawing) -> str:
     )
 
 
-def _path(a: Point, b: Point, loop: bool) -> str:
+def _svg_path(a: Point, b: Point, loop: bool) -> str:
     """An arc as a path: downwards straight, to its own node as a loop, else bent, so that there and back are two."""
     if loop:
         return f"M{a.x + 8},{a.y - 5} c26,-22 26,32 0,10"

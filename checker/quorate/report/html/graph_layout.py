@@ -7,9 +7,9 @@ from collections.abc import Sequence
 
 from quorate.support.frozen import frozen
 
-_ACROSS = 56  # pixels between neighbours
-_DOWN = 74  # pixels between layers
-_WITHIN = 44  # pixels between the rows of one layer
+_NODE_SPACING = 56  # pixels between neighbours
+_LAYER_SPACING = 74  # pixels between layers
+_ROW_SPACING = 44  # pixels between the rows of one layer
 _SWEEPS = 4
 
 
@@ -30,8 +30,8 @@ def layout(depths: Sequence[int], arcs: Sequence[tuple[int, int]]) -> list[Point
             near[0].setdefault(target, []).append(source)
             near[1].setdefault(source, []).append(target)
     for sweep in range(_SWEEPS):
-        _order(layers if sweep % 2 == 0 else layers[::-1], near[sweep % 2])
-    return _places(layers, len(depths))
+        _sort_by_barycentre(layers if sweep % 2 == 0 else layers[::-1], near[sweep % 2])
+    return _assign_positions(layers, len(depths))
 
 
 def _layers(depths: Sequence[int]) -> list[list[int]]:
@@ -41,7 +41,7 @@ def _layers(depths: Sequence[int]) -> list[list[int]]:
     return [layers[depth] for depth in sorted(layers)]
 
 
-def _order(layers: list[list[int]], near: dict[int, list[int]]) -> None:
+def _sort_by_barycentre(layers: list[list[int]], near: dict[int, list[int]]) -> None:
     """Sorts each layer by the mean position of the neighbours in the layers before it (barycentre heuristic)."""
     place: dict[int, float] = {}
     for layer in layers:
@@ -53,9 +53,9 @@ def _order(layers: list[list[int]], near: dict[int, list[int]]) -> None:
         place |= {node: (i + 0.5) / len(layer) for i, node in enumerate(layer)}
 
 
-def _places(layers: list[list[int]], count: int) -> list[Point]:
+def _assign_positions(layers: list[list[int]], count: int) -> list[Point]:
     most = max(14, math.ceil(1.5 * math.sqrt(count)))
-    width = min(most, max(map(len, layers), default=0)) * _ACROSS
+    width = min(most, max(map(len, layers), default=0)) * _NODE_SPACING
     places = [Point(0.0, 0.0)] * count
     y = 44.0
     for layer in layers:
@@ -63,7 +63,7 @@ def _places(layers: list[list[int]], count: int) -> list[Point]:
         for i, node in enumerate(layer):
             row, column = i % rows, i // rows
             wide = (len(layer) - row + rows - 1) // rows
-            x = 40 + (width - wide * _ACROSS) / 2 + (column + 0.5) * _ACROSS
-            places[node] = Point(round(x, 1), round(y + row * _WITHIN, 1))
-        y += (rows - 1) * _WITHIN + _DOWN
+            x = 40 + (width - wide * _NODE_SPACING) / 2 + (column + 0.5) * _NODE_SPACING
+            places[node] = Point(round(x, 1), round(y + row * _ROW_SPACING, 1))
+        y += (rows - 1) * _ROW_SPACING + _LAYER_SPACING
     return places

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 
-from quorate.report.findings import remarks
+from quorate.report.findings import spec_warnings
 from quorate.report.results import PLAIN, Report, Result
 from quorate.report.text import repair, summary
 from quorate.report.text.style import printable
@@ -39,7 +39,7 @@ class ResultRow:
 
 
 @frozen
-class Listing:
+class TextListing:
     """Text of a spec under a heading."""
 
     heading: str
@@ -47,25 +47,25 @@ class Listing:
 
 
 @frozen
-class Opening:
+class PageHeader:
     """A headline and its sentences, with results or listings below them."""
 
     title: str
     tone: str
     sentences: tuple[str, ...]
     rows: tuple[ResultRow, ...] = ()
-    listings: tuple[Listing, ...] = ()
+    listings: tuple[TextListing, ...] = ()
 
 
-def openings(report: Report, runs: Mapping[int, Sequence[tuple[str, str]]]) -> list[Opening]:
-    """The openings of a report. `runs` has the runs to link to, by the position of their result."""
+def page_headers(report: Report, runs: Mapping[int, Sequence[tuple[str, str]]]) -> list[PageHeader]:
+    """The headers of a report. `runs` has the runs to link to, by the position of their result."""
     if report.is_project:
-        return [_of_project(report, runs)]
-    return [_of_repair(result, result.repair) for result in report.results if result.repair is not None]
+        return [_project_header(report, runs)]
+    return [_repair_header(result, result.repair) for result in report.results if result.repair is not None]
 
 
-def _of_project(report: Report, runs: Mapping[int, Sequence[tuple[str, str]]]) -> Opening:
-    rows = [_row(n, result, runs.get(n, ())) for n, result in enumerate(report.results)]
+def _project_header(report: Report, runs: Mapping[int, Sequence[tuple[str, str]]]) -> PageHeader:
+    rows = [_result_row(n, result, runs.get(n, ())) for n, result in enumerate(report.results)]
     rows.sort(key=lambda row: TONES.index(row.tone))
     tones = {row.tone for row in rows}
     if "bad" in tones:
@@ -77,19 +77,24 @@ def _of_project(report: Report, runs: Mapping[int, Sequence[tuple[str, str]]]) -
     else:
         title, tone = "Passed, with known violations" if "expected" in tones else "Passed", "good"
     texts = {"Warnings": [each.render() for each in report.warnings], "Notes": []}
-    for each in remarks(report.results):
+    for each in spec_warnings(report.results):
         texts["Notes" if each.level == "note" else "Warnings"].append(f"{each.title} ({each.source}:{each.line})")
     listings = _listings(texts)
-    return Opening(title, tone, (summary.tally(report, PLAIN),), tuple(rows), listings)
+    return PageHeader(title, tone, (summary.totals_line(report, PLAIN),), tuple(rows), listings)
 
 
-def _row(number: int, result: Result, runs: Sequence[tuple[str, str]]) -> ResultRow:
-    tone, errors = _OUTCOMES.get(result.outcome, "warn"), tuple(_lines(each.render()) for each in result.diagnostics)
+def _result_row(number: int, result: Result, runs: Sequence[tuple[str, str]]) -> ResultRow:
+    tone, errors = (
+        _OUTCOMES.get(result.outcome, "warn"),
+        tuple(_printable_lines(each.render()) for each in result.diagnostics),
+    )
     answer, _ = summary.result_answer(result)
-    return ResultRow(number, printable(result.title), tone, printable(answer), summary.duration(result), errors, runs)
+    return ResultRow(
+        number, printable(result.title), tone, printable(answer), summary.duration_text(result), errors, runs
+    )
 
 
-def _of_repair(result: Result, found: ProofRepair) -> Opening:
+def _repair_header(result: Result, found: ProofRepair) -> PageHeader:
     is_written = found.repaired is not None and result.verdict is found.repaired
     answer, tone = repair.answer(found, result.file if is_written else "")
     head, _, rest = answer.partition(": ")
@@ -110,12 +115,14 @@ def _of_repair(result: Result, found: ProofRepair) -> Opening:
         "Candidates that are true in all explored states, but NOT proved": () if found.proved else found.candidates,
     }
     title = printable(f"{found.verdict.spec}: {head}")
-    return Opening(title, tone, tuple(map(printable, sentences)), listings=_listings(listed))
+    return PageHeader(title, tone, tuple(map(printable, sentences)), listings=_listings(listed))
 
 
-def _listings(texts: Mapping[str, Sequence[str]]) -> tuple[Listing, ...]:
-    return tuple(Listing(heading, _lines("\n\n".join(parts))) for heading, parts in texts.items() if parts)
+def _listings(texts: Mapping[str, Sequence[str]]) -> tuple[TextListing, ...]:
+    return tuple(
+        TextListing(heading, _printable_lines("\n\n".join(parts))) for heading, parts in texts.items() if parts
+    )
 
 
-def _lines(text: str) -> str:
+def _printable_lines(text: str) -> str:
     return "\n".join(map(printable, text.expandtabs(4).split("\n")))

@@ -15,22 +15,22 @@ from functools import cache
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from quorate.report.arrivals import marks
-from quorate.report.html.diagram import NOWHERE, Diagram, DiagramRow, diagram, without_lanes
-from quorate.report.html.openings import TONES, Opening, openings
-from quorate.report.processes import is_of_module, with_processes
-from quorate.report.results import KNOWN_GAP, Report, Result, of_verdict
-from quorate.report.shared_runs import SharedRun, length, shared_runs
-from quorate.report.stored_names import handled_by
-from quorate.report.story import Story, story
+from quorate.report.arrivals import arrival_marks
+from quorate.report.html.diagram import NOWHERE, Diagram, DiagramRow, build_diagram, empty_diagram
+from quorate.report.html.openings import TONES, PageHeader, page_headers
+from quorate.report.processes import infer_processes, is_of_module
+from quorate.report.results import KNOWN_GAP, Report, Result, verdict_result
+from quorate.report.shared_runs import SharedRun, shared_runs, trace_length
+from quorate.report.stored_names import handled_message_type
+from quorate.report.story import RunExplanation, explain_run
 from quorate.report.text import conform, exploration, proof
 from quorate.report.text.coverage import coverage_blocks
-from quorate.report.text.guarantees import covered
-from quorate.report.text.state_changes import brief
-from quorate.report.text.state_table import Table, tables
-from quorate.report.text.style import TIED, Style, printable
+from quorate.report.text.guarantees import proof_scope_table
+from quorate.report.text.state_changes import brief_text
+from quorate.report.text.state_table import Table, state_tables
+from quorate.report.text.style import NBSP, Style, printable
 from quorate.report.text.summary import result_answer
-from quorate.report.text.trace import View, changed, event, forever, sends
+from quorate.report.text.trace import View, continuation_text, event_text, sent_message_texts, variable_change_texts
 from quorate.report.text.verdicts import status_cell
 from quorate.report.text.watches import watch_lines
 from quorate.support.frozen import frozen
@@ -63,7 +63,7 @@ _OVERVIEW = 60  # the most steps in the compact diagram of a long run
 
 
 @frozen
-class StoryRow:
+class StepRow:
     """One step of a run: its number, the event, changes (variable, text) and sent messages (text, colour)."""
 
     number: int
@@ -100,7 +100,7 @@ class _Violation:
 
 
 @frozen
-class _Run:
+class _RunTexts:
     """A run and its texts, before it is drawn.
 
     `tone` is bad, expected, warn, plain or good. `why` has the clauses as a tree, `verb` says whether they fail or are
@@ -131,28 +131,28 @@ class RunSection:
     """
 
     key: str
-    run: _Run
-    story: Story
+    run: _RunTexts
+    story: RunExplanation
     variables: tuple[tuple[int, Variable, bool], ...]
     diagram: Diagram
-    rows: tuple[StoryRow, ...]
+    rows: tuple[StepRow, ...]
     tables: tuple[Table, ...]
 
 
 def html(report: Report) -> str:
     """The page of all results of a report."""
-    verdicts = [(result.verdict or _without(result), result) for result in report.results]
-    runs = [(n, run) for n, (verdict, result) in enumerate(verdicts) for run in _runs(verdict, result.known)]
+    verdicts = [(result.verdict or _placeholder_verdict(result), result) for result in report.results]
+    runs = [(n, run) for n, (verdict, result) in enumerate(verdicts) for run in _runs_of_verdict(verdict, result.known)]
     runs.sort(key=lambda pair: TONES.index(pair[1].tone))
     links: dict[int, list[tuple[str, str]]] = {}
     for i, (n, run) in enumerate(runs, start=1):
         if run.tone != "good":
             links.setdefault(n, []).append((f"r{i}", run.title))
     summaries = [_summary(verdict, result) for verdict, result in verdicts]
-    return _page([run for _, run in runs], summaries, openings(report, links))
+    return _render_page([run for _, run in runs], summaries, page_headers(report, links))
 
 
-def _without(result: Result) -> Verdict:
+def _placeholder_verdict(result: Result) -> Verdict:
     """A verdict for a result without one. It has an unknown property, and the reason."""
     why = f"{result.outcome.value}: {result.message}"
     unknown = PropertyResult(result.title, result.kind, Status.UNKNOWN, result.place, message=why)
@@ -162,7 +162,7 @@ def _without(result: Result) -> Verdict:
 def page(found: Sequence[Verdict] | Trace) -> str:
     """The page of verdicts, or of a single trace, as HTML text. The same input always gives the same text."""
     if not isinstance(found, Trace):
-        return html(Report(tuple(map(of_verdict, found))))
+        return html(Report(tuple(map(verdict_result, found))))
     return trace_page(found)
 
 
@@ -171,15 +171,15 @@ def trace_page(trace: Trace, sequel: str = "") -> str:
     steps = count(len(trace.steps), "step")
     title = f"The first {steps} of a run. {sequel}" if sequel else f"A run of {steps}"
     if trace.goes_on:
-        title += f": {forever(trace)}"
-    return _page([_Run(title, "", "plain", trace)], [], [])
+        title += f": {continuation_text(trace)}"
+    return _render_page([_RunTexts(title, "", "plain", trace)], [], [])
 
 
-def _page(runs: Sequence[_Run], summaries: Sequence[Summary], top: Sequence[Opening]) -> str:
+def _render_page(runs: Sequence[_RunTexts], summaries: Sequence[Summary], top: Sequence[PageHeader]) -> str:
     titles = [*(each.title for each in top), *(run.title for run in runs), "; ".join(s.about for s in summaries)]
     title = titles[0] or "Nothing was checked"
-    sections = [_section(f"r{i}", run) for i, run in enumerate(runs, start=1)]
-    data = [_data(section) for section in sections]
+    sections = [_build_section(f"r{i}", run) for i, run in enumerate(runs, start=1)]
+    data = [_script_data(section) for section in sections]
     return render(
         "trace.html",
         "trace.js",
@@ -198,17 +198,21 @@ def _page(runs: Sequence[_Run], summaries: Sequence[Summary], top: Sequence[Open
 
 def render(template: str, script: str, **values: Any) -> str:
     """A page from a template, with its style sheet and script included. No other script can run on the page."""
-    code = _asset("common.js") + _asset(script)
+    code = _read_asset("common.js") + _read_asset(script)
     digest = base64.b64encode(hashlib.sha256(code.encode()).digest()).decode()
-    return _environment().get_template(template).render(style=_asset("page.css"), code=code, digest=digest, **values)
+    return (
+        _jinja_environment()
+        .get_template(template)
+        .render(style=_read_asset("page.css"), code=code, digest=digest, **values)
+    )
 
 
-def _asset(name: str) -> str:
+def _read_asset(name: str) -> str:
     return (Path(__file__).parent / "templates" / name).read_text(encoding="utf-8")
 
 
 @cache
-def _environment() -> Environment:
+def _jinja_environment() -> Environment:
     from jinja2 import Environment, FileSystemLoader, StrictUndefined
 
     environment = Environment(
@@ -222,23 +226,23 @@ def _environment() -> Environment:
     environment.filters["watch_lines"] = watch_lines
     environment.filters["short_event"] = _short_event
     environment.filters["plain"] = printable
-    environment.filters["value"] = lambda value: printable(brief(value))
+    environment.filters["value"] = lambda value: printable(brief_text(value))
     environment.filters["at"] = exploration.location
     environment.filters["words"] = re.compile(r"(?<=[a-z_])(?=[A-Z])").split  # where a name can wrap
-    environment.filters["with_code"] = _with_code
+    environment.filters["with_code"] = _backticks_to_html
     return environment
 
 
 def _short_event(step: Step) -> str:
     """The event of a step, without its arguments and the fields of its message if these make it long."""
-    if len(whole := event(step)) <= _SHORT_EVENT or step.kind in ("partition", "heal"):
+    if len(whole := event_text(step)) <= _SHORT_EVENT or step.kind in ("partition", "heal"):
         return whole
     if (received := step.received) is not None:
         received = replace(received, fields=tuple(each for each in received.fields if each[0] in ("from", "to")))
-    return event(replace(step, arguments=(), received=received))
+    return event_text(replace(step, arguments=(), received=received))
 
 
-def _with_code(text: str) -> Markup:
+def _backticks_to_html(text: str) -> Markup:
     """The text as HTML, with code between backticks as elements."""
     from markupsafe import Markup, escape
 
@@ -248,65 +252,75 @@ def _with_code(text: str) -> Markup:
 # --- runs -----------------------------------------------------------------------------------------
 
 
-def _runs(verdict: Verdict, known: Sequence[str]) -> Iterator[_Run]:
+def _runs_of_verdict(verdict: Verdict, known: Sequence[str]) -> Iterator[_RunTexts]:
     """The runs of a verdict: counterexamples, counterexamples to induction, and witnesses."""
-    about = _about(verdict)
+    about = _subject_line(verdict)
     results = [p for p in verdict.properties if not verdict.obligations or p.status is Status.REACHED]
     for run in shared_runs([*verdict.open_runs, *results]):
         if run.trace is not None:
-            yield _of_shared(run, run.trace, verdict, about, known)
+            yield _texts_for_shared_run(run, run.trace, verdict, about, known)
     for o in verdict.obligations:
         if o.failure is not None:
-            for each in _of_obligation(o, o.failure, verdict):
-                yield _as_known(each) if o.property in known else each
+            for each in _texts_for_obligation(o, o.failure, verdict):
+                yield _mark_as_known(each) if o.property in known else each
 
 
-def _as_known(run: _Run) -> _Run:
+def _mark_as_known(run: _RunTexts) -> _RunTexts:
     return replace(run, title=f"{run.title} (known violation)", tone="expected")
 
 
-def _of_shared(shared: SharedRun, trace: Trace, verdict: Verdict, about: str, known: Sequence[str]) -> _Run:
-    runs = [_of_property(result, trace, verdict, about, known) for result in shared.results]
+def _texts_for_shared_run(
+    shared: SharedRun, trace: Trace, verdict: Verdict, about: str, known: Sequence[str]
+) -> _RunTexts:
+    runs = [_texts_for_property(result, trace, verdict, about, known) for result in shared.results]
     if len(runs) == 1:
         return runs[0]
     several = tuple(
-        _Violation(printable(shared.label(result)), run.title, length(result), run.why, run.error, run.place)
+        _Violation(printable(shared.label(result)), run.title, trace_length(result), run.why, run.error, run.place)
         for result, run in zip(shared.results, runs, strict=True)
     )
     title, tone = "; ".join(run.title for run in runs), min((run.tone for run in runs), key=TONES.index)
-    return _Run(title, about, tone, trace, shared.last_clauses, handled=_handled(verdict), several=several)
+    return _RunTexts(
+        title, about, tone, trace, shared.last_clauses, handled=_handled_message_types(verdict), several=several
+    )
 
 
-def _of_property(result: PropertyResult, trace: Trace, verdict: Verdict, about: str, known: Sequence[str]) -> _Run:
+def _texts_for_property(
+    result: PropertyResult, trace: Trace, verdict: Verdict, about: str, known: Sequence[str]
+) -> _RunTexts:
     expected = result in verdict.violations and result not in verdict.failures
     reached = result.status is Status.REACHED
     title = exploration.headline(result, verdict) + (", as expected" if expected else "")
     error = result.message + (f" [{result.code}]" if result.code else "")
     tone = "good" if reached else "expected" if expected else "warn" if result.status is Status.UNKNOWN else "bad"
-    run = _Run(printable(title), about, tone, trace, result.clauses, handled=_handled(verdict))
-    run = _as_known(run) if result.name in known else run
+    run = _RunTexts(printable(title), about, tone, trace, result.clauses, handled=_handled_message_types(verdict))
+    run = _mark_as_known(run) if result.name in known else run
     return replace(run, verb="reached" if reached else "fails", error=printable(error), place=result.place)
 
 
-def _handled(verdict: Verdict) -> frozenset[str] | None:
+def _handled_message_types(verdict: Verdict) -> frozenset[str] | None:
     names = [action.name for action in verdict.census.actions] or [o.action for o in verdict.obligations if o.action]
-    return frozenset(map(handled_by, names)) if names else None
+    return frozenset(map(handled_message_type, names)) if names else None
 
 
-def _of_obligation(o: ObligationResult, failure: InductionFailure, verdict: Verdict) -> Iterator[_Run]:
+def _texts_for_obligation(o: ObligationResult, failure: InductionFailure, verdict: Verdict) -> Iterator[_RunTexts]:
     sizes = sizes_text(failure.sizes)
     about = printable(f"{verdict.spec}, {verdict.instance}" + (f": {sizes}" if sizes else ""))
     why = (failure.clause,) if failure.clause else ()
-    remarks = [f"Means: {proof.meaning(o, failure)}."]
-    remarks += [f"Try: {suggestion}" for suggestion in failure.suggestions]
+    notes = [f"Means: {proof.explain_failure(o, failure)}."]
+    notes += [f"Try: {suggestion}" for suggestion in failure.suggestions]
     tone = "bad" if failure.reachable else "warn"
-    title, section, handled = printable(proof.headline(o)), tuple(map(printable, remarks)), _handled(verdict)
+    title, section, handled = (
+        printable(proof.headline(o)),
+        tuple(map(printable, notes)),
+        _handled_message_types(verdict),
+    )
     if spurious := failure.spurious:
         about = printable(f"{verdict.spec}, on the set of all sent messages: {sizes_text(spurious.sizes)}")
-        yield _Run(title, about, tone, spurious.trace, (spurious.clause,), handled=handled, remarks=section)
+        yield _RunTexts(title, about, tone, spurious.trace, (spurious.clause,), handled=handled, remarks=section)
         return
     if failure.run is not None and failure.run.steps:
-        yield _Run(
+        yield _RunTexts(
             f"{title}: a run from an initial state that violates it",
             printable(f"{verdict.spec}, {verdict.instance}: {sizes_text(failure.larger)}") if failure.larger else about,
             "bad",
@@ -316,14 +330,14 @@ def _of_obligation(o: ObligationResult, failure: InductionFailure, verdict: Verd
             remarks=section,
         )
     start, given = "a state that satisfies all assumptions", tuple(map(printable, failure.relevant))
-    run = _Run(title, about, tone, failure.trace, why, handled=handled)
+    run = _RunTexts(title, about, tone, failure.trace, why, handled=handled)
     yield replace(run, place=o.place, remarks=section, start=start, given=given)
 
 
-def _about(verdict: Verdict) -> str:
+def _subject_line(verdict: Verdict) -> str:
     if verdict.obligations or verdict.graph is not None:
         return printable(f"{verdict.spec}, {verdict.instance}")
-    return printable(exploration.instance(verdict).replace(TIED, " "))
+    return printable(exploration.instance_title(verdict).replace(NBSP, " "))
 
 
 def _summary(verdict: Verdict, result: Result) -> Summary:
@@ -334,12 +348,12 @@ def _summary(verdict: Verdict, result: Result) -> Summary:
         if p.name in result.known:
             words, shade = f"{words} ({KNOWN_GAP if p.status is Status.UNKNOWN else 'known violation'})", "plain"
         rows.append((printable(p.name), "" if p.kind == "deadlock" else p.kind, printable(words), shade))
-    coverage = covered(verdict, Style(100)) or "\n\n".join(coverage_blocks(verdict, Style(100), full=True))
-    return Summary(_about(verdict), printable(line), tone, tuple(rows), coverage)
+    coverage = proof_scope_table(verdict, Style(100)) or "\n\n".join(coverage_blocks(verdict, Style(100), full=True))
+    return Summary(_subject_line(verdict), printable(line), tone, tuple(rows), coverage)
 
 
 def _tone(verdict: Verdict, result: Result) -> str:
-    """The tone of the first words of an answer. Unlike in a terminal, the remarks after them do not change it."""
+    """The tone of the first words of an answer. Unlike in a terminal, the notes after them do not change it."""
     if result.log is not None:
         return conform.answer(result.log)[1]
     if result.outcome is Outcome.KNOWN:
@@ -358,43 +372,50 @@ def _tone(verdict: Verdict, result: Result) -> str:
 # --- one run ----------------------------------------------------------------------------------------
 
 
-def _section(key: str, run: _Run) -> RunSection:
+def _build_section(key: str, run: _RunTexts) -> RunSection:
     is_tla = is_of_module(run.trace)
-    of_nodes = with_processes(run.trace) if is_tla else run.trace
-    drawn = diagram(of_nodes, run.why, None if is_tla else run.handled) if of_nodes else without_lanes(run.trace)
-    rows = tuple(_rows(run, of_nodes or run.trace, drawn))
-    mentioned = " ".join(exploration.texts(sum((each.why for each in run.several), run.why)))
+    of_nodes = infer_processes(run.trace) if is_tla else run.trace
+    drawn = build_diagram(of_nodes, run.why, None if is_tla else run.handled) if of_nodes else empty_diagram(run.trace)
+    rows = tuple(_step_rows(run, of_nodes or run.trace, drawn))
+    mentioned = " ".join(exploration.clause_texts(sum((each.why for each in run.several), run.why)))
     variables = tuple((i, v, View().shows(v, mentioned)) for i, v in enumerate(run.trace.variables))
-    return RunSection(key, run, story(run.trace, run.why), variables, drawn, rows, tables(run.trace))
+    return RunSection(key, run, explain_run(run.trace, run.why), variables, drawn, rows, state_tables(run.trace))
 
 
-def _rows(run: _Run, of_nodes: Trace, drawn: Diagram) -> Iterator[StoryRow]:
+def _step_rows(run: _RunTexts, of_nodes: Trace, drawn: Diagram) -> Iterator[StepRow]:
     """`of_nodes` has the messages of the steps."""
-    trace, colors, marked = run.trace, dict(drawn.colors), marks(of_nodes)
+    trace, colors, marked = run.trace, dict(drawn.colors), arrival_marks(of_nodes)
     opening = [(-1, fact) for fact in run.given]
-    opening += [(-1, f"{name} = {brief(value)}") for name, value in trace.constants]
+    opening += [(-1, f"{name} = {brief_text(value)}") for name, value in trace.constants]
     opening += [
-        (i, f"{v.full_name} = {brief(trace.states[0][i])}") for i, v in enumerate(trace.variables) if v.arbitrary
+        (i, f"{v.full_name} = {brief_text(trace.states[0][i])}") for i, v in enumerate(trace.variables) if v.arbitrary
     ]
-    yield StoryRow(0, run.start, tuple((i, printable(line)) for i, line in opening), (), "", drawn.slices[0])
+    yield StepRow(0, run.start, tuple((i, printable(line)) for i, line in opening), (), "", drawn.slices[0])
     for n, step in enumerate(trace.steps, start=1):
         changes = tuple(
             (i, line)
             for i, v in enumerate(trace.variables)
             if not v.network  # shown as sent messages
-            for line in changed(trace, n, i)
+            for line in variable_change_texts(trace, n, i)
         )
-        sent = tuple((line, colors.get(name, 0)) for name, line in sends(step))
+        sent = tuple((line, colors.get(name, 0)) for name, line in sent_message_texts(step))
         color = colors.get(received.name) if (received := of_nodes.steps[n - 1].received) is not None else None
-        yield StoryRow(
-            n, event(step), changes, sent, exploration.location(step.place), drawn.slices[n], color, marked.get(n, "")
+        yield StepRow(
+            n,
+            event_text(step),
+            changes,
+            sent,
+            exploration.location(step.place),
+            drawn.slices[n],
+            color,
+            marked.get(n, ""),
         )
 
 
 # --- the state at each step -------------------------------------------------------------------------
 
 
-def _data(section: RunSection) -> dict[str, Any]:
+def _script_data(section: RunSection) -> dict[str, Any]:
     """Data for the script: the initial text of each cell, then the cells that each step changes."""
     cells = [cell for table in section.tables for row in table.rows for cell in row.cells]
     texts = [[cell.text(state) for cell in cells] for state in section.run.trace.states]

@@ -8,8 +8,8 @@ from dataclasses import replace
 from typing import Any
 
 from quorate.report.formats.json import encode
-from quorate.report.text.exploration import labelled, witnesses
-from quorate.report.text.style import TIED, Cell, Style, Tone, named_sentence, printable, seconds, table, wrap
+from quorate.report.text.exploration import labelled_lines, witness_lines
+from quorate.report.text.style import NBSP, Cell, Style, Tone, format_seconds, named_answer, printable, table, wrap
 from quorate.report.text.trace import DEFAULT_VIEW, View, render_trace
 from quorate.support.plurals import count
 from quorate.verdict import (
@@ -28,23 +28,23 @@ from quorate.verdict import (
 from quorate.verdict.words import Word, word_of_log
 
 _TONES: dict[Word, Tone] = {Word.CONFORMS: "good", Word.DEVIATES: "bad", Word.UNKNOWN: "warn"}
-_WHOLE = "Conformance"  # the name of the property that stands for the trace
-_LONGEST = 240  # characters of an event that is quoted
-_MOST_CHANGES = 6  # of one variable in one step
+_TRACE_PROPERTY = "Conformance"  # the name of the property that stands for the trace
+_MAX_QUOTE_LENGTH = 240  # characters of an event that is quoted
+_MAX_CHANGES = 6  # of one variable in one step
 
 
 def report(found: Conformance, style: Style, view: View = DEFAULT_VIEW) -> str:
     """The complete report: the answer, the rejected event with the reasons, the last accepted steps, and statistics."""
-    blocks = [_title(found, style), "\n".join(_answer(found, style))]
+    blocks = [_title(found, style), "\n".join(_answer_lines(found, style))]
     if found.fault is not None:
-        blocks.append("\n".join(_fault(found.fault, style)))
+        blocks.append("\n".join(_rejected_event_lines(found.fault, style)))
     if found.trace is not None:
-        view = view if view.full else replace(view, most_changes=_MOST_CHANGES)
+        view = view if view.full else replace(view, max_changes=_MAX_CHANGES)
         earlier = f"after {count(found.earlier, 'step')}, " if found.earlier else ""
         last = f"  {earlier}the last accepted steps:"
         blocks.append(style.paint(last, "soft") + "\n\n" + render_trace(found.trace, style, view))
-    if _rejected(found) > 1:
-        blocks += _deviations(found, style)
+    if _count_rejected(found) > 1:
+        blocks += _deviation_blocks(found, style)
     if found.actions and found.answer is Conforms.YES:
         blocks.append(_table(("action", "taken"), found.actions, style))
     if found.logs:
@@ -53,7 +53,7 @@ def report(found: Conformance, style: Style, view: View = DEFAULT_VIEW) -> str:
         logs = [(log.lines, log.events, log.file, ", ".join(log.nodes)) for log in found.logs]
         blocks.append(_table(("lines", "events", "log", "node"), logs, style))
     blocks.append("\n".join(line for note in _notes(found) for line in wrap(f"  {note}", style.width, indent=4)))
-    totals = count(found.events, "event"), count(found.steps, "step"), seconds(found.seconds)
+    totals = count(found.events, "event"), count(found.steps, "step"), format_seconds(found.seconds)
     blocks.append(style.paint(f"  {', '.join(totals)}", "soft"))
     return "\n\n".join(block for block in blocks if block)
 
@@ -66,13 +66,13 @@ def _table(head: Sequence[str], rows: Sequence[Sequence[str | int]], style: Styl
 
 def quiet_report(found: Conformance, style: Style) -> str:
     """Only the answer, with the name of the spec and the number of warnings."""
-    text = sentence(found) + (f" ({count(len(found.warnings), 'warning')})" if found.warnings else "")
-    return named_sentence(printable(found.spec), (printable(text), _TONES[word_of_log(found)]), style)
+    text = answer_sentence(found) + (f" ({count(len(found.warnings), 'warning')})" if found.warnings else "")
+    return named_answer(printable(found.spec), (printable(text), _TONES[word_of_log(found)]), style)
 
 
 def _notes(found: Conformance) -> tuple[str, ...]:
     notes = (*(printable(f"warning: {each}") for each in found.warnings), *found.notes)
-    said = sentence(found)
+    said = answer_sentence(found)
     notes += tuple(printable(f"not checked: {each.text}") for each in found.not_done if each.text not in said)
     if found.answer is Conforms.NO and found.reason:
         return (*notes, f"there can be more deviations, because the check ended early: {found.reason}")
@@ -80,13 +80,13 @@ def _notes(found: Conformance) -> tuple[str, ...]:
 
 
 def _title(found: Conformance, style: Style) -> str:
-    sizes = ", ".join(TIED.join(map(printable, pair)) for pair in found.sizes)
+    sizes = ", ".join(NBSP.join(map(printable, pair)) for pair in found.sizes)
     files = printable(", ".join(found.files))
     text = f"{printable(found.spec)}, trace {files}" + (f": {sizes}" if sizes else "")
     return style.paragraph(text, "strong")
 
 
-def sentence(found: Conformance) -> str:
+def answer_sentence(found: Conformance) -> str:
     """The answer with its scope."""
     start = " from the given state" if found.started else ""
     steps = "the only event is a step" if found.events == 1 else f"all {found.events:,} events are steps"
@@ -114,19 +114,19 @@ def sentence(found: Conformance) -> str:
 
 def answer(found: Conformance) -> Cell:
     """The answer with its scope, and its tone."""
-    return printable(sentence(found)), _TONES[word_of_log(found)]
+    return printable(answer_sentence(found)), _TONES[word_of_log(found)]
 
 
 def status_cell(result: PropertyResult, found: Conformance) -> Cell:
     """The word for a property of `as_verdict` with its reason, and its tone."""
-    if result.name == _WHOLE:
+    if result.name == _TRACE_PROPERTY:
         return answer(found)
     word = Word.UNKNOWN if result.status is Status.UNKNOWN else Word.DEVIATES
     return f"{word}: {result.message}", _TONES[word]
 
 
-def _answer(found: Conformance, style: Style) -> Iterator[str]:
-    head, colon, rest = sentence(found).partition(":")
+def _answer_lines(found: Conformance, style: Style) -> Iterator[str]:
+    head, colon, rest = answer_sentence(found).partition(":")
     lines = wrap(printable(head + colon + rest), style.width, indent=2)
     yield style.paint(head, _TONES[word_of_log(found)]) + lines[0][len(head) :]
     yield from lines[1:]
@@ -135,7 +135,7 @@ def _answer(found: Conformance, style: Style) -> Iterator[str]:
 # --- rejected events --------------------------------------------------------------------------------
 
 
-def _rejected(found: Conformance) -> int:
+def _count_rejected(found: Conformance) -> int:
     return sum(each.count for each in found.deviations)
 
 
@@ -147,13 +147,13 @@ def headline(deviation: Deviation) -> str:
     return printable(f"{first.file}:{first.line}: {deviation.action}: {deviation.cause}{code}{doubt}")
 
 
-def _deviations(found: Conformance, style: Style) -> Iterator[str]:
+def _deviation_blocks(found: Conformance, style: Style) -> Iterator[str]:
     """A block for each kind of rejected events, with the reason for the first one."""
-    title = f"  {_rejected(found):,} rejected events, by kind; a later one can be a result of an earlier one:"
+    title = f"  {_count_rejected(found):,} rejected events, by kind; a later one can be a result of an earlier one:"
     yield style.paragraph(title, "soft")
     for each in found.deviations:
         head = printable(f"  {each.count:,} x {each.action}: {each.cause}")
-        lines = style.indented(head, 0, "warn" if each.doubt else "bad", hanging=4)
+        lines = style.indent_lines(head, 0, "warn" if each.doubt else "bad", hanging=4)
         places = [f"{file}:{line}" for file, line in each.lines] + [style.dots] * (each.count > len(each.lines))
         details = {"in": ", ".join(places), "logged at": ", ".join(each.code), "undecided:": each.doubt}
         for label, text in details.items():
@@ -164,11 +164,11 @@ def _deviations(found: Conformance, style: Style) -> Iterator[str]:
         yield "\n".join(lines)
 
 
-def _fault(fault: EventAtFault, style: Style) -> Iterator[str]:
+def _rejected_event_lines(fault: EventAtFault, style: Style) -> Iterator[str]:
     what = " ".join(part for part in (fault.node, fault.action) if part) or "an event"
     code = f", logged at {fault.code}" if fault.code else ""
     yield style.paint(printable(f"  line {fault.line}: {what}{code}"), "strong")
-    yield from _quoted(fault.text, 4, style)
+    yield from _quote_log_line(fault.text, 4, style)
     for obstacle in fault.obstacles:
         yield ""
         yield from obstacle_lines(obstacle, style)
@@ -176,7 +176,7 @@ def _fault(fault: EventAtFault, style: Style) -> Iterator[str]:
 
 def obstacle_lines(obstacle: Obstacle, style: Style) -> Iterator[str]:
     """The reason why a step is impossible, with the values of the condition that is false."""
-    arguments = ", ".join(f"{name}: {_short(show(value))}" for name, value in obstacle.arguments)
+    arguments = ", ".join(f"{name}: {_truncate(show(value))}" for name, value in obstacle.arguments)
     who = f"{obstacle.action}({arguments})" if arguments else obstacle.action
     head = {
         "guard": "is blocked",
@@ -188,23 +188,25 @@ def obstacle_lines(obstacle: Obstacle, style: Style) -> Iterator[str]:
     for i, line in enumerate(wrap(printable(f"{who} {head}{more}"), style.width - 4, indent=2)):
         yield "  " + (style.paint(line, "strong") if i == 0 else line)
     for difference in obstacle.differences:
-        yield from style.indented(printable(difference), 4)
+        yield from style.indent_lines(printable(difference), 4)
     if obstacle.clause is not None:
-        yield from (f"  {line}" for line in labelled("fails:", obstacle.clause.text, obstacle.clause.place, style))
-        yield from witnesses(obstacle.clause, style, 13)
+        yield from (
+            f"  {line}" for line in labelled_lines("fails:", obstacle.clause.text, obstacle.clause.place, style)
+        )
+        yield from witness_lines(obstacle.clause, style, 13)
     elif obstacle.place is not None:
         yield f"    at {obstacle.place.file}:{obstacle.place.line}"
     for each in obstacle.earlier:
-        yield from style.indented(printable(f"earlier: {each.file}:{each.line} {each.effect}"), 4)
-        yield from _quoted(each.text, 13, style)
+        yield from style.indent_lines(printable(f"earlier: {each.file}:{each.line} {each.effect}"), 4)
+        yield from _quote_log_line(each.text, 13, style)
 
 
-def _quoted(line: str, indent: int, style: Style) -> list[str]:
-    text = line if len(line) <= _LONGEST else line[: _LONGEST - 1] + style.dots
-    return style.indented(printable(text), indent, "soft", hanging=0)
+def _quote_log_line(line: str, indent: int, style: Style) -> list[str]:
+    text = line if len(line) <= _MAX_QUOTE_LENGTH else line[: _MAX_QUOTE_LENGTH - 1] + style.dots
+    return style.indent_lines(printable(text), indent, "soft", hanging=0)
 
 
-def _short(text: str) -> str:
+def _truncate(text: str) -> str:
     return text if len(text) <= 60 else text[:57] + "..."
 
 
@@ -228,14 +230,14 @@ def as_verdict(found: Conformance) -> Verdict:
         Conforms.UNKNOWN: Assurance.INCONCLUSIVE,
     }[found.answer]
     obstacles = found.fault.obstacles if found.fault else ()
-    message = sentence(found)
+    message = answer_sentence(found)
     if found.fault is not None:
         said = [d for o in obstacles for d in o.differences]
         message += f" ({found.fault.node or ''} {found.fault.action or ''}".rstrip() + (
             f": {said[0]})" if said else ")"
         )
     result = PropertyResult(
-        _WHOLE,
+        _TRACE_PROPERTY,
         "step",
         status,
         obstacles[0].place if obstacles else None,
@@ -256,5 +258,5 @@ def _as_result(deviation: Deviation) -> PropertyResult:
     obstacle, status = deviation.first.obstacles[0], Status.UNKNOWN if deviation.doubt else Status.VIOLATED
     message = "; ".join((f"{deviation.count:,} x, first at {headline(deviation)}", *obstacle.differences))
     clauses = () if obstacle.clause is None else (obstacle.clause,)
-    name = f"{_WHOLE} at {deviation.first.file}:{deviation.first.line}"
+    name = f"{_TRACE_PROPERTY} at {deviation.first.file}:{deviation.first.line}"
     return PropertyResult(name, "step", status, obstacle.place, None, clauses, message)

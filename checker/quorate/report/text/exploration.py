@@ -11,12 +11,23 @@ from quorate.bounds import Bound, Constraint, Limit, stored_bound
 from quorate.report.shared_runs import SharedRun, shared_runs
 from quorate.report.story import key_steps
 from quorate.report.text.coverage import coverage_blocks
-from quorate.report.text.state_changes import brief
+from quorate.report.text.state_changes import brief_text
 from quorate.report.text.story import render_ending
-from quorate.report.text.style import TIED, Cell, Style, Tone, printable, seconds, sentence, table, wrap, wrap_advice
-from quorate.report.text.trace import DEFAULT_VIEW, View, forever, render_trace, state_lines
+from quorate.report.text.style import (
+    NBSP,
+    Cell,
+    Style,
+    Tone,
+    format_seconds,
+    paint_answer,
+    printable,
+    table,
+    wrap,
+    wrap_advice,
+)
+from quorate.report.text.trace import DEFAULT_VIEW, View, continuation_text, render_trace, state_lines
 from quorate.report.text.translations import name_stale_translations
-from quorate.report.text.unchecked import entry_names, not_checked
+from quorate.report.text.unchecked import entry_names, unchecked_warning
 from quorate.source import is_option
 from quorate.support.plurals import count
 from quorate.verdict import (
@@ -39,11 +50,11 @@ from quorate.verdict.words import Word, engine_name, scope_of_property, word_of_
 
 _ERRORS = {"undefined": "undefined operation", "range": "value out of its range"}
 _LIMITS = ("crashes", "timeouts", "partitions", "messages")
-_MOST_NAMES = 6
+_MAX_NAMES = 6
 
 PART_OF_A_PROOF = "the selected obligations hold, but this is not a proof of the spec"
 
-OF_PROOFS = {Assurance.PROVED: " for every size", Assurance.INDUCTIVE: ": inductive for this instance"}
+PROOF_SCOPES = {Assurance.PROVED: " for every size", Assurance.INDUCTIVE: ": inductive for this instance"}
 """The scopes of proofs, to follow their words."""
 
 
@@ -55,24 +66,24 @@ def report(verdict: Verdict, style: Style, view: View = DEFAULT_VIEW, witness: f
     against = (*verdict.violations, *verdict.doubts)
     traced = [p for p in verdict.properties if p in against or (p.name in witness and p.trace)]
     blocks = render_results([*traced, *verdict.open_runs], verdict, style, view) or [
-        style.paragraph(instance(verdict), "strong")
+        style.paragraph(instance_title(verdict), "strong")
     ]
-    blocks.append(sentence(answer(verdict), style))
+    blocks.append(paint_answer(answer(verdict), style))
     if verdict.contributions or any(p not in traced for p in verdict.properties):
-        blocks.append(_properties(verdict, style))
+        blocks.append(_property_table(verdict, style))
     counted = verdict.census.actions and verdict.census.states and not verdict.census.reduced
     if counted and (view.full or verdict.assurance is not Assurance.VIOLATED):
-        blocks.append(_actions(verdict, style))
+        blocks.append(_action_table(verdict, style))
     blocks += coverage_blocks(verdict, style, full=view.full)
-    blocks.append("\n".join(_remarks(verdict, style)))
-    blocks.append("\n".join(style.paint(style.fitted(line), "soft") for line in _numbers(verdict)))
+    blocks.append("\n".join(_note_lines(verdict, style)))
+    blocks.append("\n".join(style.paint(style.fit_to_terminal(line), "soft") for line in _statistics_lines(verdict)))
     return "\n\n".join(block for block in blocks if block)
 
 
-def instance(verdict: Verdict) -> str:
+def instance_title(verdict: Verdict) -> str:
     """The spec, the instance and its sizes, as text for `wrap`."""
     sizes = ", ".join(
-        TIED.join((name, "<=", size) if name in _LIMITS else (name, size))
+        NBSP.join((name, "<=", size) if name in _LIMITS else (name, size))
         for name, size in readable_sizes(verdict.sizes)
     )
     return f"{printable(verdict.spec)}, instance {printable(verdict.instance)}" + (f": {sizes}" if sizes else "")
@@ -88,17 +99,17 @@ def answer(verdict: Verdict) -> Cell:
 
 def _answer(verdict: Verdict) -> Cell:
     word = word_of_verdict(verdict)
-    rest, tone = _after(word, verdict)
+    rest, tone = _verdict_details(word, verdict)
     is_universal = any(p.status in (Status.HOLDS, Status.UNREACHED) for p in verdict.properties)
     if verdict.assumes_view and (is_universal or _assertions_hold(verdict)):
         is_first = word is Word.HOLDS and verdict.assurance is Assurance.EXHAUSTIVE
-        rest = _assuming(verdict) + rest if is_first else rest + _assuming(verdict)
+        rest = _view_assumption_text(verdict) + rest if is_first else rest + _view_assumption_text(verdict)
         tone = "bad" if tone == "bad" else "warn"
     if verdict.open_runs:
-        rest += f"; warning: a run may violate {some_names([run.name for run in verdict.open_runs])}"
+        rest += f"; warning: a run may violate {abbreviate_names([run.name for run in verdict.open_runs])}"
         tone = "bad" if tone == "bad" else "warn"
     if entries := unchecked(verdict):
-        return f"{word}{rest}; not fully checked: {some_names(entry_names(entries))}", "warn"
+        return f"{word}{rest}; not fully checked: {abbreviate_names(entry_names(entries))}", "warn"
     return word + rest, tone
 
 
@@ -106,65 +117,67 @@ def _assertions_hold(verdict: Verdict) -> bool:
     return verdict.checks_assertions and verdict.assurance is Assurance.EXHAUSTIVE
 
 
-def _assuming(verdict: Verdict) -> str:
+def _view_assumption_text(verdict: Verdict) -> str:
     return printable(f", {verdict.assumption}") if verdict.assumes_view else ""
 
 
-def _after(word: Word, verdict: Verdict) -> Cell:
+def _verdict_details(word: Word, verdict: Verdict) -> Cell:
     """The text that follows the word of a verdict."""
     if word is Word.UNKNOWN:
-        return f": {_why_unknown(verdict)}", "warn"
+        return f": {_unknown_reason(verdict)}", "warn"
     if verdict.failures:
-        return f": {_listed(verdict.failures)}{_longer(verdict)}", "bad"
+        return f": {_list_outcomes(verdict.failures)}{_shorter_run_caveat(verdict)}", "bad"
     if unmet := [e for e in verdict.expectations if e.met is False]:
-        return f" expectation: {'; '.join(map(_expectation, unmet))}", "bad"
-    expected = _as_expected(verdict)
+        return f" expectation: {'; '.join(map(_expectation_text, unmet))}", "bad"
+    expected = _expected_violations_text(verdict)
     match verdict.assurance:
         case Assurance.VIOLATED:
             return expected, "good"
         case Assurance.EXHAUSTIVE:
-            return qualified((f"{expected}; " if expected else ": ") + _whole(verdict), verdict)
+            return qualify_success((f"{expected}; " if expected else ": ") + _exhaustive_scope_text(verdict), verdict)
         case _ if expected:
-            return f"{expected}; {_nothing_found(verdict)}", "warn"
+            return f"{expected}; {_no_violation_text(verdict)}", "warn"
         case Assurance.BOUNDED:
-            return f" up to depth {verdict.depth_bound}: {_to_bound(verdict)}", "warn"
+            return f" up to depth {verdict.depth_bound}: {_bounded_scope_text(verdict)}", "warn"
         case scope:
-            return OF_PROOFS[scope], "good"
+            return PROOF_SCOPES[scope], "good"
 
 
-def _why_unknown(verdict: Verdict) -> str:
+def _unknown_reason(verdict: Verdict) -> str:
     """The reason why there is no answer, and what is known."""
     outcome = verdict.outcome
     if outcome is Outcome.NOTHING:
-        return f"nothing to check, because the spec has no properties; {_states(verdict)}"
+        return f"nothing to check, because the spec has no properties; {_state_count_text(verdict)}"
     if verdict.assurance is Assurance.SELECTED:
         return PART_OF_A_PROOF
     word = Word.VIOLATED if _has_violating_run(verdict) else Word.UNREACHABLE
-    expected = f"{word}{_as_expected(verdict)}; " if verdict.violations else ""
+    expected = f"{word}{_expected_violations_text(verdict)}; " if verdict.violations else ""
     if verdict.assurance is Assurance.INCONCLUSIVE and _is_partly_decided(verdict):
-        return f"{verdict.reason}; {expected}not decided: {_undecided(verdict)}"
+        return f"{verdict.reason}; {expected}not decided: {_undecided_names(verdict)}"
     if verdict.assurance is Assurance.INCONCLUSIVE:
-        return f"{verdict.reason or 'no reason given'}; {_nothing_found(verdict)}"
+        return f"{verdict.reason or 'no reason given'}; {_no_violation_text(verdict)}"
     if outcome is Outcome.PASSED:
-        return _nothing_found(verdict)
+        return _no_violation_text(verdict)
     is_interrupted = outcome is Outcome.INTERRUPTED
-    reason = "interrupted before the end of the check" if is_interrupted else f"not decided: {_undecided(verdict)}"
-    return f"{reason}; {expected}{_nothing_found(verdict)}"
+    reason = (
+        "interrupted before the end of the check" if is_interrupted else f"not decided: {_undecided_names(verdict)}"
+    )
+    return f"{reason}; {expected}{_no_violation_text(verdict)}"
 
 
 def _has_violating_run(verdict: Verdict) -> bool:
     return any(result.status is Status.VIOLATED for result in verdict.violations)
 
 
-def _as_expected(verdict: Verdict) -> str:
+def _expected_violations_text(verdict: Verdict) -> str:
     """The expected violations, to follow their word. Empty if there are none."""
     if not _has_violating_run(verdict):
         return f" as expected: {', '.join(p.name for p in verdict.violations)}" if verdict.violations else ""
     has_ended_search = verdict.assurance is Assurance.VIOLATED or bool(verdict.contributions)
-    return f" as expected: {_listed(verdict.violations)}{_longer(verdict) * has_ended_search}"
+    return f" as expected: {_list_outcomes(verdict.violations)}{_shorter_run_caveat(verdict) * has_ended_search}"
 
 
-def _nothing_found(verdict: Verdict) -> str:
+def _no_violation_text(verdict: Verdict) -> str:
     """The part of the instance in which the search has found no further violation."""
     none = "no other violation" if _has_violating_run(verdict) else "no violation"
     match verdict.assurance:
@@ -172,20 +185,20 @@ def _nothing_found(verdict: Verdict) -> str:
             how = "with random values" if verdict.seed is None else "on random walks"
             return f"{none} in the sample: {count(verdict.census.states, 'state')} seen {how}"
         case Assurance.BOUNDED:
-            return f"{none} to depth {verdict.depth_bound}: {_to_bound(verdict)}"
+            return f"{none} to depth {verdict.depth_bound}: {_bounded_scope_text(verdict)}"
         case Assurance.EXHAUSTIVE:
-            return f"{none} in {_whole(verdict)}"
+            return f"{none} in {_exhaustive_scope_text(verdict)}"
         case _:
-            return f"{none} {_so_far(verdict)}"
+            return f"{none} {_partial_scope_text(verdict)}"
 
 
-def _longer(verdict: Verdict) -> str:
+def _shorter_run_caveat(verdict: Verdict) -> str:
     runs = (p for p in verdict.failures or verdict.violations if p.status is Status.VIOLATED)
-    how = " or ".join(dict.fromkeys(filter(None, (_manner(p, verdict) for p in runs))))
+    how = " or ".join(dict.fromkeys(filter(None, (_why_not_shortest(p, verdict) for p in runs))))
     return f"; the search is {how}, so a shorter run may exist" if how else ""
 
 
-def _manner(result: PropertyResult, verdict: Verdict) -> str:
+def _why_not_shortest(result: PropertyResult, verdict: Verdict) -> str:
     """Why the run of a result need not be a shortest one, or else nothing."""
     source = verdict.source(result)
     if source.census.reduced:
@@ -202,24 +215,26 @@ def _is_partly_decided(verdict: Verdict) -> bool:
     return bool(shown and (verdict.contributions or (verdict.cut and is_whole)))
 
 
-def _undecided(verdict: Verdict) -> str:
+def _undecided_names(verdict: Verdict) -> str:
     properties = [p.name for p in verdict.properties if p.status is Status.UNKNOWN]
-    return some_names(properties or entry_names([each for each in checklist(verdict) if each.is_open]) or ["errors"])
+    return abbreviate_names(
+        properties or entry_names([each for each in checklist(verdict) if each.is_open]) or ["errors"]
+    )
 
 
-def some_names(names: Sequence[str]) -> str:
+def abbreviate_names(names: Sequence[str]) -> str:
     """A list of properties that is short enough for a sentence."""
-    listed = ", ".join(map(printable, names[:_MOST_NAMES]))
-    return listed + f" and {len(names) - _MOST_NAMES} more" * (len(names) > _MOST_NAMES)
+    listed = ", ".join(map(printable, names[:_MAX_NAMES]))
+    return listed + f" and {len(names) - _MAX_NAMES} more" * (len(names) > _MAX_NAMES)
 
 
-def _whole(verdict: Verdict) -> str:
+def _exhaustive_scope_text(verdict: Verdict) -> str:
     """The scope of a complete search. The reduced engine may leave deadlocks open, even if a plain search decided."""
     if not verdict.census.states and any(p.kind == "assumption" for p in verdict.properties):
         return "the assumptions are true; the configuration has no behaviour"
     reduced = verdict.census.reduced
-    covered = f"every reachable state, covered by {_states(verdict)}"
-    states = covered if reduced else f"all {_states(verdict)}, depth {verdict.census.depth:,}"
+    covered = f"every reachable state, covered by {_state_count_text(verdict)}"
+    states = covered if reduced else f"all {_state_count_text(verdict)}, depth {verdict.census.depth:,}"
     if verdict.depth_limit:
         states += printable(f", within the depth that `{verdict.depth_limit}` allows")
     is_open = (reduced or verdict.engine == "reduced") and all(p.kind != "deadlock" for p in verdict.properties)
@@ -227,33 +242,33 @@ def _whole(verdict: Verdict) -> str:
     return f"{states}; exhaustive for this instance{deadlocks}"
 
 
-def qualified(success: str, verdict: Verdict) -> Cell:
+def qualify_success(success: str, verdict: Verdict) -> Cell:
     """The line for a success, with undecided expectations, and liveness that is vacuous or only within the bounds."""
     alike: dict[str, list[str]] = {}
     for result in verdict.qualified:
         alike.setdefault(result.message, []).append(result.name)
     limits = "".join(f"; {', '.join(names)}: {message}" for message, names in alike.items())
-    limits += "".join(f"; {_expectation(each)}" for each in verdict.expectations if each.met is None)
+    limits += "".join(f"; {_expectation_text(each)}" for each in verdict.expectations if each.met is None)
     return success + printable(limits), "warn" if limits else "good"
 
 
-def _listed(results: tuple[PropertyResult, ...]) -> str:
-    return ", ".join(map(_outcome, results))
+def _list_outcomes(results: tuple[PropertyResult, ...]) -> str:
+    return ", ".join(map(_outcome_text, results))
 
 
-def _error(result: PropertyResult) -> str:
+def _error_name(result: PropertyResult) -> str:
     return "failed assertion" if result.code == FAILED_ASSERTION else _ERRORS[result.kind]
 
 
-def _outcome(result: PropertyResult) -> str:
+def _outcome_text(result: PropertyResult) -> str:
     if result.is_error:
-        return f"{_error(result)} {_when(result)}"
+        return f"{_error_name(result)} {_trace_length_phrase(result)}"
     if result.status is Status.UNREACHED:
         return f"{result.name} is unreachable"
-    return f"{result.name} {_when(result) or 'is violated'}"
+    return f"{result.name} {_trace_length_phrase(result) or 'is violated'}"
 
 
-def _states(verdict: Verdict, noun: str = "reachable state") -> str:
+def _state_count_text(verdict: Verdict, noun: str = "reachable state") -> str:
     """The number of states, and the sorts of the symmetry reduction."""
     *others, last = [printable(sort) for sort in verdict.census.symmetry] or [""]
     sorts = f"{', '.join(others)} and {last}" if others else last
@@ -262,30 +277,32 @@ def _states(verdict: Verdict, noun: str = "reachable state") -> str:
     return count(verdict.census.states, noun) + (f" up to {merged}" if merged else "")
 
 
-def _so_far(verdict: Verdict) -> str:
+def _partial_scope_text(verdict: Verdict) -> str:
     census = verdict.census
     if verdict.seed is not None:
         return f"in {count(census.transitions, 'random step')}"
     if census.reduced:
-        return f"among {_states(verdict)}" + f", {census.frontier:,} of them not yet explored" * bool(census.frontier)
+        return f"among {_state_count_text(verdict)}" + f", {census.frontier:,} of them not yet explored" * bool(
+            census.frontier
+        )
     waiting = f", {count(census.frontier, 'state')} not yet explored" if census.frontier else ""
     if not census.states:  # bounded model checking counts none, and may not have finished depth 0
         return f"to depth {census.depth:,}" if census.depth else "so far"
-    return f"among {_states(verdict, 'state')} to depth {census.depth:,}{waiting}"
+    return f"among {_state_count_text(verdict, 'state')} to depth {census.depth:,}{waiting}"
 
 
-def _to_bound(verdict: Verdict) -> str:
+def _bounded_scope_text(verdict: Verdict) -> str:
     census = verdict.census
     beyond = f", {census.frontier:,} of them not explored further" if census.frontier else ""
-    return f"{_states(verdict, 'state')}{beyond}"
+    return f"{_state_count_text(verdict, 'state')}{beyond}"
 
 
-def _when(result: PropertyResult) -> str:
+def _trace_length_phrase(result: PropertyResult) -> str:
     """`after 12 steps`, `in the initial state` or `if steps 3 to 5 repeat forever`. Empty if there is no trace."""
     if result.trace is None:
         return ""
     if result.trace.goes_on:
-        return f"if {forever(result.trace)}"
+        return f"if {continuation_text(result.trace)}"
     steps = len(result.trace.steps)
     return f"after {count(steps, 'step')}" if steps else "in the initial state"
 
@@ -306,33 +323,33 @@ def render_results(
 
 
 def _render_run(run: SharedRun, verdict: Verdict, style: Style, view: View) -> str:
-    return "\n\n".join(["\n".join(_headlines(run, verdict, style)), *evidence(run, style, view)])
+    return "\n\n".join(["\n".join(_headlines(run, verdict, style)), *run_paragraphs(run, style, view)])
 
 
-def evidence(run: SharedRun, style: Style, view: View) -> Iterator[str]:
+def run_paragraphs(run: SharedRun, style: Style, view: View) -> Iterator[str]:
     """The paragraphs below the headlines of a run. A long run begins with its clauses, and ends with its nodes."""
     if run.trace is None:
-        yield from _reasons(run, style)
+        yield from _reason_blocks(run, style)
     elif len(run.trace.steps) < LONG_RUN:
-        yield from _steps(run, run.trace, style, view)
-        yield from _reasons(run, style)
+        yield from _trace_blocks(run, run.trace, style, view)
+        yield from _reason_blocks(run, style)
     else:
-        yield from _reasons(run, style)
-        yield from _steps(run, run.trace, style, view)
+        yield from _reason_blocks(run, style)
+        yield from _trace_blocks(run, run.trace, style, view)
         yield from render_ending(run.trace, run.last_clauses, style, view)
 
 
-def _steps(run: SharedRun, trace: Trace, style: Style, view: View) -> Iterator[str]:
+def _trace_blocks(run: SharedRun, trace: Trace, style: Style, view: View) -> Iterator[str]:
     """The trace, and the states that explain it."""
-    mentioned = " ".join(text for result in run.results for text in texts(result.clauses))
+    mentioned = " ".join(text for result in run.results for text in clause_texts(result.clauses))
     yield render_trace(trace, style, view, mentioned, key_steps(trace, run.last_clauses))
     ends = {len(p.trace.steps) for p in run.results if p.trace and _needs_last_state(p) and not view.full}
-    yield from (_state(trace, n, style, view) for n in sorted(ends))
+    yield from (_state_block(trace, n, style, view) for n in sorted(ends))
 
 
-def _reasons(run: SharedRun, style: Style) -> Iterator[str]:
+def _reason_blocks(run: SharedRun, style: Style) -> Iterator[str]:
     for result in run.results:
-        if why := list(_why(result, style)):
+        if why := list(_reason_lines(result, style)):
             label = ["  " + style.paint(printable(run.label(result)), "strong")] if len(run.results) > 1 else []
             yield "\n".join(label + why)
 
@@ -341,13 +358,13 @@ def _headlines(run: SharedRun, verdict: Verdict, style: Style) -> Iterator[str]:
     for result in run.results:
         expected = result in verdict.violations and result not in verdict.failures
         is_elsewhere = result.status is Status.VIOLATED and result.trace is None and verdict.engine == "prover"
-        about = f" ({instance(verdict)})" if result is run.results[-1] and not is_elsewhere else ""
+        about = f" ({instance_title(verdict)})" if result is run.results[-1] and not is_elsewhere else ""
         opening = f"{headline(result, verdict)}{', as expected' if expected else ''}{about}"
         good = expected or result.status is Status.REACHED
         yield style.paragraph(opening, "good" if good else "warn" if result in verdict.open_runs else "bad")
 
 
-def _state(trace: Trace, n: int, style: Style, view: View) -> str:
+def _state_block(trace: Trace, n: int, style: Style, view: View) -> str:
     last = "state before and after the loop" if trace.loop and not trace.repeats else "last state"
     which = last if n == len(trace.steps) else f"state after step {n}"
     return "\n".join([f"  The {which}:", *state_lines(trace, n, style, view, indent=4)])
@@ -363,22 +380,25 @@ def _needs_last_state(result: PropertyResult) -> bool:
 
 def headline(result: PropertyResult, verdict: Verdict) -> str:
     """The result for one property, as a sentence without a full stop."""
-    when = _when(result)
+    when = _trace_length_phrase(result)
     match result.status, result.kind:
         case Status.REACHED, _:
             return f"{result.name} is reached {when}"
         case Status.UNREACHED, _ if verdict.source(result).census.reduced:
             return f"{result.name} is unreachable: no reachable state is a witness"
         case Status.UNREACHED, _:
-            return f"{result.name} is unreachable: none of the {_states(verdict)} is a witness{_assuming(verdict)}"
+            return (
+                f"{result.name} is unreachable: none of the {_state_count_text(verdict)} "
+                f"is a witness{_view_assumption_text(verdict)}"
+            )
         case Status.UNKNOWN, kind if kind in _ERRORS and result.trace:
-            return f"Possible {_error(result)} {when}"
+            return f"Possible {_error_name(result)} {when}"
         case Status.UNKNOWN, _:
-            return f"{result.name} may be violated: {forever(result.trace)}" if result.trace else result.name
+            return f"{result.name} may be violated: {continuation_text(result.trace)}" if result.trace else result.name
         case _, "deadlock":
-            return f"Deadlock {when}: {why_deadlock(result)}"
+            return f"Deadlock {when}: {deadlock_reason(result)}"
         case _, kind if kind in _ERRORS:
-            return f"{_error(result).capitalize()} {when}"
+            return f"{_error_name(result).capitalize()} {when}"
         case _, "step" if result.message:  # a log deviates, and the trace has only the accepted steps
             return f"{result.name}: {result.message}"
         case _, "step" if result.trace is not None:
@@ -387,35 +407,35 @@ def headline(result: PropertyResult, verdict: Verdict) -> str:
             return f"{result.name} is violated {when}".rstrip()
 
 
-def why_deadlock(result: PropertyResult) -> str:
+def deadlock_reason(result: PropertyResult) -> str:
     """What makes the state a deadlock. The message of the result names the faults that are enabled."""
     return "only faults are enabled" if result.message else "no step is enabled"
 
 
-def texts(clauses: tuple[Clause, ...]) -> Iterator[str]:
+def clause_texts(clauses: tuple[Clause, ...]) -> Iterator[str]:
     """The texts of clauses and of their reasons."""
     for clause in clauses:
         yield clause.text
-        yield from texts(clause.because)
+        yield from clause_texts(clause.because)
 
 
-def _why(result: PropertyResult, style: Style) -> Iterator[str]:
+def _reason_lines(result: PropertyResult, style: Style) -> Iterator[str]:
     """The clauses that fail, with their witnesses; for an error in the spec, its message and place."""
     if result.is_error:
         code = f" [{result.code}]" if result.code else ""
-        yield from labelled("error:", result.message + code, result.place, style)
+        yield from labelled_lines("error:", result.message + code, result.place, style)
         if result.place and result.place.text:
-            yield style.fitted(" " * 11 + style.paint(printable(result.place.text.strip()), "soft"))
+            yield style.fit_to_terminal(" " * 11 + style.paint(printable(result.place.text.strip()), "soft"))
     elif result.message and result.kind != "step":
-        yield from labelled("note:", result.message, None, style)
+        yield from labelled_lines("note:", result.message, None, style)
     for clause in result.clauses:
-        yield from labelled(
+        yield from labelled_lines(
             "reached:" if result.status is Status.REACHED else "fails:", clause.text, clause.place, style
         )
-        yield from witnesses(clause, style, indent=11)
+        yield from witness_lines(clause, style, indent=11)
 
 
-def labelled(label: str, text: str, place: Place | None, style: Style) -> Iterator[str]:
+def labelled_lines(label: str, text: str, place: Place | None, style: Style) -> Iterator[str]:
     """A label and a text in columns, with the place at the end of the line or on its own line."""
     pieces = wrap(printable(text), style.width - 11, indent=2)
     lines = [f"  {label:<9}" + style.paint(pieces[0], "strong")]
@@ -435,9 +455,9 @@ def location(place: Place | None) -> str:
     return place.file if is_option(place.file) else printable(f"{place.file}:{place.line}")
 
 
-def witnesses(clause: Clause, style: Style, indent: int) -> Iterator[str]:
+def witness_lines(clause: Clause, style: Style, indent: int) -> Iterator[str]:
     def bound(part: Clause) -> str:
-        return ", ".join(f"{name} = {brief(value)}" for name, value in part.witnesses)
+        return ", ".join(f"{name} = {brief_text(value)}" for name, value in part.witnesses)
 
     if clause.witnesses:
         for line in wrap(f"with {bound(clause)}", style.width - indent, indent=5):
@@ -446,13 +466,13 @@ def witnesses(clause: Clause, style: Style, indent: int) -> Iterator[str]:
         text = f"{part.text}: {bound(part)}" if part.witnesses else part.text
         for line in wrap(text, style.width - indent, indent=2):
             yield " " * indent + printable(line)
-        yield from witnesses(Clause(part.text, (), None, part.because), style, indent + 2)
+        yield from witness_lines(Clause(part.text, (), None, part.because), style, indent + 2)
 
 
 # --- tables -----------------------------------------------------------------------------------------
 
 
-def _properties(verdict: Verdict, style: Style) -> str:
+def _property_table(verdict: Verdict, style: Style) -> str:
     rows: list[list[Cell]] = []
     for p in verdict.properties:
         if p.is_error:
@@ -468,23 +488,23 @@ def _properties(verdict: Verdict, style: Style) -> str:
 def status_cell(result: PropertyResult, verdict: Verdict) -> Cell:
     """The word for one property with its scope or reason, and its tone."""
     word = word_of_property(result, verdict)
-    rest, tone = _after_property(word, result, verdict)
+    rest, tone = _property_details(word, result, verdict)
     if result in verdict.violations and result not in verdict.failures:
         return f"{word}{rest}, as expected", "good"
     return word + rest, tone
 
 
-def _after_property(word: Word, result: PropertyResult, verdict: Verdict) -> Cell:
+def _property_details(word: Word, result: PropertyResult, verdict: Verdict) -> Cell:
     match word:
         case Word.VIOLATED | Word.REACHED:
-            return f" {_when(result)}".rstrip(), "good" if word is Word.REACHED else "bad"
+            return f" {_trace_length_phrase(result)}".rstrip(), "good" if word is Word.REACHED else "bad"
         case Word.UNREACHABLE if verdict.source(result).census.reduced:
             return ": no witness in any reachable state", "bad"
         case Word.UNREACHABLE:
             assuming = ", unless the view hides one" if verdict.assumes_view else ""
             return f": no witness in all {count(verdict.census.states, 'state')}{assuming}", "bad"
         case Word.UNKNOWN if result.trace is not None:
-            return f": may be violated: {forever(result.trace)}", "warn"
+            return f": may be violated: {continuation_text(result.trace)}", "warn"
         case Word.UNKNOWN if result.status is Status.HOLDS:
             return ": not violated so far", "warn"
         case Word.UNKNOWN:
@@ -493,18 +513,18 @@ def _after_property(word: Word, result: PropertyResult, verdict: Verdict) -> Cel
             is_scope = result.only_within_bounds and not result.vacuous
             return f" {result.message}" if is_scope else f" ({result.message})", "warn"
         case _ if verdict.assumes_view:
-            return f"{_extent(result, verdict)}, if the view hides nothing", "warn"
+            return f"{_property_scope_text(result, verdict)}, if the view hides nothing", "warn"
         case _:
-            return _extent(result, verdict), "plain"
+            return _property_scope_text(result, verdict), "plain"
 
 
-def _extent(result: PropertyResult, verdict: Verdict) -> str:
+def _property_scope_text(result: PropertyResult, verdict: Verdict) -> str:
     """The scope in which a property holds, to follow its word."""
     census, scope = verdict.source(result).census, scope_of_property(result, verdict)
     states = "every reachable state" if census.reduced else f"all {count(census.states, 'state')}"
     match scope, result.kind:
         case Assurance.PROVED | Assurance.INDUCTIVE, _:
-            return OF_PROOFS[scope]
+            return PROOF_SCOPES[scope]
         case _, "postcondition":
             return " after the search"
         case Assurance.BOUNDED, "deadlock":  # the steps from the last states were not tried
@@ -523,7 +543,7 @@ def _extent(result: PropertyResult, verdict: Verdict) -> str:
             return f" in {states}"
 
 
-def _actions(verdict: Verdict, style: Style) -> str:
+def _action_table(verdict: Verdict, style: Style) -> str:
     rows: list[list[Cell]] = [[("action", "soft"), ("taken", "soft"), ("new states", "soft"), ("", "plain")]]
     for a in verdict.census.actions:
         never = "never taken" if verdict.assurance is Assurance.EXHAUSTIVE and not verdict.assumes_view else "not taken"
@@ -532,37 +552,37 @@ def _actions(verdict: Verdict, style: Style) -> str:
     return table(rows, style, right=frozenset({1, 2}))
 
 
-def _remarks(verdict: Verdict, style: Style) -> Iterator[str]:
-    """Remarks that qualify the verdict: bounds that were reached, vacuous implications, and expectations."""
+def _note_lines(verdict: Verdict, style: Style) -> Iterator[str]:
+    """Notes that qualify the verdict: bounds that were reached, vacuous implications, and expectations."""
     if _assertions_hold(verdict):
-        yield from _remark("the assertions were checked in each step", style, "plain")
+        yield from _wrap_note("the assertions were checked in each step", style, "plain")
     stopped = verdict.assurance is Assurance.VIOLATED  # bounds do not invalidate a counterexample
     for name, states in verdict.census.bounds:
         if states and not stopped:
-            yield from _remark(_bound(stored_bound(name), states, verdict), style, "warn")
+            yield from _wrap_note(_reached_bound_text(stored_bound(name), states, verdict), style, "warn")
     idle = [action.name for action in verdict.census.actions if not action.taken]
     if idle and verdict.census.reduced and verdict.assurance is Assurance.EXHAUSTIVE:
-        yield from _remark(f"never taken: {', '.join(idle)}", style, "warn")
+        yield from _wrap_note(f"never taken: {', '.join(idle)}", style, "warn")
     for clause in verdict.census.vacuous:
         at = f" ({location(clause.place)})" if clause.place else ""
-        yield from _remark(f"vacuous: the left side of `{clause.text}` was never true{at}", style, "warn")
+        yield from _wrap_note(f"vacuous: the left side of `{clause.text}` was never true{at}", style, "warn")
     violated = {p.name for p in verdict.violations}
     for expectation in verdict.expectations:
         if expectation.met and expectation.about in violated:  # its headline says "as expected"
             continue
         tone: Tone = "plain" if expectation.met else "warn" if expectation.met is None else "bad"
-        yield from _remark(_expectation(expectation), style, tone)
+        yield from _wrap_note(_expectation_text(expectation), style, tone)
     for note in verdict.notes:
         yield from (f"  {line}" for line in wrap_advice(printable(note), style.width - 2))
     if entries := unchecked(verdict):
-        yield from _remark(f"warning: {not_checked(entries, verdict)}", style, "warn")
+        yield from _wrap_note(f"warning: {unchecked_warning(entries, verdict)}", style, "warn")
 
 
-def _remark(text: str, style: Style, tone: Tone) -> list[str]:
-    return style.indented(printable(text), 2, tone)
+def _wrap_note(text: str, style: Style, tone: Tone) -> list[str]:
+    return style.indent_lines(printable(text), 2, tone)
 
 
-def _bound(bound: Bound, states: int, verdict: Verdict) -> str:
+def _reached_bound_text(bound: Bound, states: int, verdict: Verdict) -> str:
     where = "disabled steps" if verdict.census.reduced else f"disabled steps in {count(states, 'state')}"
     if isinstance(bound, Constraint):
         return f"the constraint `{bound.text}` {where}; runs that leave it are not covered"
@@ -573,21 +593,21 @@ def _bound(bound: Bound, states: int, verdict: Verdict) -> str:
     return f"the bound of {bound.order} {where}{reach}"
 
 
-def _expectation(expectation: Expectation) -> str:
+def _expectation_text(expectation: Expectation) -> str:
     what = "met" if expectation.met else "not decided" if expectation.met is None else "not met"
     found = f" (found: {expectation.found})" if expectation.found and not expectation.met else ""
     return f"expect {expectation.text.removeprefix('expect ')}: {what}{found}"
 
 
-def _numbers(verdict: Verdict) -> list[str]:
+def _statistics_lines(verdict: Verdict) -> list[str]:
     """A line for each search. The last one has the time of all."""
     searches = verdict.contributions or [Contribution(verdict.engine, (), verdict.census, verdict.seed)]
-    *others, last = ("  " + printable(", ".join(_counts(each))) for each in searches)
-    time = seconds(verdict.seconds)
+    *others, last = ("  " + printable(", ".join(_search_count_texts(each))) for each in searches)
+    time = format_seconds(verdict.seconds)
     return [*others, last, f"  {time} in all"] if others else [f"{last}, {time}"]
 
 
-def _counts(search: Contribution) -> Iterator[str]:
+def _search_count_texts(search: Contribution) -> Iterator[str]:
     census = search.census
     yield f"engine {engine_name(search.engine)}"
     if census.reduced:

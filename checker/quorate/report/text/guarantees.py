@@ -11,7 +11,7 @@ _LABELS = {"invariant": "invariants", "step": "steps"}
 _LABEL_WIDTH = len("invariants")  # aligns both tables
 
 
-def guarantees(verdict: Verdict, style: Style) -> str:
+def guarantees_table(verdict: Verdict, style: Style) -> str:
     """The properties of a complete proof, by their kinds. Lemmas have one line."""
     names: dict[str, list[str]] = {}
     for p in verdict.properties:
@@ -25,7 +25,7 @@ def guarantees(verdict: Verdict, style: Style) -> str:
     return f"{heading}\n{table(rows or [_row('errors', 'none: each assertion holds')], style)}"
 
 
-def covered(verdict: Verdict, style: Style) -> str:
+def proof_scope_table(verdict: Verdict, style: Style) -> str:
     """The scope, if the verdict has one and calls something proved."""
     if not (rows := [_row(label, text) for label, text in _scope_rows(verdict)]):
         return ""

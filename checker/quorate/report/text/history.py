@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import Any
 
-from quorate.report.text.style import Style, Tone, printable, seconds, wrap
+from quorate.report.text.style import Style, Tone, format_seconds, printable, wrap
 from quorate.source import Diagnostic
 from quorate.support.plurals import count
 from quorate.verdict import Anomaly, Answered, Consistency
@@ -24,13 +24,13 @@ _ADJECTIVES = {
     "strict-serializable": "strict serializable",
 }
 
-_WIDEST = 6
+_MAX_EVENT_COLUMNS = 6
 """The most columns for one event of a timeline."""
 
-_LEAST = 16
+_MIN_TIMELINE_COLUMNS = 16
 """The fewest columns for all events together; long values are truncated to make room for them."""
 
-_MOST = 24
+_MAX_OPERATIONS = 24
 """The most operations that are shown."""
 
 
@@ -41,25 +41,25 @@ def report(found: Consistency, style: Style) -> str:
     blocks = ["\n".join([style.paint(head, _TONES[head]) + lines[0][len(head) :], *lines[1:]])]
     if found.part:
         blocks.append("\n".join(timeline(found.part, style)))
-    blocks += ["\n".join(_anomaly(anomaly, style)) for anomaly in found.anomalies]
-    notes = [line for note in found.notes for line in style.indented(printable(f"note: {note}"), 2, hanging=4)]
-    size = "" if found.cut and not found.operations else f"{_size(found)}, "
-    blocks.append("\n".join([*notes, style.paint(f"  {size}{seconds(found.seconds)}", "soft")]))
+    blocks += ["\n".join(_anomaly_lines(anomaly, style)) for anomaly in found.anomalies]
+    notes = [line for note in found.notes for line in style.indent_lines(printable(f"note: {note}"), 2, hanging=4)]
+    size = "" if found.cut and not found.operations else f"{_size_text(found)}, "
+    blocks.append("\n".join([*notes, style.paint(f"  {size}{format_seconds(found.seconds)}", "soft")]))
     return "\n\n".join(blocks)
 
 
-def _size(found: Consistency) -> str:
+def _size_text(found: Consistency) -> str:
     keys = f" on {count(found.keys, 'key')}" if found.has_keys else ""
     return count(found.operations, "transaction" if found.are_transactions else "operation") + keys
 
 
-def _anomaly(anomaly: Anomaly, style: Style) -> Iterator[str]:
+def _anomaly_lines(anomaly: Anomaly, style: Style) -> Iterator[str]:
     more = f" (one of {anomaly.count:,} found)" if anomaly.count > 1 else ""
     yield f"  {style.paint(anomaly.name, 'bad')}: {anomaly.meaning}{more}"
     for number, text in enumerate(anomaly.transactions, start=1):
-        yield from style.indented(printable(f"T{number}: {text}"), 4, hanging=4)
+        yield from style.indent_lines(printable(f"T{number}: {text}"), 4, hanging=4)
     for reason in anomaly.reasons:
-        yield from style.indented(printable(reason), 4, hanging=4)
+        yield from style.indent_lines(printable(reason), 4, hanging=4)
 
 
 def explanation(found: Consistency) -> str:
@@ -82,18 +82,27 @@ def timeline(part: tuple[Answered, ...], style: Style) -> Iterator[str]:
 
     If there are too many operations, only the last ones are shown.
     """
-    if len(part) > _MOST:
-        yield style.paint(f"  ({len(part) - _MOST:,} operations that began before these are not shown)", "soft")
-        part = part[-_MOST:]
+    if len(part) > _MAX_OPERATIONS:
+        yield style.paint(
+            f"  ({len(part) - _MAX_OPERATIONS:,} operations that began before these are not shown)", "soft"
+        )
+        part = part[-_MAX_OPERATIONS:]
     moments = sorted({m for o in part for m in (o.begin, o.end) if m is not None})
     names = [f"process {o.process if o.name is None else o.name}" for o in part]
     width = max(map(len, names))
-    widths = width, min(60, max(len(o.text) for o in part), max(_LEAST, style.width - width - _LEAST - 12))
-    room = max(_LEAST, style.width - sum(widths) - 12)
-    each = max(1, min(_WIDEST, room // (len(moments) + 1)))
-    scale = min(1.0, room / (len(moments) * each))
-    place = {moment: int(i * each * scale) for i, moment in enumerate(moments)}
-    over = int(len(moments) * each * scale)
+    widths = (
+        width,
+        min(
+            60,
+            max(len(o.text) for o in part),
+            max(_MIN_TIMELINE_COLUMNS, style.width - width - _MIN_TIMELINE_COLUMNS - 12),
+        ),
+    )
+    available = max(_MIN_TIMELINE_COLUMNS, style.width - sum(widths) - 12)
+    event_width = max(1, min(_MAX_EVENT_COLUMNS, available // (len(moments) + 1)))
+    scale = min(1.0, available / (len(moments) * event_width))
+    place = {moment: int(i * event_width * scale) for i, moment in enumerate(moments)}
+    over = int(len(moments) * event_width * scale)
     line = "─" if style.unicode else "-"
     for name, o in zip(names, part, strict=True):
         begin, end = place[o.begin], place[o.end] if o.end is not None else over

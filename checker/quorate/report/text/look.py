@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from quorate.report.text.exploration import render_results
-from quorate.report.text.style import Cell, Style, printable, sentence, wrap_advice
+from quorate.report.text.style import Cell, Style, paint_answer, printable, wrap_advice
 from quorate.report.text.trace import DEFAULT_VIEW, View
 from quorate.support.plurals import count
 from quorate.verdict import Verdict, cut_text
@@ -23,7 +23,7 @@ def render_run(verdict: Verdict, style: Style, view: View = DEFAULT_VIEW) -> str
     """The run that a look has found beyond the instance of a verdict, or an empty text."""
     if verdict.look is None or verdict.look.run is None or (larger := verdict.larger) is None:
         return ""
-    warning = sentence((f"warning: {run_warning(verdict.look.run)}", "warn"), style)
+    warning = paint_answer((f"warning: {run_warning(verdict.look.run)}", "warn"), style)
     notes = "\n".join(f"  {line}" for note in larger.notes for line in wrap_advice(printable(note), style.width - 2))
     return "\n\n".join([*render_results(larger.violations, larger, style, view), warning, notes])
 
@@ -38,8 +38,8 @@ def answer_without_run(look: Look) -> Cell:
 
 def render_trials(look: Look, style: Style) -> str:
     """What was tried in vain."""
-    lines = (line for text in describe_trials(look) for line in style.indented(printable(text), 2, "plain"))
-    return "\n".join([sentence(answer_without_run(look), style), *lines])
+    lines = (line for text in describe_trials(look) for line in style.indent_lines(printable(text), 2, "plain"))
+    return "\n".join([paint_answer(answer_without_run(look), style), *lines])
 
 
 def describe_trials(look: Look) -> Iterator[str]:

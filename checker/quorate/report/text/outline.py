@@ -13,10 +13,10 @@ Part: TypeAlias = int | Fold | range
 """A step, steps that repeat, or steps that are left out."""
 
 
-def outline(trace: Trace, key_steps: Collection[int], most: int) -> list[Part]:
-    """Return the parts of a run in order.
+def select_rows(trace: Trace, key_steps: Collection[int], max_rows: int) -> list[Part]:
+    """Return the parts of a run in order, one for each row.
 
-    If there are more than `most`, the steps between key steps are left out, unless the trace does not name these.
+    If there are more than `max_rows`, the steps between key steps are left out, unless the trace does not name these.
     """
     parts: list[Part] = []
     start = 1
@@ -25,7 +25,7 @@ def outline(trace: Trace, key_steps: Collection[int], most: int) -> list[Part]:
             parts += [*range(start, fold.steps.start), fold]
             start = fold.steps.stop
     parts += range(start, len(trace.states))
-    if len(parts) <= most or not (key_steps and trace.key_steps):
+    if len(parts) <= max_rows or not (key_steps and trace.key_steps):
         return parts
     parts = []
     for is_key, group in groupby(range(1, len(trace.states)), key_steps.__contains__):

@@ -7,14 +7,21 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 
-from quorate.report.stored_names import denial_of, is_about_statement, variable_of
+from quorate.report.stored_names import is_about_statement, negated_name, range_variable
 from quorate.report.story import key_steps
-from quorate.report.text.exploration import OF_PROOFS, PART_OF_A_PROOF, labelled, location, qualified, render_result
-from quorate.report.text.guarantees import covered, guarantees
-from quorate.report.text.state_changes import brief
+from quorate.report.text.exploration import (
+    PART_OF_A_PROOF,
+    PROOF_SCOPES,
+    labelled_lines,
+    location,
+    qualify_success,
+    render_result,
+)
+from quorate.report.text.guarantees import guarantees_table, proof_scope_table
+from quorate.report.text.state_changes import brief_text
 from quorate.report.text.story import render_ending
-from quorate.report.text.style import Cell, Style, printable, seconds, sentence, table
-from quorate.report.text.trace import DEFAULT_VIEW, View, message, render_trace
+from quorate.report.text.style import Cell, Style, format_seconds, paint_answer, printable, table
+from quorate.report.text.trace import DEFAULT_VIEW, View, message_text, render_trace
 from quorate.report.text.translations import name_stale_translations
 from quorate.support.plurals import count
 from quorate.verdict import (
@@ -35,10 +42,10 @@ from quorate.verdict.proof import SpuriousRun
 from quorate.verdict.values import sizes_text
 from quorate.verdict.words import Word, engine_name, scope_of_property, word_of_property, word_of_verdict
 
-_SLOW = 0.5  # seconds; a slower obligation is named
-_MOST_NAMED = 4  # further obligations that a short report names
-_MOST_ROWS = 12  # of the table of a failed proof, before properties with the same result are only counted
-_OF_RANKINGS = ("start", "pending", "ranking", "helpful", "stays", "stable")  # kinds of obligations
+_SLOW_SECONDS = 0.5  # seconds; a slower obligation is named
+_MAX_NAMED = 4  # further obligations that a short report names
+_MAX_ROWS = 12  # of the table of a failed proof, before properties with the same result are only counted
+_RANKING_KINDS = ("start", "pending", "ranking", "helpful", "stays", "stable")  # kinds of obligations
 _CAUSES = {
     "instances": "the solver found no more values to try in the premises",
     "work": "the solver ran out of work",
@@ -55,17 +62,22 @@ def report(verdict: Verdict, style: Style, view: View = DEFAULT_VIEW, *, names_o
     With `names_only`, it names the obligations that fail, and shows no counterexample to induction.
     """
     if verdict.assurance is Assurance.PROVED and not view.full:
-        blocks = [guarantees(verdict, style)]
+        blocks = [guarantees_table(verdict, style)]
     else:
-        blocks = [_failing(verdict, style)] if names_only else counterexamples(verdict, style, view)
+        blocks = [_failure_list(verdict, style)] if names_only else counterexamples(verdict, style, view)
         if not blocks and not verdict.violations:
             blocks.append(style.paint(printable(f"{verdict.spec}, {verdict.instance}"), "strong"))
         blocks += [render_result(p, verdict, style, view) for p in verdict.violations if not verdict.obligations]
-        blocks += ["\n".join(_undecided(verdict, style, view)), _properties(verdict, style, view)]
+        blocks += ["\n".join(_undecided_lines(verdict, style, view)), _property_table(verdict, style, view)]
     if view.full:
-        blocks += [_graph(verdict), "\n".join(style.paint(line, "soft") for line in _statistics(verdict, style))]
-    blocks += [covered(verdict, style), "\n".join(_remarks(verdict, style))]
-    blocks.append(f"{sentence(answer(verdict), style)}\n{style.paint(style.fitted(_footer(verdict)), 'soft')}")
+        blocks += [
+            _dependency_trees(verdict),
+            "\n".join(style.paint(line, "soft") for line in _statistics_lines(verdict, style)),
+        ]
+    blocks += [proof_scope_table(verdict, style), "\n".join(_note_lines(verdict, style))]
+    blocks.append(
+        f"{paint_answer(answer(verdict), style)}\n{style.paint(style.fit_to_terminal(_footer(verdict)), 'soft')}"
+    )
     return "\n\n".join(block for block in blocks if block)
 
 
@@ -77,12 +89,12 @@ def answer(verdict: Verdict) -> Cell:
 def _answer(verdict: Verdict) -> Cell:
     match word := word_of_verdict(verdict):
         case Word.PROVED:
-            return how_proved(verdict)
+            return proved_cell(verdict)
         case Word.HOLDS:
-            return word + OF_PROOFS[Assurance.INDUCTIVE], "good"
+            return word + PROOF_SCOPES[Assurance.INDUCTIVE], "good"
         case Word.VIOLATED:
             names = ", ".join("an assertion" if p.code == FAILED_ASSERTION else p.name for p in verdict.violations)
-            run = f"a run from an initial state{with_settings(verdict.unconfigured)}"
+            run = f"a run from an initial state{settings_phrase(verdict.unconfigured)}"
             return printable(f"{word}: {names}, in {run}"), "bad"
         case _ if verdict.assurance is Assurance.SELECTED:
             return f"{word}: {PART_OF_A_PROOF}", "warn"
@@ -90,15 +102,15 @@ def _answer(verdict: Verdict) -> Cell:
             return printable(f"{word}: not proved: {verdict.reason or verdict.outcome.value}"), "warn"
 
 
-def with_settings(unconfigured: Sequence[str]) -> str:
+def settings_phrase(unconfigured: Sequence[str]) -> str:
     """The words after `a run` for settings that the configuration lacks, if there are any."""
     return f" with {' and '.join(unconfigured)}, which the configuration does not have" if unconfigured else ""
 
 
-def how_proved(verdict: Verdict) -> Cell:
+def proved_cell(verdict: Verdict) -> Cell:
     """The word and the scope of a complete proof, such as `proved for every size`, and its tone."""
-    scope = f", but {verdict.size_limit}" if verdict.size_limit else OF_PROOFS[Assurance.PROVED]
-    text, tone = qualified(printable(Word.PROVED + scope), verdict)
+    scope = f", but {verdict.size_limit}" if verdict.size_limit else PROOF_SCOPES[Assurance.PROVED]
+    text, tone = qualify_success(printable(Word.PROVED + scope), verdict)
     if verdict.left_out:
         text += printable(f"; not proved: {', '.join(item.name for item in verdict.left_out)}")
     if verdict.scope and verdict.scope.uncovered:
@@ -114,17 +126,20 @@ def counterexamples(verdict: Verdict, style: Style, view: View, option: str = "-
     broken = [o for o in verdict.obligations if o.failure is not None]
     if view.full or len(broken) < 2:
         return [render_failure(o, style, view) for o in broken]
-    first, *rest = sorted(broken, key=clearest_first)
-    others = [headline(o) for o in distinct([first, *rest])[1:]]
-    return [render_failure(first, style, view), *filter(None, ["\n".join(_others("also:", others, style, option))])]
+    first, *rest = sorted(broken, key=clarity_sort_key)
+    others = [headline(o) for o in distinct_failures([first, *rest])[1:]]
+    return [
+        render_failure(first, style, view),
+        *filter(None, ["\n".join(_truncated_list("also:", others, style, option))]),
+    ]
 
 
-def _failing(verdict: Verdict, style: Style) -> str:
-    broken = distinct(o for o in verdict.obligations if o.failure is not None)
-    return "\n".join(_others("fails:", [headline(o) for o in broken], style, "`quorate prove --full`"))
+def _failure_list(verdict: Verdict, style: Style) -> str:
+    broken = distinct_failures(o for o in verdict.obligations if o.failure is not None)
+    return "\n".join(_truncated_list("fails:", [headline(o) for o in broken], style, "`quorate prove --full`"))
 
 
-def distinct(failures: Iterable[ObligationResult]) -> list[ObligationResult]:
+def distinct_failures(failures: Iterable[ObligationResult]) -> list[ObligationResult]:
     """The first of each group of failures that differ only in the clause, or in the branch or line of an action."""
     groups: dict[object, ObligationResult] = {}
     for o in failures:
@@ -138,19 +153,19 @@ def _error_in_step(o: ObligationResult) -> Clause | None:
     return o.failure.clause if is_about_statement(o) and o.failure else None
 
 
-def clearest_first(o: ObligationResult) -> tuple[bool, int, bool, bool]:
+def clarity_sort_key(o: ObligationResult) -> tuple[bool, int, bool, bool]:
     """The shortest run from an initial state explains most, and an undefined operation least."""
     run = o.failure and (o.failure.spurious.trace if o.failure.spurious else o.failure.run)
     return run is None, len(run.steps) if run else 0, o.kind in ("defined", "range"), _with_step_of_run(o) is not o
 
 
-def _others(label: str, texts: list[str], style: Style, option: str = "--full") -> Iterator[str]:
+def _truncated_list(label: str, texts: list[str], style: Style, option: str = "--full") -> Iterator[str]:
     """Failures that a short report only names or counts."""
-    for text in texts[:_MOST_NAMED]:
-        yield from _labelled(label, text, None, style)
+    for text in texts[:_MAX_NAMED]:
+        yield from _labelled_lines(label, text, None, style)
     if texts:
-        more = f"and {len(texts) - _MOST_NAMED} more; " if len(texts) > _MOST_NAMED else ""
-        yield style.fitted(" " * 11 + style.paint(f"{more}{option} shows each of them", "soft"))
+        more = f"and {len(texts) - _MAX_NAMED} more; " if len(texts) > _MAX_NAMED else ""
+        yield style.fit_to_terminal(" " * 11 + style.paint(f"{more}{option} shows each of them", "soft"))
 
 
 def render_failure(o: ObligationResult, style: Style, view: View = DEFAULT_VIEW) -> str:
@@ -160,30 +175,32 @@ def render_failure(o: ObligationResult, style: Style, view: View = DEFAULT_VIEW)
     if (spurious := failure.spurious) is not None:
         within = f" ({sizes_text(spurious.sizes)})" if spurious.sizes else ""
         opening = style.paragraph(printable(headline(o) + within), "warn")
-        why = _why(replace(o, action_place=None), replace(failure, clause=spurious.clause), style)
+        why = _explanation_lines(replace(o, action_place=None), replace(failure, clause=spurious.clause), style)
         label = "  A run that the proof must cover, but that the spec does not have:"
         return "\n\n".join([opening, label, render_trace(spurious.trace, style, view), "\n".join(why)])
     run = failure.run if failure.run is not None and failure.run.steps else None
     only_run = run is not None and not view.full
     sizes = sizes_text(failure.larger if only_run and failure.larger else failure.sizes)
     o = _with_step_of_run(o) if only_run else o
-    opening = _denial(o) + (f" ({sizes})" if sizes else "")
+    opening = _failure_sentence(o) + (f" ({sizes})" if sizes else "")
     parts = [style.paragraph(printable(opening), "bad")]
     if run is not None and only_run:  # the witnesses of the clause belong to the state that is left out
         failure = replace(failure, clause=failure.clause and replace(failure.clause, witnesses=()))
-        return "\n\n".join([*parts, _run(run, failure, style, view), "\n".join(_why(o, failure, style))])
+        return "\n\n".join(
+            [*parts, _render_run(run, failure, style, view), "\n".join(_explanation_lines(o, failure, style))]
+        )
     if failure.relevant:
-        facts = (line for fact in failure.relevant for line in style.indented(printable(fact), 7, "strong"))
+        facts = (line for fact in failure.relevant for line in style.indent_lines(printable(fact), 7, "strong"))
         parts.append("\n".join(["  In a state that satisfies all assumptions, and", *facts]))
     if failure.trace.steps or failure.trace.watched:
         parts.append(render_trace(failure.trace, style, view))
-    parts.append("\n".join(_why(o, failure, style)))
+    parts.append("\n".join(_explanation_lines(o, failure, style)))
     if run is not None:
-        parts.append(_run(run, failure, style, view))
+        parts.append(_render_run(run, failure, style, view))
     return "\n\n".join(parts)
 
 
-def _run(run: Trace, failure: InductionFailure, style: Style, view: View) -> str:
+def _render_run(run: Trace, failure: InductionFailure, style: Style, view: View) -> str:
     steps = render_trace(run, style, view, key_steps=key_steps(run, failure.run_clauses))
     blocks = [steps, *render_ending(run, failure.run_clauses, style, view)]
     return "\n\n".join(["  A run from an initial state that violates it:", *blocks])
@@ -191,7 +208,7 @@ def _run(run: Trace, failure: InductionFailure, style: Style, view: View) -> str
 
 def headline(o: ObligationResult) -> str:
     """The failure of an obligation, as a sentence without a full stop. If it has a run, this is about that."""
-    return _denial(_with_step_of_run(o))
+    return _failure_sentence(_with_step_of_run(o))
 
 
 def _with_step_of_run(o: ObligationResult) -> ObligationResult:
@@ -202,7 +219,7 @@ def _with_step_of_run(o: ObligationResult) -> ObligationResult:
     return o if last.action == o.action else replace(o, action=last.action, action_place=last.place)
 
 
-def _denial(o: ObligationResult) -> str:
+def _failure_sentence(o: ObligationResult) -> str:
     match o.kind:
         case _ if o.failure and o.failure.spurious:
             subject = f"`{o.name}`" if o.kind in ("range", "defined") else o.property
@@ -229,7 +246,7 @@ def _denial(o: ObligationResult) -> str:
         case "helpful":
             return f"{o.property}: no fair step makes the ranking smaller"
         case "range":
-            variable, where = variable_of(o), f" in line {o.place.line}" if o.place else ""
+            variable, where = range_variable(o), f" in line {o.place.line}" if o.place else ""
             if o.action:
                 return f"{o.action} can put {variable} out of its range{where}"
             return f"the initial value of {variable} can be out of its range"
@@ -237,19 +254,19 @@ def _denial(o: ObligationResult) -> str:
             # An operation in another line may belong to another action.
             is_here = error.place and (error.place.file, error.place.line) == (o.place.file, o.place.line)
             return f"{o.action}: line {o.place.line} can be undefined" + (f": {error.text}" if is_here else "")
-        case "defined" if denial := denial_of(o):
+        case "defined" if denial := negated_name(o):
             return denial
         case _:
             return f"the obligation `{o.name}` has a counterexample"
 
 
-def in_brief(o: ObligationResult) -> str:
+def failure_line(o: ObligationResult) -> str:
     """A failure on one line, for a proof that still runs."""
     text = (f"{Word.UNKNOWN}: {o.name}" if o.failure is None else headline(o)) + (" (recalled)" if o.recalled else "")
     return text if o.diagnosis is None else f"{text}; try: {o.diagnosis.advice}"
 
 
-def refusals_in_brief(refused: Iterable[ObligationResult]) -> Iterator[str]:
+def refusal_lines(refused: Iterable[ObligationResult]) -> Iterator[str]:
     """A line for each reason why obligations cannot be stated, for a proof that still runs."""
     by_reason: dict[str, list[str]] = {}
     for o in refused:
@@ -258,21 +275,21 @@ def refusals_in_brief(refused: Iterable[ObligationResult]) -> Iterator[str]:
         yield f"{Word.UNKNOWN}: {first}{f' and {len(others)} more' if others else ''}: {reason}"
 
 
-def _why(o: ObligationResult, failure: InductionFailure, style: Style) -> Iterator[str]:
+def _explanation_lines(o: ObligationResult, failure: InductionFailure, style: Style) -> Iterator[str]:
     clause = failure.clause
     if clause is not None:
-        yield from _labelled("fails:", clause.text, clause.place, style)
+        yield from _labelled_lines("fails:", clause.text, clause.place, style)
         if clause.witnesses:
-            names = ", ".join(f"{name} = {brief(value)}" for name, value in clause.witnesses)
-            yield from style.indented(printable(f"with {names}"), 11, hanging=5)
+            names = ", ".join(f"{name} = {brief_text(value)}" for name, value in clause.witnesses)
+            yield from style.indent_lines(printable(f"with {names}"), 11, hanging=5)
     if o.action_place is not None:
-        yield from _labelled("step:", o.action, o.action_place, style)
-    yield from _labelled("means:", meaning(o, failure), None, style)
+        yield from _labelled_lines("step:", o.action, o.action_place, style)
+    yield from _labelled_lines("means:", explain_failure(o, failure), None, style)
     for suggestion in failure.suggestions:
-        yield from _labelled("try:", suggestion, None, style)
+        yield from _labelled_lines("try:", suggestion, None, style)
 
 
-def meaning(o: ObligationResult, failure: InductionFailure) -> str:
+def explain_failure(o: ObligationResult, failure: InductionFailure) -> str:
     if failure.reachable and failure.unconfigured:
         settings = " and ".join(failure.unconfigured)
         return f"a run with {settings} violates the property: an `ASSUME` is missing, or the module is wrong"
@@ -283,7 +300,7 @@ def meaning(o: ObligationResult, failure: InductionFailure) -> str:
         return (
             "the proof needs a lemma about the messages in transit, with `flying`, `copies` or `ahead`. Without one, "
             "it lets a message arrive repeatedly and in any order. "
-            f"{_impossible(failure.spurious)}, which the declared network does not allow"
+            f"{_describe_impossible_step(failure.spurious)}, which the declared network does not allow"
         )
     if failure.missing:
         names = (f"`{name}`{' itself' if name == o.property else ''}" for name in failure.missing)
@@ -295,7 +312,7 @@ def meaning(o: ObligationResult, failure: InductionFailure) -> str:
         )
     if o.kind == "derived":
         return "no property that `from` could name excludes this state: add a lemma, or remove the `proof`"
-    if o.kind in _OF_RANKINGS:
+    if o.kind in _RANKING_KINDS:
         return "a lemma must exclude this state, the ranking lacks a set or is wrong, or a step must be `fair`"
     if failure.reachable is False:
         larger = f", nor one with {sizes_text(failure.larger)}" if failure.larger else ""
@@ -308,35 +325,35 @@ def meaning(o: ObligationResult, failure: InductionFailure) -> str:
     return f"it is unknown whether {what} is reachable: the lemmas are too weak, or the protocol is wrong"
 
 
-def _impossible(run: SpuriousRun) -> str:
+def _describe_impossible_step(run: SpuriousRun) -> str:
     if run.step.number > len(run.trace.steps):
         return "The step that fails needs such an arrival"
     step, taken = run.step, run.trace.steps[run.step.number - 1]
     if taken.received is None or taken.kind == "lose":
         return f"Step {step.number} takes {taken.action}"
-    start = f"In step {step.number}, {message(taken.received)}"
+    start = f"In step {step.number}, {message_text(taken.received)}"
     if step.overtakes:
-        return f"{start} overtakes {message(step.overtakes)}"
+        return f"{start} overtakes {message_text(step.overtakes)}"
     if step.overtaken_by:
-        return f"{start} arrives after the later {message(step.overtaken_by)}"
+        return f"{start} arrives after the later {message_text(step.overtaken_by)}"
     return f"{start} arrives {'again' if step.repeats else 'when it is not in transit'}"
 
 
-def _undecided(verdict: Verdict, style: Style, view: View) -> Iterator[str]:
+def _undecided_lines(verdict: Verdict, style: Style, view: View) -> Iterator[str]:
     # After a cut, obligations that were not tried are only counted.
     undecided = [o for o in verdict.obligations if o.status is Status.UNKNOWN and (o.tried or not verdict.cut)]
     shown = undecided if view.full else undecided[:1]
     for o in shown:
-        yield from _labelled("unknown:", o.name, o.place, style)
+        yield from _labelled_lines("unknown:", o.name, o.place, style)
         for label, text in _diagnosis(o):
-            yield from _labelled(label, text, None, style)
+            yield from _labelled_lines(label, text, None, style)
         if o.tried and view.full:
             tried = f"tried: {'; '.join(o.tried)}"
-            yield from style.indented(tried, 11, "soft")
-    yield from _others("unknown:", [o.name for o in undecided[len(shown) :]], style)
+            yield from style.indent_lines(tried, 11, "soft")
+    yield from _truncated_list("unknown:", [o.name for o in undecided[len(shown) :]], style)
 
 
-def why_undecided(o: ObligationResult) -> str:
+def undecided_reason(o: ObligationResult) -> str:
     """All that is known about an undecided obligation, on one line."""
     return "; ".join(text if label == "means:" else f"{label} {text}" for label, text in _diagnosis(o))
 
@@ -358,8 +375,8 @@ def _diagnosis(o: ObligationResult) -> Iterator[tuple[str, str]]:
     yield "try:", found.advice
 
 
-def _labelled(label: str, text: str, place: Place | None, style: Style) -> Iterator[str]:
-    yield from labelled(label, text, None, style)
+def _labelled_lines(label: str, text: str, place: Place | None, style: Style) -> Iterator[str]:
+    yield from labelled_lines(label, text, None, style)
     if place is not None:
         yield " " * 11 + style.paint(f"at {location(place)}", "soft")
 
@@ -367,9 +384,9 @@ def _labelled(label: str, text: str, place: Place | None, style: Style) -> Itera
 # --- properties -------------------------------------------------------------------------------------
 
 
-def _properties(verdict: Verdict, style: Style, view: View) -> str:
+def _property_table(verdict: Verdict, style: Style, view: View) -> str:
     """A row for each property. The short report of a failed proof only counts those of many that have no failure."""
-    if view.full or not _has_failed(verdict) or len(verdict.properties) <= _MOST_ROWS:
+    if view.full or not _has_failed(verdict) or len(verdict.properties) <= _MAX_ROWS:
         return table([_row(p, verdict) for p in verdict.properties], style)
     failing = {o.property for o in verdict.obligations if o.failure is not None}
     by_result: dict[Cell, list[PropertyResult]] = {}
@@ -379,14 +396,14 @@ def _properties(verdict: Verdict, style: Style, view: View) -> str:
         by_result.setdefault(status_cell(p, verdict), []).append(p)
     rows: list[list[Cell]] = []
     for (text, tone), same in by_result.items():
-        if len(same) <= _MOST_NAMED:
+        if len(same) <= _MAX_NAMED:
             rows += [_row(p, verdict) for p in same]
         else:
             rows.append([(f"{len(same)} properties", "plain"), ("", "soft"), (printable(text), tone)])
     hidden = "  " + style.paint("--full lists all properties, and the dependencies of their proofs", "soft")
     lost = ", ".join(p.name for p in verdict.properties if p.kind != "lemma" and p.status is Status.UNKNOWN)
-    named = style.indented(printable(f"not proved, apart from lemmas: {lost}"), 2, "warn") if lost else ()
-    return "\n".join([table(rows[:_MOST_ROWS], style), *named, hidden])
+    named = style.indent_lines(printable(f"not proved, apart from lemmas: {lost}"), 2, "warn") if lost else ()
+    return "\n".join([table(rows[:_MAX_ROWS], style), *named, hidden])
 
 
 def _has_failed(verdict: Verdict) -> bool:
@@ -405,7 +422,7 @@ def status_cell(p: PropertyResult, verdict: Verdict) -> Cell:
             return f"{word}, but {p.message}", "warn"
         case Word.PROVED if verdict.size_limit:
             return f"{word} for the sizes that the assumptions allow", "good"
-        case Word.PROVED | Word.HOLDS if scope := OF_PROOFS.get(scope_of_property(p, verdict)):
+        case Word.PROVED | Word.HOLDS if scope := PROOF_SCOPES.get(scope_of_property(p, verdict)):
             return word + scope, "good"
         case Word.HOLDS:
             return f"{word} in this instance, but is not proved", "warn"
@@ -415,7 +432,7 @@ def status_cell(p: PropertyResult, verdict: Verdict) -> Cell:
             return word.value, "good" if word is Word.REACHED else "bad"
 
 
-def _graph(verdict: Verdict) -> str:
+def _dependency_trees(verdict: Verdict) -> str:
     """A tree of dependencies for each property, except lemmas, that is not part of another tree."""
     if verdict.graph is None or not any(below for _, below in verdict.graph.needs):
         return ""
@@ -424,11 +441,11 @@ def _graph(verdict: Verdict) -> str:
     shown: set[str] = set()
     for name, _ in verdict.graph.needs:
         if kinds.get(name) in ("invariant", "step", "liveness") and name not in shown:
-            lines += ["    " + line for line in tree(verdict.graph, name, shown)]
+            lines += ["    " + line for line in dependency_tree(verdict.graph, name, shown)]
     return "\n".join(lines) if len(lines) > 1 else ""
 
 
-def tree(graph: ProofGraph, root: str, seen: set[str]) -> list[str]:
+def dependency_tree(graph: ProofGraph, root: str, seen: set[str]) -> list[str]:
     """The dependencies of one property, one on each line. Properties in `seen` are not expanded again."""
     edges = dict(graph.needs)
     lines: list[str] = []
@@ -448,7 +465,7 @@ def tree(graph: ProofGraph, root: str, seen: set[str]) -> list[str]:
     return lines
 
 
-def dot(graph: ProofGraph, name: str) -> str:
+def proof_graph_to_dot(graph: ProofGraph, name: str) -> str:
     """The graph in DOT. An arrow points from a property to those that its proof uses."""
     lines = [f'digraph "{name}" {{', "  rankdir=TB; node [shape=box, fontname=Helvetica];"]
     lines += [f'  "{n}"{" [style=dashed]" if n in graph.unused else ""};' for n, _ in graph.needs]
@@ -456,26 +473,26 @@ def dot(graph: ProofGraph, name: str) -> str:
     return "\n".join([*lines, "}", ""])
 
 
-def _remarks(verdict: Verdict, style: Style) -> Iterator[str]:
+def _note_lines(verdict: Verdict, style: Style) -> Iterator[str]:
     if verdict.graph is not None and (unused := verdict.graph.unused):
         text = f"this proof did not need the lemma{'s' * (len(unused) > 1)} {', '.join(unused)}"
-        yield from style.indented(printable(text), 2, "soft")
-    for note in (*verdict.notes, *_recalled(verdict)):
-        yield from style.indented(printable(note), 2, "warn")
+        yield from style.indent_lines(printable(text), 2, "soft")
+    for note in (*verdict.notes, *_cached_failure_notes(verdict)):
+        yield from style.indent_lines(printable(note), 2, "warn")
 
 
-def _validation(found: Validation, style: Style) -> Iterator[str]:
+def _validation_lines(found: Validation, style: Style) -> Iterator[str]:
     """What the comparison of the formulas with the interpreter has covered, and the paths that it has not."""
     text = f"validated against the interpreter in {count(found.states, 'state')} and {count(found.steps, 'step')}"
     text += f", with cases against {found.refuted} of {count(found.goals, 'goal')}"
     if found.abandoned:
         text += f"; {count(found.abandoned, 'test')} reached the limit of work"
-    yield from style.indented(text, 2)
+    yield from style.indent_lines(text, 2)
     for path in found.untested:
-        yield from style.indented(printable(f"not tested: {path}"), 4)
+        yield from style.indent_lines(printable(f"not tested: {path}"), 4)
 
 
-def _recalled(verdict: Verdict) -> Iterator[str]:
+def _cached_failure_notes(verdict: Verdict) -> Iterator[str]:
     recalled = [o for o in verdict.obligations if o.recalled]
     if recalled:
         again = "`--no-cache` or another `--seed`"
@@ -484,9 +501,9 @@ def _recalled(verdict: Verdict) -> Iterator[str]:
         yield f"{count(len(recalled), 'failure')} recalled from an earlier run: {again} tries again"
 
 
-def _statistics(verdict: Verdict, style: Style) -> Iterator[str]:
+def _statistics_lines(verdict: Verdict, style: Style) -> Iterator[str]:
     if verdict.validation is not None:
-        yield from _validation(verdict.validation, style)
+        yield from _validation_lines(verdict.validation, style)
     if not verdict.obligations or verdict.graph is None:
         return
     stated = [o for o in verdict.obligations if o.kind != "refused"]
@@ -498,14 +515,14 @@ def _statistics(verdict: Verdict, style: Style) -> Iterator[str]:
     if how["refinement"]:
         parts.append(f"{how['refinement']} proved in an abstract spec")
     slow = max(verdict.obligations, key=lambda o: o.seconds)
-    if slow.seconds >= _SLOW:
-        parts.append(f"slowest {slow.name} ({seconds(slow.seconds)})")
-    yield style.fitted("  " + printable(", ".join(parts)))
+    if slow.seconds >= _SLOW_SECONDS:
+        parts.append(f"slowest {slow.name} ({format_seconds(slow.seconds)})")
+    yield style.fit_to_terminal("  " + printable(", ".join(parts)))
 
 
 def _footer(verdict: Verdict) -> str:
     if not verdict.obligations:
-        return "  " + seconds(verdict.seconds)
+        return "  " + format_seconds(verdict.seconds)
     how = engine_name(verdict.engine) if verdict.graph is None or verdict.seed is None else f"seed {verdict.seed}"
     trusted = "what the proof relies on: `quorate explain trust`; " if verdict.assurance is Assurance.PROVED else ""
-    return printable(f"  {trusted}{how}, {seconds(verdict.seconds)}")
+    return printable(f"  {trusted}{how}, {format_seconds(verdict.seconds)}")

@@ -8,15 +8,15 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Sequence
 
-from quorate.report.html.diagram import messages
-from quorate.report.text.state_changes import brief
+from quorate.report.html.diagram import messages_in
+from quorate.report.text.state_changes import brief_text
 from quorate.report.text.style import printable
-from quorate.report.text.trace import message
+from quorate.report.text.trace import message_text
 from quorate.support.frozen import frozen
 from quorate.verdict import MapValue, ShownValue, Trace, Variable, show
 from quorate.verdict.values import field_name
 
-_MANY = 6  # if there are more nodes than this and than variables, each node has a row
+_MAX_NODE_COLUMNS = 6  # if there are more nodes than this and than variables, each node has a row
 
 
 @frozen
@@ -44,8 +44,8 @@ class TableCell:
         if self.key is not None and isinstance(value, MapValue):
             value = value.entries[self.key][1]
         if self.network:
-            return _network(value)
-        return printable(brief(value))
+            return _network_text(value)
+        return printable(brief_text(value))
 
 
 @frozen
@@ -63,7 +63,7 @@ class Table:
     rows: tuple[TableRow, ...]
 
 
-def tables(trace: Trace) -> tuple[Table, ...]:
+def state_tables(trace: Trace) -> tuple[Table, ...]:
     """The tables of a trace: each role's fields, maps by their keys, other variables, networks."""
     groups: dict[tuple[str, ...], list[int]] = {}
     plain, networks = [], []
@@ -74,8 +74,8 @@ def tables(trace: Trace) -> tuple[Table, ...]:
             groups.setdefault((variable.role or "", *keys), []).append(i)
         else:
             plain.append(i)
-    found = [_grid(trace, printable(name[0]), name[1:], members) for name, members in groups.items()]
-    found += [_list(trace, title, members) for title, members in (("", plain), ("Network", networks)) if members]
+    found = [_keyed_table(trace, printable(name[0]), name[1:], members) for name, members in groups.items()]
+    found += [_plain_table(trace, title, members) for title, members in (("", plain), ("Network", networks)) if members]
     return tuple(found)
 
 
@@ -85,21 +85,21 @@ def _fixed_keys(values: Sequence[ShownValue]) -> tuple[str, ...]:
     return tuple(field_name(key) or show(key) for key in found.pop()) if len(found) == 1 else ()
 
 
-def _grid(trace: Trace, title: str, keys: tuple[str, ...], members: list[int]) -> Table:
+def _keyed_table(trace: Trace, title: str, keys: tuple[str, ...], members: list[int]) -> Table:
     nodes = [Head(printable(key)) for key in keys]
-    fields = [Head(printable(_name(trace.variables[i], title)), i) for i in members]
+    fields = [Head(printable(_variable_label(trace.variables[i], title)), i) for i in members]
     grid = [[_cell(trace, i, k) for k in range(len(keys))] for i in members]
-    if len(nodes) > max(_MANY, len(fields)):
+    if len(nodes) > max(_MAX_NODE_COLUMNS, len(fields)):
         turned = zip(*grid, strict=True)
         return Table(title, tuple(fields), tuple(map(TableRow, nodes, map(tuple, turned))))
     return Table(title, tuple(nodes), tuple(map(TableRow, fields, map(tuple, grid))))
 
 
-def _name(variable: Variable, title: str) -> str:
+def _variable_label(variable: Variable, title: str) -> str:
     return variable.short_name if title else variable.full_name
 
 
-def _list(trace: Trace, title: str, members: list[int]) -> Table:
+def _plain_table(trace: Trace, title: str, members: list[int]) -> Table:
     heads = [Head(printable(trace.variables[i].full_name), i) for i in members]
     cells = [(_cell(trace, i, None),) for i in members]
     return Table(title, (), tuple(map(TableRow, heads, cells)))
@@ -112,6 +112,6 @@ def _cell(trace: Trace, variable: int, key: int | None) -> TableCell:
     return TableCell(variable, key, cell.network, last, before if before != last else None)
 
 
-def _network(value: ShownValue) -> str:
-    counts = Counter(messages(value))
-    return "\n".join(printable(message(m) + (f" x{n}" if n > 1 else "")) for m, n in counts.items()) or "empty"
+def _network_text(value: ShownValue) -> str:
+    counts = Counter(messages_in(value))
+    return "\n".join(printable(message_text(m) + (f" x{n}" if n > 1 else "")) for m, n in counts.items()) or "empty"

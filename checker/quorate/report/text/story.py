@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from quorate.report.story import EndValue, ending
-from quorate.report.text.style import Cell, Style, flow, table
+from quorate.report.story import EndValue, explain_ending
+from quorate.report.text.style import Cell, Style, flow_items, table
 from quorate.report.text.trace import View
 from quorate.verdict import Clause, Trace
 from quorate.verdict.trace import LONG_RUN
@@ -15,9 +15,11 @@ def render_ending(trace: Trace, clauses: Sequence[Clause], style: Style, view: V
     """Yield the paragraph about the end of a run, unless the run is short or there is nothing to say."""
     if len(trace.steps) < LONG_RUN:
         return
-    story = ending(trace, clauses, view, style.width - 4)
-    lines = [f"    {line}" for line in flow([_since(each) for each in story.values], style.width - 4)]
-    for head, *nodes in story.tables:
+    explanation = explain_ending(trace, clauses, view, style.width - 4)
+    lines = [
+        f"    {line}" for line in flow_items([_end_value_text(value) for value in explanation.values], style.width - 4)
+    ]
+    for head, *nodes in explanation.tables:
         rows: list[list[Cell]] = [[(text, "soft") for text in head]]
         rows += ([(text, "plain") for text in node] for node in nodes)
         lines.append(table(rows, style, indent=4))
@@ -25,5 +27,5 @@ def render_ending(trace: Trace, clauses: Sequence[Clause], style: Style, view: V
         yield "\n".join(["  At the end:", *lines])
 
 
-def _since(value: EndValue) -> str:
+def _end_value_text(value: EndValue) -> str:
     return f"{value.text} {f'since step {value.since}' if value.since else 'all along'}"

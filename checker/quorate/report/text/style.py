@@ -40,18 +40,18 @@ class Style:
     def dots(self) -> str:
         return "…" if self.unicode else "..."
 
-    def fitted(self, text: str) -> str:
+    def fit_to_terminal(self, text: str) -> str:
         """The text, wrapped between words for a terminal. Programs get whole lines."""
         width = self.width if self.terminal else sys.maxsize
         return "\n".join(piece for line in text.split("\n") for piece in wrap_advice(line, width))
 
-    def indented(self, text: str, by: int, tone: Tone = "plain", hanging: int = 2) -> list[str]:
+    def indent_lines(self, text: str, by: int, tone: Tone = "plain", hanging: int = 2) -> list[str]:
         """The text in painted lines that fit after `by` spaces. Lines after the first have `hanging` more."""
         return [" " * by + self.paint(line, tone) for line in wrap(text, self.width - by, hanging)]
 
     def paragraph(self, text: str, tone: Tone) -> str:
         """The text in painted lines from the left margin."""
-        return "\n".join(self.indented(text, 0, tone))
+        return "\n".join(self.indent_lines(text, 0, tone))
 
     def paint(self, text: str, tone: Tone) -> str:
         """The text with the escape sequences of a tone, or unchanged if colours are off."""
@@ -66,20 +66,20 @@ _COMMAND = re.compile(r"^([^\S\n]*):(?=:[^\n]*::)|(#)#(?=\w*\[)", re.MULTILINE)
 anywhere."""
 
 
-def clean(text: str, *, color: bool = False) -> str:
+def sanitize(text: str, *, color: bool = False) -> str:
     """The text without control characters and commands for CI runners, which names, comments and logs may contain.
 
     `color`: keep the escape sequences of `Style.paint`.
     """
-    return inert(_CONTROL.sub(lambda found: (color and found[1]) or "?", text), "?")
+    return escape_ci_commands(_CONTROL.sub(lambda found: (color and found[1]) or "?", text), "?")
 
 
-def inert(text: str, escape: str) -> str:
+def escape_ci_commands(text: str, escape: str) -> str:
     """The text without commands for CI runners. `escape`, formatted with its code, replaces one character of each."""
     return _COMMAND.sub(lambda found: (found[1] or found[2] or "") + escape.format(ord(found[0][-1])), text)
 
 
-def flow(items: Sequence[str], width: int) -> list[str]:
+def flow_items(items: Sequence[str], width: int) -> list[str]:
     """The items, separated by `; `, in lines of at most `width`.
 
     An item is wrapped only if it does not fit on a line of its own. Its continuation lines are indented by two.
@@ -94,11 +94,11 @@ def flow(items: Sequence[str], width: int) -> list[str]:
     return lines
 
 
-TIED = "\u00a0"
+NBSP = "\u00a0"
 """A non-breaking space, which `wrap` replaces by a space."""
 
-_PASTED = re.compile(r"`(?:quorate|fair)\s[^`]*`\S*")
-_NARROWEST = 20  # the last column of a table
+_PASTABLE_COMMAND = re.compile(r"`(?:quorate|fair)\s[^`]*`\S*")
+_MIN_LAST_COLUMN = 20  # the last column of a table
 
 
 def wrap(text: str, width: int, indent: int = 0) -> list[str]:
@@ -106,27 +106,27 @@ def wrap(text: str, width: int, indent: int = 0) -> list[str]:
 
     A `quorate …` command or a `fair …` line stays whole, so that it can be pasted.
     """
-    text = _PASTED.sub(lambda command: command[0].replace(" ", TIED), text)
+    text = _PASTABLE_COMMAND.sub(lambda command: command[0].replace(" ", NBSP), text)
     width = max(width, indent + 8)
     lines: list[str] = []
-    while len(text) > (room := width - (indent if lines else 0)):
-        cut = text.rfind(" ", 1, room + 1)
+    while len(text) > (available := width - (indent if lines else 0)):
+        cut = text.rfind(" ", 1, available + 1)
         fits_next = text[: max(cut, 0)].strip() and len(text[cut + 1 :].partition(" ")[0]) <= width - indent
-        cut = cut if cut > room // 3 or fits_next else room
-        if inside := next((each for each in _PASTED.finditer(text) if each.start() < cut < each.end()), None):
+        cut = cut if cut > available // 3 or fits_next else available
+        if inside := next((each for each in _PASTABLE_COMMAND.finditer(text) if each.start() < cut < each.end()), None):
             cut = inside.start() or inside.end()
         if cut == len(text):
             break
         lines.append(text[:cut].rstrip())
         text = text[cut:].lstrip()
     lines.append(text)
-    return [(line if i == 0 else " " * indent + line).replace(TIED, " ") for i, line in enumerate(lines)]
+    return [(line if i == 0 else " " * indent + line).replace(NBSP, " ") for i, line in enumerate(lines)]
 
 
 def wrap_advice(text: str, width: int) -> list[str]:
     """Like `wrap`, but words, `code` and a final `: quorate …` stay whole, so that they can be pasted."""
     if len(text) <= width:
-        return [text.replace(TIED, " ")]
+        return [text.replace(NBSP, " ")]
     first, *pieces = re.findall(r" *(?:(?<=: )quorate .*|(?:`[^`]*`|[^ ])+)", text) or [""]
     lines, indent = [first], " " * (len(first) - len(first.lstrip()) + 2)
     for piece in pieces:
@@ -134,7 +134,7 @@ def wrap_advice(text: str, width: int) -> list[str]:
             lines[-1] += piece
         else:
             lines.append(indent + piece.lstrip())
-    return [line.replace(TIED, " ") for line in lines]
+    return [line.replace(NBSP, " ") for line in lines]
 
 
 def table(rows: Iterable[Sequence[Cell]], style: Style, *, indent: int = 2, right: frozenset[int] = frozenset()) -> str:
@@ -155,17 +155,17 @@ def table(rows: Iterable[Sequence[Cell]], style: Style, *, indent: int = 2, righ
         text, tone = row[-1]
         if len(row) - 1 in right:
             text = text.rjust(max(len(r[-1][0]) for r in cells if len(r) == len(row)))
-        if style.terminal and style.width - plain < min(_NARROWEST, len(text)):
-            lines.append(style.fitted(" " * indent + "  ".join(cell for cell, _ in row[:-1] if cell)))
-            lines += style.indented(text, indent + 4, tone, hanging=0)
+        if style.terminal and style.width - plain < min(_MIN_LAST_COLUMN, len(text)):
+            lines.append(style.fit_to_terminal(" " * indent + "  ".join(cell for cell, _ in row[:-1] if cell)))
+            lines += style.indent_lines(text, indent + 4, tone, hanging=0)
             continue
-        pieces = wrap(text, max(_NARROWEST, style.width - plain))
+        pieces = wrap(text, max(_MIN_LAST_COLUMN, style.width - plain))
         lines.append("".join(lead) + style.paint(pieces[0], tone))
         lines.extend(" " * plain + style.paint(piece, tone) for piece in pieces[1:])
     return "\n".join(line.rstrip() for line in lines)
 
 
-def sentence(cell: Cell, style: Style) -> str:
+def paint_answer(cell: Cell, style: Style) -> str:
     """A sentence of the form `answer: details` in lines that fit, with the answer in its tone."""
     text, tone = cell
     first, *others = wrap(text, style.width, indent=2)
@@ -173,9 +173,9 @@ def sentence(cell: Cell, style: Style) -> str:
     return "\n".join([style.paint(head + colon, tone) + rest, *others])
 
 
-def named_sentence(name: str, cell: Cell, style: Style) -> str:
+def named_answer(name: str, cell: Cell, style: Style) -> str:
     """`name: answer: details`, on one line unless it is for a terminal."""
-    return style.fitted(f"{name}: {sentence(cell, Style(sys.maxsize, style.color))}")
+    return style.fit_to_terminal(f"{name}: {paint_answer(cell, Style(sys.maxsize, style.color))}")
 
 
 def count_or_no(number: int, noun: str) -> str:
@@ -183,7 +183,7 @@ def count_or_no(number: int, noun: str) -> str:
     return f"{number or 'no'} {noun}{'' if number == 1 else 's'}"
 
 
-def seconds(duration: float) -> str:
+def format_seconds(duration: float) -> str:
     """A duration with suitable precision: `0.04 s`, `1.2 s`, `12 s`, `3 min 20 s`, `2 h 5 min`."""
     if duration < 0.005:
         return "<0.01 s"

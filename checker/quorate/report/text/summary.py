@@ -7,7 +7,7 @@ from collections import Counter
 from quorate.report.results import Report, Result
 from quorate.report.text import conform, exploration, proof
 from quorate.report.text.look import render_run
-from quorate.report.text.style import Cell, Style, Tone, count_or_no, printable, seconds, table
+from quorate.report.text.style import Cell, Style, Tone, count_or_no, format_seconds, printable, table
 from quorate.report.text.trace import View
 from quorate.report.text.verdicts import answer
 from quorate.verdict import Outcome, PropertyResult
@@ -24,12 +24,12 @@ _TONES: dict[Outcome, Tone] = {
 }
 
 
-def failures(report: Report, style: Style) -> list[str]:
+def failure_reports(report: Report, style: Style) -> list[str]:
     """The report of each result that fails, or has an open run."""
-    return [text for result in report.results if (text := _failure(result, style))]
+    return [text for result in report.results if (text := _failure_report(result, style))]
 
 
-def _failure(result: Result, style: Style) -> str:
+def _failure_report(result: Result, style: Style) -> str:
     verdict = result.verdict
     if verdict is None:
         return ""
@@ -41,12 +41,14 @@ def _failure(result: Result, style: Style) -> str:
     new = [p for p in verdict.failures if result.is_new(p) and p.trace not in of_proof]
     blocks += exploration.render_results(new, verdict, style)
     blocks += [exploration.render_result(p, verdict, style) for p in verdict.doubts if result.is_new(p)]
-    blocks += [style.paragraph(printable(f"{p.name} is not proved: {p.message}"), "warn") for p in _untried(result)]
+    blocks += [
+        style.paragraph(printable(f"{p.name} is not proved: {p.message}"), "warn") for p in _untried_liveness(result)
+    ]
     blocks += proof.counterexamples(verdict, style, View(), printable(f"`quorate prove --full {result.file}`"))
     return "\n\n".join(blocks)
 
 
-def _untried(result: Result) -> list[PropertyResult]:
+def _untried_liveness(result: Result) -> list[PropertyResult]:
     """The liveness properties for which a proof has no obligations, and so no other report."""
     verdict = result.verdict
     if verdict is None or result.kind != "proof" or verdict.cut or verdict.violations:
@@ -55,7 +57,7 @@ def _untried(result: Result) -> list[PropertyResult]:
     return [p for p in verdict.properties if p.kind == "liveness" and p.name not in tried and result.is_new(p)]
 
 
-def overview(report: Report, style: Style) -> str:
+def results_table(report: Report, style: Style) -> str:
     """A table with one line for each result."""
     rows: list[list[Cell]] = []
     for result in report.results:
@@ -64,7 +66,7 @@ def overview(report: Report, style: Style) -> str:
             [
                 (printable(result.file), "plain"),
                 (printable(result.name), "strong"),
-                (duration(result), "soft"),
+                (duration_text(result), "soft"),
                 (what, tone),
             ]
         )
@@ -74,7 +76,7 @@ def overview(report: Report, style: Style) -> str:
 def result_line(result: Result) -> str:
     """A result on one line, for progress reports."""
     what, _ = result_answer(result)
-    return f"{printable(result.title)}: {what} ({seconds(result.seconds)})"
+    return f"{printable(result.title)}: {what} ({format_seconds(result.seconds)})"
 
 
 def result_answer(result: Result) -> Cell:
@@ -94,13 +96,13 @@ def result_answer(result: Result) -> Cell:
     return printable("; ".join(filter(None, parts))), _TONES.get(outcome, tone)
 
 
-def duration(result: Result) -> str:
+def duration_text(result: Result) -> str:
     if result.cached:
         return "cached"
-    return seconds(result.seconds) if result.verdict is not None else ""
+    return format_seconds(result.seconds) if result.verdict is not None else ""
 
 
-def tally(report: Report, style: Style) -> str:
+def totals_line(report: Report, style: Style) -> str:
     """One line of totals: what was checked, the outcomes, and how many results came from the cache."""
     results = [r for r in report.results if not r.denies_warnings]
     files = len({r.file for r in results if r.file})

@@ -10,11 +10,11 @@ from collections import Counter
 from collections.abc import Collection, Iterator, Sequence
 from itertools import groupby
 
-from quorate.report.arrivals import marks
-from quorate.report.stored_names import interrupted_by, released_by, subject_of
-from quorate.report.text.outline import Part, outline
-from quorate.report.text.state_changes import SHORT, brief, changes
-from quorate.report.text.style import Style, Tone, flow, printable, wrap
+from quorate.report.arrivals import arrival_marks
+from quorate.report.stored_names import interrupted_step, released_message, short_step_name
+from quorate.report.text.outline import Part, select_rows
+from quorate.report.text.state_changes import SHORT_VALUE_LENGTH, brief_text, diff_values
+from quorate.report.text.style import Style, Tone, flow_items, printable, wrap
 from quorate.report.text.watches import WatchLine, watch_lines
 from quorate.support.frozen import frozen
 from quorate.support.plurals import count
@@ -29,7 +29,7 @@ class View:
     full: bool = False
     only: frozenset[str] = frozenset()
     hide: frozenset[str] = frozenset()
-    most_changes: int | None = None  # of one variable in one step
+    max_changes: int | None = None  # of one variable in one step
     most_steps: int = 100  # a run that needs more rows shows only its key steps
 
     def hides(self, variable: Variable) -> bool:
@@ -75,17 +75,17 @@ def render_trace(
     """The trace with one event on each line and its effects beside it. Ghosts named in the text `mentioned` are
     shown. The `key_steps` have a mark."""
     shown = tuple(i for i, v in enumerate(trace.variables) if view.shows(v, mentioned))
-    parts = range(1, len(trace.states)) if view.full else outline(trace, key_steps, view.most_steps)
+    parts = range(1, len(trace.states)) if view.full else select_rows(trace, key_steps, view.most_steps)
     rows = list(_rows(trace, parts, key_steps, shown, style, view))
-    lines = _layout(rows if view.full else list(_collapse(rows)), style)
+    lines = _layout(rows if view.full else list(_collapse_silent_steps(rows)), style)
     if key_steps:
         lines.insert(0, "  Steps (* marks the key steps):")
     if trace.goes_on:
-        lines.append("  " + style.paint(forever(trace), "strong"))
+        lines.append("  " + style.paint(continuation_text(trace), "strong"))
     return "\n".join(lines)
 
 
-def forever(trace: Trace) -> str:
+def continuation_text(trace: Trace) -> str:
     """How an infinite run goes on: `steps 3 to 5 repeat forever`, or `the run stops after 2 steps`."""
     steps, first = len(trace.steps), trace.loop.start
     if not trace.goes_on:
@@ -104,23 +104,23 @@ def forever(trace: Trace) -> str:
 def _rows(
     trace: Trace, parts: Sequence[Part], key_steps: Collection[int], shown: tuple[int, ...], style: Style, view: View
 ) -> Iterator[_Row]:
-    full, marked = view.full, marks(trace)
+    full, marked = view.full, arrival_marks(trace)
     opening = list(trace.constants)
     opening += [(v.full_name, trace.states[0][i]) for i in shown if (v := trace.variables[i]).arbitrary]
-    start = tuple(printable(f"{name} = {brief(value)}") for name, value in opening)
+    start = tuple(printable(f"{name} = {brief_text(value)}") for name, value in opening)
     yield _Row("0", "start", start, (), _whole_state(trace, 0, shown) if full else (), watched=watch_lines(trace, 0))
     for n in parts:
         if not isinstance(n, int):
-            yield _summary(trace, n, shown, style, view)
+            yield _summary_row(trace, n, shown, style, view)
             continue
         step = trace.steps[n - 1]
         at = (("at", f"{step.place.file}:{step.place.line}", False),) if full and step.place else ()
         state = (*at, *_whole_state(trace, n, shown)) if full else ()
         yield _Row(
             str(n),
-            event(step),
-            tuple(_changed(trace, n, shown, style, view)),
-            tuple(text for _, text in sends(step)),
+            event_text(step),
+            tuple(_step_change_texts(trace, n, shown, style, view)),
+            tuple(text for _, text in sent_message_texts(step)),
             state,
             marked.get(n, ""),
             tuple(line for line in watch_lines(trace, n) if full or line.changed),
@@ -128,7 +128,7 @@ def _rows(
         )
 
 
-def _summary(trace: Trace, part: Fold | range, shown: tuple[int, ...], style: Style, view: View) -> _Row:
+def _summary_row(trace: Trace, part: Fold | range, shown: tuple[int, ...], style: Style, view: View) -> _Row:
     """One row for many steps. That of a fold has the changes of all its steps together."""
     steps = part.steps if isinstance(part, Fold) else part
     numbers = f"{steps[0]}..{steps[-1]}"
@@ -140,45 +140,47 @@ def _summary(trace: Trace, part: Fold | range, shown: tuple[int, ...], style: St
     ends = (trace.states[steps[0] - 1], trace.states[steps[-1]])
     node = trace.steps[first - 1].node if first == last else None
     as_one_step = Trace(trace.variables, ends, (Step("", "action", node=node),))
-    changed = tuple(_changed(as_one_step, 1, shown, style, view))
+    changed = tuple(_step_change_texts(as_one_step, 1, shown, style, view))
     return _Row(numbers, f"{len(steps) // part.period:,} more {like}", changed, watched=watched, is_summary=True)
 
 
-def event(step: Step) -> str:
+def event_text(step: Step) -> str:
     """The event of a step: `a0 on Prepare(ballot: 0)`, `propose(b: 0, v: v1)`, `n2 crashes and restarts`."""
     who = f"{step.node} " if step.node is not None else ""
-    name = subject_of(step)
+    name = short_step_name(step)
     match step.kind:
         case "on":
-            what = message(step.received, receiver=step.node) if step.received else name
-            return printable(f"{who}on {what}{_choices(step)}")
+            what = message_text(step.received, receiver=step.node) if step.received else name
+            return printable(f"{who}on {what}{_choices_text(step)}")
         case "lose":
-            what = message(step.received) if step.received else name
+            what = message_text(step.received) if step.received else name
             return printable(f"{what}{'' if step.node is None else f' to {step.node}'} is lost")
         case "crash":
-            return printable(f"{who}crashes{_within(step)} and restarts{_choices(step, with_false=False)}")
+            return printable(
+                f"{who}crashes{_interrupted_step_text(step)} and restarts{_choices_text(step, with_false=False)}"
+            )
         case "stop":
-            return printable(f"{who}stops{_within(step)}{_choices(step, with_false=False)}")
+            return printable(f"{who}stops{_interrupted_step_text(step)}{_choices_text(step, with_false=False)}")
         case "lie":
             return printable(f"{who}acts arbitrarily (Byzantine)")
         case "partition" | "heal":
-            return printable(_partition(step))
+            return printable(_partition_text(step))
         case "timeout":
-            return printable(f"{who}timeout {name}{_arguments(step.arguments)}")
-        case "action" if (queued := released_by(step)) is not None:
-            return printable(f"{who}send {message(queued, sender=step.node)}")
+            return printable(f"{who}timeout {name}{_arguments_text(step.arguments)}")
+        case "action" if (queued := released_message(step)) is not None:
+            return printable(f"{who}send {message_text(queued, sender=step.node)}")
         case "action":
-            return printable(f"{who}{name}{_arguments(step.arguments)}")
+            return printable(f"{who}{name}{_arguments_text(step.arguments)}")
 
 
-def _within(step: Step) -> str:
+def _interrupted_step_text(step: Step) -> str:
     """The step that a crash interrupts, as ` in Prepare(ballot: 0) from p0`. Empty for a crash between steps."""
-    name, number = interrupted_by(step)
-    what = message(step.received, receiver=step.node) if step.received else name
+    name, number = interrupted_step(step)
+    what = message_text(step.received, receiver=step.node) if step.received else name
     return (" in " if name else "") + what + (f" at sync {number}" if number else "")
 
 
-def _partition(step: Step) -> str:
+def _partition_text(step: Step) -> str:
     """The event of a partition or its end. It names the separated nodes, or the two ends of one link."""
     if step.node is not None:
         other = show(step.arguments[0][1])
@@ -191,84 +193,89 @@ def _partition(step: Step) -> str:
     return f"partition: {', '.join(far)} | all others"
 
 
-def message(value: RecordValue, sender: str | None = None, receiver: str | None = None) -> str:
+def message_text(value: RecordValue, sender: str | None = None, receiver: str | None = None) -> str:
     """A message with named fields. Its sender and receiver are left out if they equal `sender` and `receiver`."""
     fields = [(name, v) for name, v in value.fields if name not in ("from", "to")]
     ends = {name: show(v) for name, v in value.fields if name in ("from", "to")}
     known = {"from": sender, "to": receiver}
     ways = "".join(f" {name} {node}" for name, node in ends.items() if node != known[name])
-    return f"{value.name}{_arguments(tuple(fields))}{ways}"
+    return f"{value.name}{_arguments_text(tuple(fields))}{ways}"
 
 
-def _arguments(pairs: tuple[tuple[str, ShownValue], ...]) -> str:
-    return f"({', '.join(f'{name}: {brief(value)}' for name, value in pairs)})" if pairs else ""
+def _arguments_text(pairs: tuple[tuple[str, ShownValue], ...]) -> str:
+    return f"({', '.join(f'{name}: {brief_text(value)}' for name, value in pairs)})" if pairs else ""
 
 
-def _choices(step: Step, *, with_false: bool = True) -> str:
+def _choices_text(step: Step, *, with_false: bool = True) -> str:
     """The choices of a handler or a crash, other than its message."""
     picked = [(name, v) for name, v in step.arguments if v != step.received and show(v) != step.node]
     picked = [(name, v) for name, v in picked if with_false or v is not False]
-    return f" with {', '.join(f'{name} = {brief(v)}' for name, v in picked)}" if picked else ""
+    return f" with {', '.join(f'{name} = {brief_text(v)}' for name, v in picked)}" if picked else ""
 
 
-def sends(step: Step) -> Iterator[tuple[str, str]]:
+def sent_message_texts(step: Step) -> Iterator[tuple[str, str]]:
     """The messages sent, each with the name of its type and a text. Copies to several nodes are combined."""
     groups: dict[tuple[str, str], list[str]] = {}
     for sent in step.sent:
         to = [show(v) for name, v in sent.fields if name == "to"]
         receiver = to[0] if to else None
-        groups.setdefault((sent.name, message(sent, step.node, receiver)), []).extend(to)
+        groups.setdefault((sent.name, message_text(sent, step.node, receiver)), []).extend(to)
     for (name, text), receivers in groups.items():
         yield name, printable(f"sends {text}" + (f" to {', '.join(receivers)}" if receivers else ""))
 
 
-def effects(trace: Trace, n: int, style: Style, view: View = DEFAULT_VIEW) -> list[str]:
+def effect_texts(trace: Trace, n: int, style: Style, view: View = DEFAULT_VIEW) -> list[str]:
     """The changes of step `n` (from 1) and the messages that it sent, as texts."""
     shown = tuple(i for i, v in enumerate(trace.variables) if view.shows(v))
-    return [*_changed(trace, n, shown, style, view), *(text for _, text in sends(trace.steps[n - 1]))]
+    return [
+        *_step_change_texts(trace, n, shown, style, view),
+        *(text for _, text in sent_message_texts(trace.steps[n - 1])),
+    ]
 
 
-def _changed(trace: Trace, n: int, shown: tuple[int, ...], style: Style, view: View) -> Iterator[str]:
+def _step_change_texts(trace: Trace, n: int, shown: tuple[int, ...], style: Style, view: View) -> Iterator[str]:
     for i in shown:
         if view.only or not trace.variables[i].network:  # shown as sent messages
-            texts = list(changed(trace, n, i, style.arrow))
-            yield from (first := texts[: view.most_changes])
+            texts = list(variable_change_texts(trace, n, i, style.arrow))
+            yield from (first := texts[: view.max_changes])
             if len(first) < len(texts):
                 yield f"and {len(texts) - len(first):,} more (--full)"
 
 
-def changed(trace: Trace, n: int, i: int, arrow: str = "→") -> Iterator[str]:
+def variable_change_texts(trace: Trace, n: int, i: int, arrow: str = "→") -> Iterator[str]:
     """The changes of variable `i` in step `n`, as texts (`votes: {} → {s0}`)."""
     variable, before, after = trace.variables[i], trace.states[n - 1][i], trace.states[n][i]
     if before == after:
         return
     if variable.role is None or not (isinstance(before, MapValue) and isinstance(after, MapValue)):
-        found = [(f"{variable.full_name}{c.path}", c.text) for c in changes(before, after, arrow)]
+        found = [(f"{variable.full_name}{c.path}", c.text) for c in diff_values(before, after, arrow)]
     else:
-        found = list(_fields_changed(variable, before, after, trace.steps[n - 1].node, arrow))
+        found = list(_field_changes(variable, before, after, trace.steps[n - 1].node, arrow))
     for name, text in found:
-        yield printable(_with_names(f"{name}: {text}", trace.steps[n - 1]))
+        yield printable(_abbreviate_records(f"{name}: {text}", trace.steps[n - 1]))
 
 
-def _with_names(text: str, step: Step) -> str:
+def _abbreviate_records(text: str, step: Step) -> str:
     """The text with its name for each long record that the event of the step shows as an argument."""
     names = Counter(name for name, _ in step.arguments)
-    records = {brief(v): name for name, v in step.arguments if isinstance(v, RecordValue) and names[name] == 1}
+    records = {brief_text(v): name for name, v in step.arguments if isinstance(v, RecordValue) and names[name] == 1}
     for record in sorted(records, key=len, reverse=True):
         name = records[record]
-        if len(record) > SHORT and any(f"{name}{sign} {record}" in event(step) for sign in (":", " =")):
+        if len(record) > SHORT_VALUE_LENGTH and any(
+            f"{name}{sign} {record}" in event_text(step) for sign in (":", " =")
+        ):
             text = re.sub(rf"\b{re.escape(record)}", name, text)
     return text
 
 
-def _fields_changed(
+def _field_changes(
     variable: Variable, before: MapValue, after: MapValue, node: str | None, arrow: str
 ) -> Iterator[tuple[str, str]]:
     """Changes of a role's field. The name of the node is left out if it is the node that takes the step."""
     name = variable.short_name
     alike: dict[tuple[str, str], list[str]] = {}
     for (key, old), (_, new) in zip(before.entries, after.entries, strict=True):
-        for change in changes(old, new, arrow):
+        for change in diff_values(old, new, arrow):
             if show(key) == node:
                 yield f"{name}{change.path}", change.text
             else:
@@ -282,7 +289,7 @@ def _whole_state(trace: Trace, n: int, shown: tuple[int, ...]) -> tuple[tuple[st
     return tuple(
         (
             trace.variables[i].full_name,
-            printable(brief(_without_single_node(trace.variables[i], trace.states[n][i]))),
+            printable(brief_text(_without_single_node(trace.variables[i], trace.states[n][i]))),
             n > 0 and trace.states[n][i] != trace.states[n - 1][i],
         )
         for i in shown
@@ -292,7 +299,7 @@ def _whole_state(trace: Trace, n: int, shown: tuple[int, ...]) -> tuple[tuple[st
 def _without_single_node(variable: Variable, value: ShownValue) -> ShownValue:
     """The value of a variable. For a field of a single role, it is that of the only node."""
     match value:
-        case MapValue(((node, own),)) if brief(node) == variable.role:
+        case MapValue(((node, own),)) if brief_text(node) == variable.role:
             return own
     return value
 
@@ -300,7 +307,7 @@ def _without_single_node(variable: Variable, value: ShownValue) -> ShownValue:
 # --- layout -----------------------------------------------------------------------------------------
 
 
-def _collapse(rows: list[_Row]) -> Iterator[_Row]:
+def _collapse_silent_steps(rows: list[_Row]) -> Iterator[_Row]:
     """Combines three or more consecutive steps without a visible effect into one line that counts them."""
     for visible, group in groupby(
         rows, lambda row: row.has_effect or row.is_key or row.is_summary or row.number == "0"
@@ -317,10 +324,10 @@ def _collapse(rows: list[_Row]) -> Iterator[_Row]:
 def state_lines(trace: Trace, n: int, style: Style, view: View = DEFAULT_VIEW, indent: int = 2) -> list[str]:
     """The complete state `n` of a trace, with one variable on each line."""
     shown = tuple(i for i, v in enumerate(trace.variables) if view.shows(v))
-    return _state(_whole_state(trace, n, shown), style, indent)
+    return _layout_state(_whole_state(trace, n, shown), style, indent)
 
 
-def _state(state: tuple[tuple[str, str, bool], ...], style: Style, indent: int) -> list[str]:
+def _layout_state(state: tuple[tuple[str, str, bool], ...], style: Style, indent: int) -> list[str]:
     column = indent + max((len(name) for name, _, _ in state), default=0) + 2
     lines = []
     for name, text, changed in state:
@@ -339,10 +346,10 @@ def _layout(rows: list[_Row], style: Style) -> list[str]:
     numbers = max((len(row.number) for row in rows), default=1)
     has_keys = any(row.is_key for row in rows)
     left = 2 + 2 * has_keys + numbers + 2
-    events = _widest([[row.event] for row in rows if row.changed or row.sent])
+    events = _max_joined_width([[row.event] for row in rows if row.changed or row.sent])
     changed = left + min(events, max(24, (style.width - left) * 45 // 100)) + 3
-    sent = changed + _widest([row.changed for row in rows]) + 3
-    three = sent + _widest([row.sent for row in rows]) <= style.width
+    sent = changed + _max_joined_width([row.changed for row in rows]) + 3
+    three = sent + _max_joined_width([row.sent for row in rows]) <= style.width
     stacked = 4 * sum(_is_cramped(row, changed - left, style.width - changed) for row in rows[1:]) >= max(len(rows), 5)
     if stacked:
         changed, three = left + 4, False
@@ -353,17 +360,19 @@ def _layout(rows: list[_Row], style: Style) -> list[str]:
         # An event without effects can use the whole line. If an event is longer than its column, its effects are below.
         event_lines = wrap(row.event, style.width - left, indent=2)
         beside = not stacked and len(event_lines) == 1 and len(row.event) + 2 <= changed - left
-        effects = _beside(row, style, changed, sent if three else None)
+        effects = _effect_lines(row, style, changed, sent if three else None)
         lines.append(head + style.paint(event_lines[0], tone))
         if beside and effects:
             lines[-1] += " " * (changed - left - len(row.event)) + effects.pop(0)
         lines.extend(" " * left + style.paint(part, tone) for part in event_lines[1:])
         below = [" " * changed + line for line in effects]
-        mark = style.indented(f"! {row.mark}", left + 2, "warn") if row.mark else []
+        mark = style.indent_lines(f"! {row.mark}", left + 2, "warn") if row.mark else []
         lines.extend(below + mark if beside else mark + below)
         for watch in row.watched:
-            lines += style.indented(f"watch {watch.text}", left + 2, "plain" if watch.changed else "soft", hanging=6)
-        lines.extend(_state(row.state, style, left + 2))
+            lines += style.indent_lines(
+                f"watch {watch.text}", left + 2, "plain" if watch.changed else "soft", hanging=6
+            )
+        lines.extend(_layout_state(row.state, style, left + 2))
     return lines
 
 
@@ -372,15 +381,15 @@ def _is_cramped(row: _Row, events: int, effects: int) -> bool:
     return any(len(row.event) + 2 > events or len(item) > effects for item in (*row.changed, *row.sent))
 
 
-def _widest(rows: Sequence[Sequence[str]]) -> int:
+def _max_joined_width(rows: Sequence[Sequence[str]]) -> int:
     return max((len("; ".join(items)) for items in rows), default=0)
 
 
-def _beside(row: _Row, style: Style, changed: int, sent: int | None) -> list[str]:
+def _effect_lines(row: _Row, style: Style, changed: int, sent: int | None) -> list[str]:
     """The lines beside an event. `sent` is the column of the sent messages, or None if they are below the changes."""
     if sent is not None:
         gap = sent - changed - len("; ".join(row.changed)) if row.sent else 0
         line = "; ".join(row.changed) + " " * gap + style.paint("; ".join(row.sent), "name")
         return [line] if line else []
     width = max(24, style.width - changed)
-    return flow(row.changed, width) + [style.paint(line, "name") for line in flow(row.sent, width)]
+    return flow_items(row.changed, width) + [style.paint(line, "name") for line in flow_items(row.sent, width)]

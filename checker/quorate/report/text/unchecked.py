@@ -22,7 +22,7 @@ def entry_names(entries: Sequence[Entry]) -> list[str]:
     return [_WORDS.get(each.item.topic, each.item.name) for each in entries]
 
 
-def not_checked(entries: Sequence[Entry], verdict: Verdict) -> str:
+def unchecked_warning(entries: Sequence[Entry], verdict: Verdict) -> str:
     """The warning, with the ways to avoid it."""
     text = f"not fully checked: {', '.join(entry_names(entries))}"
     if verdict.cut:

@@ -6,7 +6,7 @@ from collections.abc import Iterable
 
 from quorate.report.text import exploration, proof
 from quorate.report.text.look import render_run
-from quorate.report.text.style import Cell, Style, sentence, table
+from quorate.report.text.style import Cell, Style, paint_answer, table
 from quorate.report.text.trace import DEFAULT_VIEW, View
 from quorate.verdict import PropertyResult, Verdict
 
@@ -29,7 +29,7 @@ def status_cell(result: PropertyResult, verdict: Verdict) -> Cell:
     return proof.status_cell(result, verdict) if is_proof(verdict) else exploration.status_cell(result, verdict)
 
 
-def recap(verdicts: Iterable[Verdict], style: Style) -> str:
+def recap_table(verdicts: Iterable[Verdict], style: Style) -> str:
     """A table with the answer for each instance."""
     rows: list[list[Cell]] = [[(f"{v.spec} {v.instance}", "strong"), answer(v)] for v in verdicts]
     return table(rows, style, indent=0)
@@ -37,7 +37,7 @@ def recap(verdicts: Iterable[Verdict], style: Style) -> str:
 
 def verdict_line(verdict: Verdict, style: Style) -> str:
     """One sentence: the answer and its scope."""
-    return sentence(answer(verdict), style)
+    return paint_answer(answer(verdict), style)
 
 
 def is_proof(verdict: Verdict) -> bool:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from quorate.report.text.state_changes import brief
+from quorate.report.text.state_changes import brief_text
 from quorate.report.text.style import printable
 from quorate.support.frozen import frozen
 from quorate.verdict.trace import Trace, Watched
@@ -24,5 +24,5 @@ def watch_lines(trace: Trace, n: int, since: int | None = None) -> tuple[WatchLi
 def _line(watched: Watched, n: int, since: int) -> WatchLine:
     values, reasons = watched.values, dict(watched.undefined)
     changed = n == 0 or (values[n], reasons.get(n)) != (values[since], reasons.get(since))
-    value = brief(values[n]) if n not in reasons else f"undefined ({reasons[n]})" if changed else "undefined"
+    value = brief_text(values[n]) if n not in reasons else f"undefined ({reasons[n]})" if changed else "undefined"
     return WatchLine(printable(f"{watched.expression}: {value}"), changed)
