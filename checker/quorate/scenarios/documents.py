@@ -15,7 +15,7 @@ from quorate.interpret.domains import Domains, Value
 from quorate.interpret.interpreter import State
 from quorate.interpret.replay import TraceWriter, keeps_connections
 from quorate.language import types as ty
-from quorate.scenarios.generation import CoverageGoal, Labels, Scenario, Scenarios, Suite
+from quorate.scenarios.generation import CoverageGoal, PathLabels, Scenario, Scenarios, Suite
 
 _Goals = Sequence[CoverageGoal]
 
@@ -23,7 +23,9 @@ _Goals = Sequence[CoverageGoal]
 def to_json(found: Scenarios) -> Json:
     """The scenarios of a spec as one JSON value; `docs/scenarios.md` describes it."""
     suites = [_suite_to_json(suite) for suite in found.suites]
-    return document(found.spec.name, suites, found.missed, found.impossible, found.excluded if found.proved else ())
+    return document(
+        found.spec.name, suites, found.missed_goals, found.impossible, found.excluded if found.proved else ()
+    )
 
 
 def document(name: str, suites: list[Json], missed: _Goals, impossible: _Goals = (), unreachable: _Goals = ()) -> Json:
@@ -39,7 +41,7 @@ def document(name: str, suites: list[Json], missed: _Goals, impossible: _Goals =
 
 
 def _suite_to_json(suite: Suite) -> Json:
-    writer = _Writer(suite.driver, suite.labels)
+    writer = _ScenarioWriter(suite.driver, suite.labels)
     return {
         "instance": suite.instance,
         "sizes": dict(suite.driver.instance.sizes),
@@ -50,10 +52,10 @@ def _suite_to_json(suite: Suite) -> Json:
     }
 
 
-class _Writer:
+class _ScenarioWriter:
     """Converts the scenarios of one instance."""
 
-    def __init__(self, driver: Driver, labels: Labels) -> None:
+    def __init__(self, driver: Driver, labels: PathLabels) -> None:
         self.driver, self.spec, self.labels = driver, driver.spec, labels
 
     def nodes(self) -> Json:
@@ -103,11 +105,11 @@ class _Writer:
             step["args"] = {binder.name: trace_value(domains, binder.type, value) for binder, value in choices}
         if path := self.labels.label(action.qualified, done.branches):
             step["path"] = path
-        step["sent"] = [self._message(domains, kind, m) for kind, m in self._sent(before, done)]
-        step["after"] = self._after(before, done.taken.state, action.role, node)
+        step["sent"] = [self._message(domains, kind, m) for kind, m in self._sent_messages(before, done)]
+        step["after"] = self._fields_after(before, done.taken.state, action.role, node)
         return step
 
-    def _sent(self, before: State, done: TakenStep) -> Iterator[tuple[str, Value]]:
+    def _sent_messages(self, before: State, done: TakenStep) -> Iterator[tuple[str, Value]]:
         """The messages that a step sends, in the order of its statements."""
         for i, message in done.sent:
             kind = self.spec.variables[i].message
@@ -126,7 +128,7 @@ class _Writer:
                 if left:
                     left -= Counter([each])
 
-    def _after(self, before: State, after: State, role: str | None, node: int | None) -> Json:
+    def _fields_after(self, before: State, after: State, role: str | None, node: int | None) -> Json:
         """All fields of the node, and all other changes."""
         domains, found = self.driver.domains(after), {}
         for i, variable in enumerate(self.spec.variables):
@@ -179,7 +181,7 @@ def trace_value(domains: Domains, type_: ty.Type, value: Value) -> Json:
         case ty.Map(key, item):
             keys = domains.values(key, domains.spec.span)
             entries = [(k, x) for k, x in zip(keys, value, strict=True) if not _is_blank(domains, item, x)]
-            return {_key(trace_value(domains, key, k)): trace_value(domains, item, x) for k, x in entries}
+            return {_json_key(trace_value(domains, key, k)): trace_value(domains, item, x) for k, x in entries}
         case ty.Bag() | ty.Queue():
             raise ValueError(f"a trace cannot contain values of type {ty.show(type_)}")
         case _:
@@ -193,5 +195,5 @@ def _is_blank(domains: Domains, type_: ty.Type, value: Value) -> bool:
         return False
 
 
-def _key(value: Json) -> str:
+def _json_key(value: Json) -> str:
     return str(value).lower() if isinstance(value, bool) else str(value)

@@ -56,7 +56,7 @@ class Suite:
     """
 
     driver: Driver
-    labels: Labels
+    labels: PathLabels
     instance: str
     scenarios: tuple[Scenario, ...]
     missed: tuple[CoverageGoal, ...]
@@ -81,13 +81,13 @@ def generate(
     Raises SpecError if the instance cannot be explored.
     """
     driver = Driver(instantiate(prepare_for_instance(spec, decl), decl))
-    search = _Search(driver, Labels(spec), most_states, budget, progress, covered)
+    search = _CoverageSearch(driver, PathLabels(spec), most_states, budget, progress, covered)
     exhausted = False
     cut: Cut = ""
     try:
         exhausted = search.run()
         if not exhausted:
-            search.dive(most_states // _DIVING)
+            search.dive(most_states // _DIVE_DIVISOR)
     except STOPS as stop:
         cut = cause_of(stop)
     missed = tuple(goal for goal in search.wanted if goal not in search.found)
@@ -104,7 +104,7 @@ def generate(
     )
 
 
-def _with_walks(suite: Suite, walks: Walks, budget: Budget, progress: Counting | None) -> Suite:
+def _add_walks(suite: Suite, walks: Walks, budget: Budget, progress: Counting | None) -> Suite:
     driver, found = suite.driver, list[Scenario]()
 
     def moves(state: State, action: int) -> list[tuple[TakenStep, State]]:
@@ -127,17 +127,17 @@ def walk_goal(number: int) -> CoverageGoal:
     return CoverageGoal("walk", str(number))
 
 
-_DIVING = 4  # dives visit at most a quarter of the number of states of the breadth-first search
-_DEEP = 40  # the maximal number of steps of a dive
+_DIVE_DIVISOR = 4  # dives visit at most a quarter of the number of states of the breadth-first search
+_MAX_DIVE_STEPS = 40  # the maximal number of steps of a dive
 
 
-class _Search:
+class _CoverageSearch:
     """Breadth-first search that records where each goal was first reached: in a state, or by a step from it."""
 
     def __init__(
         self,
         driver: Driver,
-        labels: Labels,
+        labels: PathLabels,
         most: int,
         budget: Budget,
         progress: Callable[[int, int], None] | None,
@@ -174,9 +174,9 @@ class _Search:
         """Take random steps from states of the frontier, always to a new state, until all goals are reached."""
         chance, self.most = random.Random(0), len(self.links) + states
         stalled = 0
-        while self.frontier and stalled < _DEEP:
+        while self.frontier and stalled < _MAX_DIVE_STEPS:
             known, state = len(self.links), chance.choice(self.frontier)
-            for _ in range(_DEEP):
+            for _ in range(_MAX_DIVE_STEPS):
                 if self._is_over():
                     return
                 following = list(self._expand(state))
@@ -196,25 +196,27 @@ class _Search:
             for result in self.driver.try_action(state, number, {}):
                 if isinstance(result, BlockedStep):
                     if isinstance(result.stop, CutOff):
-                        self._reach(CoverageGoal("border", str(result.stop.bound)), state, None)
+                        self._record_goal(CoverageGoal("border", str(result.stop.bound)), state, None)
                     continue
                 deadlock = False
-                self._reach(CoverageGoal("action", action.qualified), state, result)
-                self._reach(CoverageGoal("path", self.labels.path(action.qualified, result.branches)), state, result)
+                self._record_goal(CoverageGoal("action", action.qualified), state, result)
+                self._record_goal(
+                    CoverageGoal("path", self.labels.path(action.qualified, result.branches)), state, result
+                )
                 new = result.taken.state
                 if new not in self.links:
                     self.links[new] = state, result
                     self._check_reachables(new)
                     yield new
         if deadlock:
-            self._reach(CoverageGoal("border", "no enabled step"), state, None)
+            self._record_goal(CoverageGoal("border", "no enabled step"), state, None)
 
     def _check_reachables(self, state: State) -> None:
         for name, holds in self.reachables.items():
             if CoverageGoal("reachable", name) not in self.found and holds(state):
-                self._reach(CoverageGoal("reachable", name), state, None)
+                self._record_goal(CoverageGoal("reachable", name), state, None)
 
-    def _reach(self, goal: CoverageGoal, state: State, done: TakenStep | None) -> None:
+    def _record_goal(self, goal: CoverageGoal, state: State, done: TakenStep | None) -> None:
         if goal not in self.covered:
             self.found.setdefault(goal, (state, done))
 
@@ -222,7 +224,7 @@ class _Search:
 
     def scenarios(self) -> Iterator[Scenario]:
         """A run for each goal, without runs that are a prefix of another one."""
-        runs = [(*self._run(*end), goal) for goal, end in self.found.items()]
+        runs = [(*self._run_to(*end), goal) for goal, end in self.found.items()]
         kept: list[tuple[tuple[State, ...], tuple[TakenStep, ...], list[CoverageGoal]]] = []
         for states, steps, goal in sorted(runs, key=lambda run: -len(run[1])):
             # Steps with different labels can lead to the same state, so the states alone do not identify a run.
@@ -236,7 +238,7 @@ class _Search:
         for states, steps, goals in reversed(kept):
             yield Scenario(states, steps, tuple(sorted(goals, key=str)))
 
-    def _run(self, state: State, done: TakenStep | None) -> tuple[tuple[State, ...], tuple[TakenStep, ...]]:
+    def _run_to(self, state: State, done: TakenStep | None) -> tuple[tuple[State, ...], tuple[TakenStep, ...]]:
         states, steps = ([state], []) if done is None else ([done.taken.state, state], [done])
         while (link := self.links[states[-1]]) is not None:
             states.append(link[0])
@@ -244,7 +246,7 @@ class _Search:
         return tuple(reversed(states)), tuple(reversed(steps))
 
 
-class Labels:
+class PathLabels:
     """Names of control paths. They consist of the branches taken, without those that only update ghost variables."""
 
     def __init__(self, spec: ir.Spec) -> None:
@@ -260,7 +262,7 @@ class Labels:
     def label(self, action: str, branches: Iterable[Branch]) -> str:
         return "; ".join(text for text, condition in branches if condition in self._known[action])
 
-    def all(self) -> Iterator[str]:
+    def all_paths(self) -> Iterator[str]:
         for name, action in self.actions.items():
             yield from (self.path(name, path.branches) for path in control_paths_of(self.spec, action))
 
@@ -272,10 +274,10 @@ def _conditions(spec: ir.Spec, action: ir.ActionDecl) -> Iterator[Span]:
             yield from (condition.span for condition, _ in statement.branches)
 
 
-def _goals(spec: ir.Spec, labels: Labels) -> Iterator[CoverageGoal]:
+def _goals(spec: ir.Spec, labels: PathLabels) -> Iterator[CoverageGoal]:
     """The goals that are known before a search. Only the search finds the limits of the instance."""
     yield from (CoverageGoal("action", name) for name in labels.actions)
-    yield from (CoverageGoal("path", name) for name in dict.fromkeys(labels.all()))
+    yield from (CoverageGoal("path", name) for name in dict.fromkeys(labels.all_paths()))
     yield from (CoverageGoal("reachable", p.name) for p in spec.properties if p.kind == "reachable")
 
 
@@ -297,10 +299,10 @@ class Scenarios:
     proved: bool = False
 
     @property
-    def missed(self) -> tuple[CoverageGoal, ...]:
+    def missed_goals(self) -> tuple[CoverageGoal, ...]:
         """The goals that no instance reached and that are not proved to be unreachable."""
         known = {*self.impossible, *(self.excluded if self.proved else ())}
-        return tuple(goal for goal in _unreached(self.suites) if goal not in known)
+        return tuple(goal for goal in _unreached_goals(self.suites) if goal not in known)
 
     @property
     def exhausted(self) -> bool:
@@ -323,24 +325,24 @@ def generate_all(
     """
     suites: list[Suite] = []
     budget = Budget(timeout)
-    impossible = _impossible(spec, budget.first(0.25))
+    impossible = _impossible_paths(spec, budget.first(0.25))
     covered = frozenset(impossible)
     for decl in decls:
         suite = generate(spec, decl, most_states, budget.first(0.75), progress, covered)
         covered |= {goal for scenario in suite.scenarios for goal in scenario.covers}
-        suites.append(suite := _with_walks(suite, walks, budget, progress) if walks and not suite.cut else suite)
+        suites.append(suite := _add_walks(suite, walks, budget, progress) if walks and not suite.cut else suite)
         if suite.cut:
             return Scenarios(spec, tuple(suites), impossible)
-    return _explained(Scenarios(spec, tuple(suites), impossible), budget)
+    return _add_excluded_paths(Scenarios(spec, tuple(suites), impossible), budget)
 
 
-def _unreached(suites: Sequence[Suite]) -> tuple[CoverageGoal, ...]:
+def _unreached_goals(suites: Sequence[Suite]) -> tuple[CoverageGoal, ...]:
     return tuple(g for g in suites[-1].missed if all(g in suite.missed for suite in suites)) if suites else ()
 
 
-def _ways(spec: ir.Spec) -> dict[CoverageGoal, set[tuple[str, str]]]:
+def _prover_path_names(spec: ir.Spec) -> dict[CoverageGoal, set[tuple[str, str]]]:
     """The names that the prover uses for each path. It also distinguishes branches that only update ghost variables."""
-    labels, found = Labels(spec), dict[CoverageGoal, set[tuple[str, str]]]()
+    labels, found = PathLabels(spec), dict[CoverageGoal, set[tuple[str, str]]]()
     for action in spec.actions:
         for path in control_paths_of(spec, action):
             goal = CoverageGoal("path", labels.path(action.qualified, path.branches))
@@ -348,7 +350,7 @@ def _ways(spec: ir.Spec) -> dict[CoverageGoal, set[tuple[str, str]]]:
     return found
 
 
-def _impossible(spec: ir.Spec, budget: Budget) -> tuple[CoverageGoal, ...]:
+def _impossible_paths(spec: ir.Spec, budget: Budget) -> tuple[CoverageGoal, ...]:
     """The paths whose conditions contradict each other; none if the prover does not support the spec."""
     from quorate.prove.infeasible_paths import find_contradictory_paths
 
@@ -356,15 +358,15 @@ def _impossible(spec: ir.Spec, budget: Budget) -> tuple[CoverageGoal, ...]:
         never = find_contradictory_paths(spec, budget)
     except SpecError:
         return ()
-    return tuple(goal for goal, ways in sorted(_ways(spec).items(), key=str) if ways <= never)
+    return tuple(goal for goal, ways in sorted(_prover_path_names(spec).items(), key=str) if ways <= never)
 
 
-def _explained(found: Scenarios, budget: Budget) -> Scenarios:
+def _add_excluded_paths(found: Scenarios, budget: Budget) -> Scenarios:
     """Add the paths that the invariants exclude."""
     from quorate.prove.infeasible_paths import find_excluded_paths
 
-    unreached = set(_unreached(found.suites))
-    wanted = {goal: ways for goal, ways in _ways(found.spec).items() if goal in unreached}
+    unreached = set(_unreached_goals(found.suites))
+    wanted = {goal: ways for goal, ways in _prover_path_names(found.spec).items() if goal in unreached}
     try:
         answer = find_excluded_paths(found.spec, set().union(*wanted.values()), budget) if wanted else None
     except SpecError:

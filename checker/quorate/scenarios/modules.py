@@ -41,10 +41,10 @@ class ModuleSuite:
             try:
                 self._search(most_states, progress)
                 if walks:
-                    self._walk(walks, progress)
+                    self._add_walks(walks, progress)
             except STOPS as stop:
                 self.cut = cause_of(stop)
-            self._write()
+            self._build_scenarios()
         self.missed = [goal for goal in dict.fromkeys(self._goals) if goal not in self._runs]
 
     def _steps(self, row: Row) -> list[Successor]:
@@ -70,7 +70,7 @@ class ModuleSuite:
                 return
         self.exhausted = True
 
-    def _walk(self, walks: Walks, progress: Counting) -> None:
+    def _add_walks(self, walks: Walks, progress: Counting) -> None:
         steps = lru_cache(1)(self._steps)
 
         def moves(row: Row, label: int) -> list[tuple[Successor, Row]]:
@@ -83,7 +83,7 @@ class ModuleSuite:
 
     # --- JSON ---------------------------------------------------------------------------------------
 
-    def _write(self) -> None:
+    def _build_scenarios(self) -> None:
         constants = dict(self._constants())
         for number, (goal, (start, steps)) in enumerate(self._runs.items(), 1):
             head = {"name": f"scenario {number}", "covers": [str(goal)], "constants": constants}

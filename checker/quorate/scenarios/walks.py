@@ -17,7 +17,7 @@ _Moves: TypeAlias = Callable[[_State, int], Sequence[tuple[_Step, _State]]]
 _Run: TypeAlias = tuple[tuple[_State, ...], tuple[_Step, ...]]
 Counting: TypeAlias = Callable[[int, int], None]
 
-_FRESH = 0.25  # the share of runs that begin in an initial state
+_FRESH_SHARE = 0.25  # the share of runs that begin in an initial state
 
 
 def random_runs(
@@ -31,7 +31,7 @@ def random_runs(
     chance, counts, ways = Random(walks.seed), Counter[Hashable](), dict[Hashable, _Run[_State, _Step]]()
     for _ in range(walks.number if starts else 0):
         way: _Run[_State, _Step] = (chance.choice(starts),), ()
-        if ways and chance.random() > _FRESH:
+        if ways and chance.random() > _FRESH_SHARE:
             (rare,) = chance.choices([*ways], [counts[each] ** -2 for each in ways])
             counts[rare] += 1
             way = ways[rare]

@@ -107,7 +107,7 @@ def _generate_for_spec(
         found = generate_all(spec, decls, task.states, task.timeout, progress, walks)
     save_document(to_json(found), out, console)
     _print_summary(found, console)
-    return _GenerationResult(found.exhausted or not found.missed, {each.cut for each in found.suites if each.cut})
+    return _GenerationResult(found.exhausted or not found.missed_goals, {each.cut for each in found.suites if each.cut})
 
 
 def _generate_for_module(
@@ -145,7 +145,7 @@ def _print_summary(found: Scenarios, console: Console) -> None:
     if found.proved:
         for goal in found.excluded:
             console.note(f"unreachable: {goal}: excluded by the proved invariants")
-    for goal in found.missed:
+    for goal in found.missed_goals:
         console.note(f"not covered: {goal}, {_uncovered_reason(found, goal)}", "warn")
 
 
