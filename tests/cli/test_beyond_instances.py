@@ -10,7 +10,7 @@ import quorate
 from quorate.check.beyond import search, work
 from quorate.cli import run
 from quorate.report.formats.json import read_document
-from quorate.search.liveness.disproving.endless.find import EndlessRuns
+from quorate.search.liveness.disproving.endless.find import UnboundedRunSearch
 from quorate.search.liveness.proving import giving_up
 
 from tests.caches import without_results
@@ -94,7 +94,7 @@ def command(capsys, monkeypatch, tmp_path):
 def no_open_runs(monkeypatch):
     """In so small a spec, the check itself would suspect the run."""
     for name in ("find", "replay"):
-        monkeypatch.setattr(EndlessRuns, name, lambda *_: None)
+        monkeypatch.setattr(UnboundedRunSearch, name, lambda *_: None)
 
 
 def look_of(text, **options):

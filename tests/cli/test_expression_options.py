@@ -15,7 +15,7 @@ import quorate
 from quorate.cli import run
 from quorate.native.compiler.program import generate
 from quorate.native.disk.resuming import CHANGED, refusal_reason, search_identity
-from quorate.search.interpreted.history_errors import interpreter_of
+from quorate.search.interpreted.history_errors import search_interpreter
 from quorate.search.problem import Options, problem
 
 from tests.edits import replaced
@@ -115,7 +115,7 @@ def test_engines_that_load_the_spec_again_keep_the_invariant(line):
 def test_a_search_on_disk_is_not_resumed_with_another_invariant():
     def search(formula):
         spec = quorate.loads(SPEC).with_invariants(formula).typed
-        question = problem(interpreter_of(spec, spec.instances[0], Options())[0], Options())
+        question = problem(search_interpreter(spec, spec.instances[0], Options())[0], Options())
         program = generate(question, 4, False)
         return search_identity(question, Options(), program), program
 

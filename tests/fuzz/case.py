@@ -21,7 +21,7 @@ from quorate.prove.prove import ProofProgress, prove
 from quorate.prove.solver.budget import Budget
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.search.check import check
-from quorate.search.interpreted.reference import up_to
+from quorate.search.interpreted.reference import interpreter_up_to
 from quorate.search.problem import Options, Problem
 from quorate.source import Source, SpecError
 from quorate.verdict import PropertyResult, Status, Verdict
@@ -63,7 +63,7 @@ ALL_FINDINGS = Options(stop_at_first=False)
 
 def check_few(spec: ir.Spec, decl: ir.InstanceDecl) -> Verdict:
     """The verdict of the interpreter about the first states."""
-    return check(spec, decl, ALL_FINDINGS, engine=up_to(STATES))
+    return check(spec, decl, ALL_FINDINGS, engine=interpreter_up_to(STATES))
 
 
 @dataclass(frozen=True)
@@ -194,7 +194,9 @@ class Case:
         """The verdict for all states of the instance, or None if they are many or an operation is undefined."""
         explored = self.written
         if explored.verdict.cut and not explored.faults:
-            explored = replace(explored, verdict=check(self.spec, self.decl, ALL_FINDINGS, engine=up_to(MANY_STATES)))
+            explored = replace(
+                explored, verdict=check(self.spec, self.decl, ALL_FINDINGS, engine=interpreter_up_to(MANY_STATES))
+            )
         return explored.verdict if explored.complete else None
 
     @cached_property

@@ -15,7 +15,7 @@ from quorate.report.results import Report, verdict_result
 from quorate.report.text.style import Style
 from quorate.report.text.verdicts import report
 from quorate.search.check import check
-from quorate.search.interpreted.reference import up_to
+from quorate.search.interpreted.reference import interpreter_up_to
 from quorate.search.problem import Options
 from quorate.source import Source, SpecError
 
@@ -28,7 +28,7 @@ BATCHES = 8
 READ_EACH, EXPLORED_EACH = 190, 60
 """The number of damaged specs that a batch reads, and of others that it explores if they have no errors."""
 
-BRIEF = up_to(300)
+BRIEF = interpreter_up_to(300)
 
 TEXTS = [path.read_text(encoding="utf-8") for path in SPECS]
 WEIGHTS = [1 / len(text) ** 2 for text in TEXTS]  # short texts are chosen more often, since only the damage matters

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.interpret.replay import NotARun, trace_from_states
-from quorate.search.interpreted.search import Limits, Watch, search
+from quorate.search.interpreted.search import Limits, Monitor, search
 from quorate.verdict import BagValue, MapValue, RecordValue, SeqValue, SetValue, Status, Step, Trace, show
 
 from tests.edits import replaced
@@ -135,8 +135,8 @@ def test_crash_and_message_loss_have_their_own_step_kinds() -> None:
     kinds = {action.qualified: action.kind for action in interpreter.spec.actions}
     assert kinds["Node.crash"] == "crash" and kinds["lose Ping"] == "lose"
     watches = [
-        Watch(on_step=lambda a, b: last_step(interpreter, a, b).kind == "lose"),
-        Watch(on_step=lambda a, b: last_step(interpreter, a, b).kind == "crash"),
+        Monitor(on_step=lambda a, b: last_step(interpreter, a, b).kind == "lose"),
+        Monitor(on_step=lambda a, b: last_step(interpreter, a, b).kind == "crash"),
     ]
     found = search(interpreter, len(interpreter.spec.actions), watches, Limits(deadlock=False, depth=4)).found
     lose, crash = (trace_from_states(interpreter, f.run).steps[-1] for f in sorted(found, key=lambda f: f.subject))

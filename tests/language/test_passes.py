@@ -9,7 +9,7 @@ from quorate.language.analyses.liveness import checked_liveness
 from quorate.language.load import load
 from quorate.language.passes import pipelines
 from quorate.language.traverse import binders, children, expressions, walk_parts
-from quorate.search.liveness.graphs import graphs_of
+from quorate.search.liveness.graphs import liveness_graph_specs
 
 from tests.mutants import SPECS
 
@@ -86,7 +86,7 @@ def test_each_pass_leaves_a_well_formed_spec(path, passes_run):
         pipelines.prepare_for_instance(spec, decl)
         pipelines.prepare_for_stepping(spec, decl)
         if checked_liveness(spec, decl):
-            assert [fault for graph in graphs_of(spec, decl)[1] for fault in faults(graph)] == []
+            assert [fault for graph in liveness_graph_specs(spec, decl)[1] for fault in faults(graph)] == []
     assert "without_history" in passes_run
 
 

@@ -17,7 +17,7 @@ from quorate.native.build import FAIR_RUNS, CompileJob, build, find_compiler
 from quorate.native.compiler.lower.functions.actions import FIRST_GOAL
 from quorate.native.library import FairStatus, Library, SearchEnd, Settings, Stop
 from quorate.search.liveness.fair_graph import FairGraph, GraphStep
-from quorate.search.liveness.fair_runs import Lasso, Wanted, fair_run
+from quorate.search.liveness.fair_runs import Lasso, RunPattern, find_fair_run
 
 from tests.catalogue import seeds
 
@@ -48,7 +48,7 @@ def random_graph(random: Random) -> FairGraph:
     return FairGraph(steps, enabled, frozenset(group for group in range(groups) if action_of(group) in strong))
 
 
-def random_wanted(random: Random, graph: FairGraph) -> tuple[frozenset[int], Wanted]:
+def random_wanted(random: Random, graph: FairGraph) -> tuple[frozenset[int], RunPattern]:
     """Return the initial states, and the runs to look for."""
     states = range(len(graph.steps))
 
@@ -58,7 +58,7 @@ def random_wanted(random: Random, graph: FairGraph) -> tuple[frozenset[int], Wan
     initial = some(0.3) | {0}
     begin, during, finally_ = some(0.5), some(0.8), some(random.choice((0.8, 1.0)))
     excluded = frozenset(action for action in range(ACTIONS) if random.random() < 0.15)
-    return initial, Wanted(begin.__contains__, during.__contains__, finally_.__contains__, excluded)
+    return initial, RunPattern(begin.__contains__, during.__contains__, finally_.__contains__, excluded)
 
 
 # --- the definition ---------------------------------------------------------------------------------
@@ -86,7 +86,7 @@ def closure(start: set[int], steps: list[tuple[int, int]]) -> set[int]:
     return start
 
 
-def ends(graph: FairGraph, initial: frozenset[int], wanted: Wanted) -> Iterator[frozenset[int]]:
+def ends(graph: FairGraph, initial: frozenset[int], wanted: RunPattern) -> Iterator[frozenset[int]]:
     """Yield each set of states that some wanted run visits infinitely often."""
     steps = [(state, step.target) for state, out in enumerate(graph.steps) for step in out]
     begin = {s for s in closure(set(initial), steps) if wanted.begin(s) and wanted.during(s)}
@@ -101,7 +101,7 @@ def ends(graph: FairGraph, initial: frozenset[int], wanted: Wanted) -> Iterator[
 # --- comparison -------------------------------------------------------------------------------------
 
 
-def is_wanted(graph: FairGraph, initial: frozenset[int], wanted: Wanted, run: Lasso) -> bool:
+def is_wanted(graph: FairGraph, initial: frozenset[int], wanted: RunPattern, run: Lasso) -> bool:
     """Whether a run satisfies the definition."""
     states, loop = run.states, run.states[run.loop_from :]
     connected = all(any(step.target == b for step in graph.steps[a]) for a, b in pairwise(states))
@@ -134,7 +134,7 @@ class CompiledRuns:
         self.c = build(CompileJob(source, defines, "-O1", FAIR_RUNS))
         self.library = Library(self.c)
 
-    def find(self, graph: FairGraph, initial: frozenset[int], wanted: Wanted, within_bounds: bool) -> Lasso | None:
+    def find(self, graph: FairGraph, initial: frozenset[int], wanted: RunPattern, within_bounds: bool) -> Lasso | None:
         states = range(len(graph.steps))
         truths = [(wanted.begin(s), not wanted.during(s), wanted.finally_(s)) for s in states]
         goals = bytes(sum(true << FIRST_GOAL + n for n, true in enumerate(each)) for each in truths)
@@ -166,11 +166,11 @@ def compiled() -> CompiledRuns | None:
 
 
 def agreed(
-    complete: FairGraph, initial: frozenset[int], wanted: Wanted, within_bounds: bool, engines: list[CompiledRuns]
+    complete: FairGraph, initial: frozenset[int], wanted: RunPattern, within_bounds: bool, engines: list[CompiledRuns]
 ) -> Lasso | None:
     """Return the run of the reference, after comparing it and those of compiled code with the definition."""
-    graph = complete.within_bounds() if within_bounds else complete
-    runs = [fair_run(graph, initial, graph.reached(initial, lambda _: True), wanted)]
+    graph = complete.without_cut_groups() if within_bounds else complete
+    runs = [find_fair_run(graph, initial, graph.reachable_states(initial, lambda _: True), wanted)]
     runs += (engine.find(complete, initial, wanted, within_bounds) for engine in engines)
     exists = next(ends(graph, initial, wanted), None) is not None
     assert all(is_wanted(graph, initial, wanted, run) if run else not exists for run in runs)
@@ -232,14 +232,14 @@ def symmetric_graph(random: Random, states: Images, groups: Images) -> FairGraph
     return FairGraph(steps, [*map(frozenset, enabled)], frozenset(g for g in groups if action_of(g) in strong))
 
 
-def symmetric_wanted(random: Random, graph: FairGraph, states: Images) -> tuple[frozenset[int], Wanted]:
+def symmetric_wanted(random: Random, graph: FairGraph, states: Images) -> tuple[frozenset[int], RunPattern]:
     """As `random_wanted`, but all images of a state are alike."""
     initial, wanted = random_wanted(random, graph)
     first, begin, during, finally_ = (
         frozenset(state for state, images in states.items() if holds(min(images)))
         for holds in (initial.__contains__, wanted.begin, wanted.during, wanted.finally_)
     )
-    return first, Wanted(begin.__contains__, during.__contains__, finally_.__contains__, wanted.excluded)
+    return first, RunPattern(begin.__contains__, during.__contains__, finally_.__contains__, wanted.excluded)
 
 
 @pytest.mark.slow

@@ -97,7 +97,7 @@ def test_a_violation_that_compiled_code_overlooks_at_great_depth_is_found(name, 
     ],
 )
 def test_other_differences_are_found(changes, said, monkeypatch):
-    monkeypatch.setattr(sample, "LEAST_WORK_UNITS", 3 * sample.LEAST_WORK_UNITS)  # to walk from each sample to the end
+    monkeypatch.setattr(sample, "MIN_WORK_UNITS", 3 * sample.MIN_WORK_UNITS)  # to walk from each sample to the end
     miscompile(monkeypatch, climb())
     with pytest.raises(EnginesDiffer, match=said):
         native.explore(climb(**changes), OPTIONS)
@@ -268,8 +268,8 @@ def test_a_long_spec_is_sampled_too():
     actions = "".join(f"action idle{n}\n        require time < 0\n        require {unused}\n    " for n in range(70))
     text = CLIMB.format(guard="time < 5", invariant="time < 3", deadlock="allow deadlock")
     steps = sample.SampledSteps(question(replaced(text, ("action tick", f"{actions}action tick"))), (), 100_000)
-    with pytest.raises(EnginesDiffer, match="`Early` is violated"), steps.exploring():
-        steps.random_runs([])
+    with pytest.raises(EnginesDiffer, match="`Early` is violated"), steps.explore_then_check():
+        steps.add_random_runs([])
 
 
 def test_the_interpreter_gives_up_within_one_costly_property():

@@ -10,7 +10,7 @@ import quorate
 from quorate.cli import run
 from quorate.report.formats.json import read_document
 from quorate.search.answer import End
-from quorate.search.engine import nothing
+from quorate.search.engine import empty_answer
 from quorate.verdict import Assurance, Outcome, Status
 
 from tests.edits import replaced
@@ -156,7 +156,7 @@ instance one
 @pytest.mark.every_commit
 def test_a_violation_counts_only_if_it_is_possible_with_queues(monkeypatch: pytest.MonkeyPatch) -> None:
     """The plain search, which would settle such a small instance, gives up here."""
-    monkeypatch.setattr("quorate.reduction.engine.plain_search", lambda problem, *_: nothing(problem, End.STATES))
+    monkeypatch.setattr("quorate.reduction.engine.plain_search", lambda problem, *_: empty_answer(problem, End.STATES))
     verdict = quorate.loads(QUEUE).check(engine="reduced", stop_at_first=False)
     statuses = {p.name: p.status for p in verdict.properties}
     assert statuses == {"Sorted": Status.UNKNOWN, "Sent": Status.HOLDS, "Low": Status.VIOLATED}
@@ -180,7 +180,7 @@ def test_a_complete_plain_search_decides_after_a_run_that_does_not_fit() -> None
 
 
 def test_a_hunt_looks_for_a_violation_that_cannot_be_replayed(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("quorate.reduction.engine.plain_search", lambda problem, *_: nothing(problem, End.STATES))
+    monkeypatch.setattr("quorate.reduction.engine.plain_search", lambda problem, *_: empty_answer(problem, End.STATES))
     monkeypatch.setattr("quorate.reduction.engine.replay_on_declared", lambda *_: None)
     verdict = quorate.loads(QUEUE).check(engine="reduced", stop_at_first=False)
     assert [result(verdict, name).status for name in ("Low", "Sorted")] == [Status.VIOLATED, Status.UNKNOWN]

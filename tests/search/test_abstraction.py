@@ -6,7 +6,7 @@ from dataclasses import replace
 import pytest
 from quorate.language.load import load
 from quorate.language.passes.pipelines import prepare_for_liveness
-from quorate.search.liveness.proving.abstraction.check import WORK, failure_of
+from quorate.search.liveness.proving.abstraction.check import WORK, try_abstractions
 from quorate.support.budget import UNLIMITED
 
 from tests.catalogue import ROOT, THOROUGH
@@ -19,7 +19,7 @@ from tests.search.test_wider_systems import ALL, VIOLATED, WITHOUT_WIDER, answer
 def holds_abstractly(spec, work=1_000_000):
     """Whether an abstraction satisfies each liveness property."""
     decls = (replace(first(spec), only=(each.name,), limits=()) for each in spec.liveness)
-    return not any(failure_of(prepare_for_liveness(spec, decl), decl, UNLIMITED, work=work) for decl in decls)
+    return not any(try_abstractions(prepare_for_liveness(spec, decl), decl, UNLIMITED, work=work) for decl in decls)
 
 
 def compared(seed, text_of=counter_text):

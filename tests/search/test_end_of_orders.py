@@ -46,6 +46,6 @@ liveness L
 
 
 def test_a_run_without_a_counterpart_is_undecided(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(Counterparts, "of_initial", lambda *_: [])
+    monkeypatch.setattr(Counterparts, "initial_counterparts", lambda *_: [])
     found = result(verdict_of(f"{SERVED}state seen: Bool = false\n"), "L")
     assert found.status is Status.UNKNOWN and "because of the end of Term" in found.message

@@ -224,8 +224,8 @@ def test_a_livelock_is_found_although_the_first_search_does_not_show_it(text: st
 @pytest.mark.parametrize("text", [DUEL, BY_PICK, BY_TIMEOUTS, *HIDDEN.values()])
 @pytest.mark.every_commit
 def test_a_search_that_finds_nothing_does_not_clear_a_property(text: str, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(find.EndlessRuns, "find", lambda *_: None)
-    monkeypatch.setattr(find.EndlessRuns, "replay", lambda *_: None)
+    monkeypatch.setattr(find.UnboundedRunSearch, "find", lambda *_: None)
+    monkeypatch.setattr(find.UnboundedRunSearch, "replay_approximate_runs", lambda *_: None)
     assert result(verdict_of(text, stop_at_first=False), "L").only_within_bounds
 
 
@@ -353,7 +353,7 @@ def test_a_livelock_can_begin_after_more_rounds_than_the_order_has(text: str) ->
 
 
 def test_costly_steps_end_the_search_for_a_late_livelock(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(near, "_METERED", 100)
+    monkeypatch.setattr(near, "_REFINEMENT_WORK", 100)
     assert result(verdict_of(LATE), "L").only_within_bounds
 
 

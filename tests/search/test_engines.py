@@ -10,7 +10,7 @@ from quorate.check.engines import LimitReached, Refusal, Stage, StageName, autom
 from quorate.search.answer import End
 from quorate.search.capabilities import Preserves
 from quorate.search.engine import Unavailable
-from quorate.search.interpreted.reference import INTERPRETER, up_to
+from quorate.search.interpreted.reference import INTERPRETER, interpreter_up_to
 from quorate.search.problem import Options
 from quorate.support.work import TooCostly
 from quorate.verdict import Outcome, Status
@@ -86,10 +86,10 @@ def test_a_stage_has_an_answer_or_reaches_its_limit_or_refuses():
         return Stage(name, by).search(problem, Options(**options), None)
 
     assert search(StageName.TRIAL, INTERPRETER).end is End.COMPLETE
-    assert isinstance(search(StageName.TRIAL, up_to(9)), LimitReached)
+    assert isinstance(search(StageName.TRIAL, interpreter_up_to(9)), LimitReached)
     assert isinstance(search(StageName.TRIAL, raising(TooCostly())), LimitReached)
     assert search(StageName.TRIAL, INTERPRETER, states=9).end is End.STATES
-    assert search(StageName.INTERPRETER, up_to(9)).end is End.STATES
+    assert search(StageName.INTERPRETER, interpreter_up_to(9)).end is End.STATES
     assert search(StageName.COMPILED, raising(Unavailable("why"))) == Refusal("why")
 
 

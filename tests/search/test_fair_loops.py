@@ -76,6 +76,6 @@ def test_a_run_beyond_the_bounds_shows_its_fair_steps() -> None:
 
 
 def test_the_replay_checks_the_fairness_of_the_shown_steps(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(labelling, "due", lambda *_: set())
+    monkeypatch.setattr(labelling, "due_groups", lambda *_: set())
     with pytest.raises(NotARun, match="not fair"):
         verdict_of(BELL)

@@ -24,7 +24,7 @@ from quorate.search.liveness import graphs
 from quorate.search.liveness.check import check_liveness
 from quorate.search.liveness.fair_steps import FairSteps
 from quorate.search.liveness.reference import ReferenceRuns
-from quorate.search.liveness.state_space import state_space
+from quorate.search.liveness.state_space import build_state_space
 from quorate.search.problem import Options
 from quorate.source import Source, SpecError
 from quorate.support.budget import UNLIMITED, Budget
@@ -177,7 +177,7 @@ def test_the_page_shows_the_same_fair_runs() -> None:
         loaded = spec(text)
         (decl,) = loaded.instances
         steps = FairSteps(Interpreter(instantiate(prepare_for_fair_runs(loaded, decl), decl)))
-        found = state_space(steps, UNLIMITED).graph
+        found = build_state_space(steps, UNLIMITED).graph
         kinds = [[(step.group is None, step.group in found.strong) for step in out] for out in found.steps]
         return sorted(map(sorted, kinds)), result(verdict(text)).status
 

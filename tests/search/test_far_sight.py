@@ -306,7 +306,7 @@ action finish
 
 
 def test_a_loop_is_in_doubt_if_the_steps_after_the_end_are_too_many(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(ends, "_MOST_STATES", 1)
+    monkeypatch.setattr(ends, "_MAX_STATES", 1)
     assert result(verdict_of(HEAD + ENDS["a goal that lags"]), "L").status is Status.UNKNOWN
 
 

@@ -8,7 +8,7 @@ import shlex
 import pytest
 from quorate.cli import run
 from quorate.search.problem import Options
-from quorate.search.progress import LEVELS, Growth, Progress
+from quorate.search.progress import GROWTH_LEVELS, Growth, Progress
 from quorate.search.reporting import forecast
 from quorate.support.budget import Budget, Stopwatch
 
@@ -48,8 +48,8 @@ def first_alarm(levels, options):
     """The depth and the text of the first warning, at 100,000 states a second and 50 bytes for each."""
     for depth in range(len(levels)):
         seen = levels[: depth + 1]
-        growth = Growth(tuple(seen[-LEVELS:]), sum(seen) / 100_000, 50 * sum(seen))
-        if limit := forecast.shortage(Progress(sum(seen), 0, depth, 0, growth.seconds), growth, options):
+        growth = Growth(tuple(seen[-GROWTH_LEVELS:]), sum(seen) / 100_000, 50 * sum(seen))
+        if limit := forecast.limit_at_risk(Progress(sum(seen), 0, depth, 0, growth.seconds), growth, options):
             return depth, limit
     return None
 
@@ -74,7 +74,7 @@ def test_the_limit_of_depth_ends_the_growth():
 @pytest.mark.slow
 @pytest.mark.parametrize("engine", ["interpreter", "native"])
 def test_progress_and_verdict_name_the_hunt(engine, tmp_path, monkeypatch, capsys):
-    monkeypatch.setattr(forecast, "WARM_UP", 0.0)
+    monkeypatch.setattr(forecast, "WARM_UP_SECONDS", 0.0)
     monkeypatch.setattr("quorate.native.engine.memory_used", lambda: 90 << 20)  # leaves 10 MiB
     monkeypatch.setattr("quorate.support.budget.memory_used", lambda: 0)
     monkeypatch.setenv("COLUMNS", "400")

@@ -13,11 +13,11 @@ from quorate.language.passes.claims import without_liveness
 from quorate.report.html.page import page
 from quorate.report.text.exploration import report
 from quorate.report.text.style import Style
-from quorate.search.answer import Found
+from quorate.search.answer import SearchFinding
 from quorate.search.check import check
-from quorate.search.interpreted.history_errors import interpreter_of
+from quorate.search.interpreted.history_errors import search_interpreter
 from quorate.search.problem import Options, problem
-from quorate.search.reporting.grouping import grouped
+from quorate.search.reporting.grouping import reorder_findings
 from quorate.source import Source
 
 from tests.fuzz.network_specs import networks_text
@@ -93,17 +93,17 @@ def test_reordered_walks_of_random_specs_are_runs_with_the_same_ends():
     seen = Counter()
     for number in range(24):
         spec = load_source(Source("random.spec", (protocol_text, networks_text)[number % 2](1, number))).spec
-        interpreter, _ = interpreter_of(without_liveness(spec), spec.instances[0], Options())
+        interpreter, _ = search_interpreter(without_liveness(spec), spec.instances[0], Options())
         question, random = problem(interpreter, Options()), Random(number)
         goals = [i for i, goal in enumerate(question.goals) if goal.is_violation]
         for subject in goals[:1] * 3:
             old = [next(interpreter.initial())]
             while len(old) < 12 and (after := [s for _, s in interpreter.expand(old[-1]).steps if s not in old]):
                 old.append(random.choice(after))
-            new = list(grouped(question, [Found(subject, tuple(old))])[0].run)
+            new = list(reorder_findings(question, [SearchFinding(subject, tuple(old))])[0].run)
             assert (len(new), new[0], new[-2:]) == (len(old), old[0], old[-2:])
             for was, now in zip(pairwise(old), pairwise(new), strict=True):
                 assert now[1] in [state for _, state in interpreter.expand(now[0]).steps]
-                assert all(question.shows(i, was) for i in goals if question.shows(i, now))
+                assert all(question.run_shows(i, was) for i in goals if question.run_shows(i, now))
             seen[new != old] += 1
     assert seen[True] >= 10

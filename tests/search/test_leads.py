@@ -76,7 +76,7 @@ REPAIRS = {
 
 @pytest.fixture(autouse=True)
 def only_leads(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(find, "near_start", lambda *_: [])
+    monkeypatch.setattr(find, "search_near_start", lambda *_: [])
 
 
 @pytest.mark.parametrize("text", LIVELOCKS.values(), ids=LIVELOCKS)

@@ -226,7 +226,7 @@ WEARING = """
 def test_a_large_constant_is_named(
     edits: tuple[tuple[str, str], ...], number: str, fix: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(wider, "_LEAST_STATES", 4_000)
+    monkeypatch.setattr(wider, "_MIN_STATES", 4_000)
     verdict = verdict_of(replaced(WEARING, *edits))
     assert result(verdict, "L").only_within_bounds
     assert note_on(verdict, "L is not shown") == (

@@ -18,7 +18,7 @@ from quorate.report.results import PLAIN, Report, verdict_result
 from quorate.report.text.verdicts import answer, report
 from quorate.search.liveness.proving import scope
 from quorate.search.liveness.proving.abstraction.check import Failure
-from quorate.search.liveness.proving.wider import WiderSystem
+from quorate.search.liveness.proving.wider import OverApproximation
 from quorate.verdict import Outcome, Status
 
 from tests.edits import replaced
@@ -98,7 +98,7 @@ def test_a_property_holds_on_all_runs_if_no_bound_stops_a_run_before_its_goal(te
     assert not result(verdict, "L").only_within_bounds and "holds on all fair runs" in report(verdict, PLAIN)
 
 
-WITHOUT_ABSTRACTION = patch.object(WiderSystem, "abstract_failure", lambda *_: Failure.COARSE)
+WITHOUT_ABSTRACTION = patch.object(OverApproximation, "abstract_failure", lambda *_: Failure.COARSE)
 
 
 @pytest.mark.parametrize("about", WITHIN)
@@ -135,7 +135,7 @@ def test_the_random_comparison_does_not_excuse_a_bound_that_is_reached(monkeypat
     text = "spec Stall" + replaced(job("eventually always done", stall), ("require not done", "require clock == zero"))
     assert result(verdict_of(text.removeprefix("spec Stall")), "L").status is Status.VIOLATED
     assert not larger_bounds_agree(Case(text))
-    monkeypatch.setattr(scope, "is_stopped", lambda *_: False)
+    monkeypatch.setattr(scope, "is_stopped_by_bound", lambda *_: False)
     assert larger_bounds_agree(Case(text)).said.startswith("`L` holds on all fair runs")
 
 
@@ -175,7 +175,7 @@ instance small
     allow deadlock
 """
     assert result(verdict_of(text), "L").status is Status.VIOLATED  # for `start = 3`
-    with patch("quorate.search.liveness.check.LargerInstances.violation", return_value=None):
+    with patch("quorate.search.liveness.check.LargerInstances.find_violation", return_value=None):
         shown = " ".join(report(verdict_of(text), PLAIN).split())
     assert "only within the bounds of Count" in shown
     assert "only within the limit Count <= 2" in shown

@@ -18,7 +18,7 @@ from quorate.prove.instance import bounded_check
 from quorate.prove.instance.induction import prove_instance
 from quorate.search.capabilities import Preserves
 from quorate.search.check import check
-from quorate.search.interpreted.simulate import Walks, interpreted, simulate
+from quorate.search.interpreted.simulate import Walks, simulate, walk_with_interpreter
 from quorate.search.interpreted.state_graph import state_graph
 from quorate.search.problem import Options
 from quorate.source import Source, SpecError
@@ -42,7 +42,7 @@ def explored(name):
 
 ENGINES = {
     "interpreter": explored("interpreter"),
-    "walks": lambda spec, decl: simulate(spec, decl, Walks(60, 12), ALL, sampler=interpreted),
+    "walks": lambda spec, decl: simulate(spec, decl, Walks(60, 12), ALL, sampler=walk_with_interpreter),
     "bounded": lambda spec, decl: check(spec, decl, Options(5, stop_at_first=False), engine=bounded_check.ENGINE),
     "native": explored("native"),
     "reduced": explored("reduced"),

@@ -12,7 +12,7 @@ from hypothesis import strategies as st
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.expansion import Expansion
 from quorate.search.answer import DEADLOCK, ERROR, Answer, End
-from quorate.search.interpreted.search import Limits, Watch, search
+from quorate.search.interpreted.search import Limits, Monitor, search
 from quorate.search.progress import Progress
 from quorate.source import Source, Span
 from quorate.support.budget import Budget
@@ -42,7 +42,7 @@ class Graph:
         return state in self.ends
 
 
-def run(graph: Graph, *watches: Watch, limits: Limits | None = None) -> Answer:
+def run(graph: Graph, *watches: Monitor, limits: Limits | None = None) -> Answer:
     return search(graph, 2, watches, limits or Limits(deadlock=False))
 
 
@@ -89,7 +89,7 @@ def test_state_counts_for_the_first_action_that_leads_to_it(graph: Graph) -> Non
 
 @given(graphs, nodes)
 def test_found_run_is_valid_and_shortest(graph: Graph, wanted: int) -> None:
-    answer, distance = run(graph, Watch(on_state=lambda s: s == wanted)), levels(graph)
+    answer, distance = run(graph, Monitor(on_state=lambda s: s == wanted)), levels(graph)
     if wanted not in distance:
         assert answer.found == ()
         return
@@ -101,7 +101,7 @@ def test_found_run_is_valid_and_shortest(graph: Graph, wanted: int) -> None:
 
 @given(graphs, nodes)
 def test_search_completes_the_level_of_a_finding(graph: Graph, wanted: int) -> None:
-    watches = [Watch(on_state=lambda s: s == wanted), Watch(on_state=lambda s: s > wanted)]
+    watches = [Monitor(on_state=lambda s: s == wanted), Monitor(on_state=lambda s: s > wanted)]
     answer = run(graph, *watches, limits=Limits(deadlock=False, stop_on=frozenset({0})))
     distance = levels(graph)
     last = distance.get(wanted, max(distance.values()))
@@ -122,7 +122,7 @@ def test_depth_limit_reports_the_frontier(graph: Graph, depth: int) -> None:
 
 def test_watched_step_to_a_known_state_is_found() -> None:
     graph = Graph({0: [1], 1: [2], 2: [0]}, [0])
-    [found] = run(graph, Watch(on_step=lambda a, b: b < a)).found
+    [found] = run(graph, Monitor(on_step=lambda a, b: b < a)).found
     assert found.run == (0, 1, 2, 0)
 
 
@@ -163,7 +163,7 @@ def test_undefined_property_does_not_hide_other_findings() -> None:
             raise EvaluationError("Q0601", "no value", Span(Source("t", ""), 1, 1, 1, 1))
         return False
 
-    answer = run(Graph(LINE, [0]), Watch(on_state=undefined), Watch(on_state=lambda s: s == 1))
+    answer = run(Graph(LINE, [0]), Monitor(on_state=undefined), Monitor(on_state=lambda s: s == 1))
     assert [(f.subject, f.run) for f in answer.found] == [(ERROR, (0, 1)), (1, (0, 1))]
 
 
@@ -191,7 +191,7 @@ def test_interrupt_keeps_findings() -> None:
                 raise KeyboardInterrupt
             return super().expand(state)
 
-    answer = run(Interrupted({}, [0]), Watch(on_state=lambda s: s == 7))
+    answer = run(Interrupted({}, [0]), Monitor(on_state=lambda s: s == 7))
     assert answer.end is End.INTERRUPTED
     assert answer.states > 300 and answer.frontier > 0
     assert [f.subject for f in answer.found] == [0]

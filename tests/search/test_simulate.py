@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 from quorate.native.walks.sampling import sample
-from quorate.search.interpreted.simulate import Walks, interpreted
+from quorate.search.interpreted.simulate import Walks, walk_with_interpreter
 from quorate.search.interpreted.simulate import simulate as simulate_by
 from quorate.search.problem import Options
 from quorate.support.budget import Budget
@@ -35,10 +35,10 @@ instance i
 """
 
 
-SAMPLER = [interpreted]
+SAMPLER = [walk_with_interpreter]
 
 
-@pytest.fixture(autouse=True, params=[interpreted, sample], ids=["interpreter", "native"])
+@pytest.fixture(autouse=True, params=[walk_with_interpreter, sample], ids=["interpreter", "native"])
 def sampler(request: pytest.FixtureRequest) -> None:
     SAMPLER[0] = request.param
 

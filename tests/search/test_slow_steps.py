@@ -75,7 +75,7 @@ def answer(text: str) -> tuple[Status, bool, int]:
 @pytest.mark.slow
 def test_the_line_means_a_flag_and_a_guard(text: str, network: str, busy: str, status: Status, monkeypatch) -> None:
     # It allows the line, but not `flying`.
-    monkeypatch.setattr(wider.abstraction, "failure_of", lambda *_: wider.abstraction.Failure.COARSE)
+    monkeypatch.setattr(wider.abstraction, "try_abstractions", lambda *_: wider.abstraction.Failure.COARSE)
     text = replaced(text, ("network fifo", f"network {network} "))
     assert answer(text)[0] is status
     assert answer(text)[1:] == answer(by_hand(text, busy))[1:]

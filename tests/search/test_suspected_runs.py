@@ -8,10 +8,10 @@ from unittest.mock import patch
 import pytest
 from quorate.language.load import load
 from quorate.search.check import check
-from quorate.search.liveness.disproving.confirmation import Confirmation
+from quorate.search.liveness.disproving.confirmation import RunClassifier
 from quorate.search.liveness.disproving.endless import attempt, find
-from quorate.search.liveness.disproving.endless.find import EndlessRuns
-from quorate.search.liveness.graphs import graphs_of
+from quorate.search.liveness.disproving.endless.find import UnboundedRunSearch
+from quorate.search.liveness.graphs import liveness_graph_specs
 from quorate.search.problem import Options
 from quorate.support.budget import Stopped
 from quorate.support.work import TooCostly
@@ -155,7 +155,7 @@ def test_each_choice_after_the_end_of_a_loop_is_tried(good):
     choice = "state way: 0..2 = 0\naction choose_way\n    fair\n    require delay > 5000 and way == 0\n"
     choice += f"    pick w in 1..2\n    way := w\n{rescue(f'way == {good}')}"
     text = replaced(backoff("delay := delay * 2", more=choice), ("not done", "not done and delay <= 5000"))
-    with patch("quorate.search.liveness.check.LargerInstances.violation", return_value=None):
+    with patch("quorate.search.liveness.check.LargerInstances.find_violation", return_value=None):
         assert answer(text) is VIOLATED
 
 
@@ -232,7 +232,7 @@ NETWORKS = ["fair lossy, reordering", "fair lossy, duplicating, reordering", "lo
 def test_a_client_that_gives_up_beyond_a_bound_is_violated(network, most):
     text = replaced(RETRIES, (NETWORKS[0], network), ("tries < 3", f"tries < {most}"))
     assert answer(text) is answer(replaced(text, *UNBOUNDED)) is VIOLATED
-    with patch.object(EndlessRuns, "find", return_value=None):  # the run of the wider system is enough
+    with patch.object(UnboundedRunSearch, "find", return_value=None):  # the run of the wider system is enough
         assert answer(text) is answer(text, "evaluator") is VIOLATED
 
 
@@ -274,7 +274,7 @@ def test_the_replay_of_a_wider_run_keeps_its_choices(test):
             timeouts <= 2
             Count <= 4
         """
-    with patch.object(EndlessRuns, "find", return_value=None):
+    with patch.object(UnboundedRunSearch, "find", return_value=None):
         assert answer(text) is VIOLATED
 
 
@@ -304,7 +304,7 @@ instance i
 
 @pytest.mark.parametrize("test", ["if ok", "if not ok"])
 def test_the_steps_before_a_loop_keep_their_choices(test):
-    with patch.object(EndlessRuns, "find", return_value=None):
+    with patch.object(UnboundedRunSearch, "find", return_value=None):
         assert answer(replaced(ATTEMPTS, ("if ok", test))) is VIOLATED
 
 
@@ -322,7 +322,7 @@ def test_a_limit_on_sent_messages_hides_no_run():
 def test_a_replay_that_uses_up_an_order_refutes_no_run(stride, expected):
     order = ("type Count = 0..", "order Count from zero"), ("= 20", "= zero"), ("Count <= 22", "Count = 3")
     edits = ("if ok", "if true"), (" or n > 20", ""), ("        n := n + 1\n", "        n := n.next\n" * stride)
-    with patch.object(EndlessRuns, "find", return_value=None):
+    with patch.object(UnboundedRunSearch, "find", return_value=None):
         assert answer(replaced(ATTEMPTS, *order, *edits)) is expected
 
 
@@ -465,8 +465,8 @@ instance i
     ids=["step", "on", "idle"],
 )
 def test_a_replay_that_neglects_one_choice_refutes_no_run(text, expected, monkeypatch):
-    monkeypatch.setattr(EndlessRuns, "find", lambda *_: None)
-    monkeypatch.setattr("quorate.search.liveness.disproving.endless.find.near_loose_ends", lambda *_: None)
+    monkeypatch.setattr(UnboundedRunSearch, "find", lambda *_: None)
+    monkeypatch.setattr("quorate.search.liveness.disproving.endless.find.search_near_break_offs", lambda *_: None)
     assert answer(text) is expected
 
 
@@ -526,8 +526,8 @@ def test_a_run_past_an_observed_end_is_neither_refuted_nor_confirmed(clause):
 @pytest.mark.parametrize(("more", "expected"), [("", {"Count"}), ("action put(a, b in Count)\n    total := a", set())])
 def test_a_number_that_a_step_chooses_keeps_its_bound(more, expected):
     spec = spec_of(backoff("delay := delay + 1", more=f"{rescue('delay > 250')}\n{more}"))
-    (graph,) = graphs_of(spec, first(spec))[1]
-    (larger,) = Confirmation.of(graph, spec, first(spec), Options(), None).bounds.past_constants()
+    (graph,) = liveness_graph_specs(spec, first(spec))[1]
+    (larger,) = RunClassifier.for_graph(graph, spec, first(spec), Options(), None).bounds.bounds_past_constants()
     assert larger.keys() == expected
 
 
@@ -535,7 +535,7 @@ def test_a_number_that_a_step_chooses_keeps_its_bound(more, expected):
 def test_an_undefined_clause_does_not_hide_the_run_of_another(engine):
     clauses = "eventually Client.confirmed", "6 / (25 - Client.tries) > 9 leads to true"
     text = replaced(RETRIES, *UNBOUNDED, ("tries < 3", "tries < 25"), (clauses[0], "\n    ".join(clauses)))
-    with patch.object(EndlessRuns, "find", return_value=None):
+    with patch.object(UnboundedRunSearch, "find", return_value=None):
         assert answer(text, engine) is VIOLATED
 
 
@@ -588,7 +588,7 @@ def test_a_limit_on_nodes_that_stop_is_a_claim_of_the_design():
 def test_a_run_with_more_faults_does_not_hide_one_without():
     tires = "    durable naps: 0..9 = 0\n    timeout nap\n        naps := min(naps + 1, 9)\n    action start"
     text = replaced(RESTARTS, ("    action start", tires), ("require running", "require running and naps < 9"))
-    with patch.object(EndlessRuns, "find", return_value=None):
+    with patch.object(UnboundedRunSearch, "find", return_value=None):
         assert answer(text + "    timeouts <= 1\n") is VIOLATED
 
 
@@ -727,8 +727,8 @@ def test_a_wider_run_is_replayed_with_its_losses(monkeypatch):
     busy = "    durable busy: Bool = false\n    action tidy\n        fair\n        busy := not busy\n"
     edits = (NETWORKS[0], NETWORKS[1]), ("    on Order\n", f"{busy}    on Order\n        require not busy\n")
     text = replaced(RETRIES, *edits, ("tries < 3", "tries < 20"))
-    monkeypatch.setattr("quorate.search.liveness.disproving.endless.find.near_loose_ends", lambda *_: None)
-    with patch.object(EndlessRuns, "find", return_value=None):
+    monkeypatch.setattr("quorate.search.liveness.disproving.endless.find.search_near_break_offs", lambda *_: None)
+    with patch.object(UnboundedRunSearch, "find", return_value=None):
         assert answer(text) is VIOLATED
     fixes = (" and tries < 20", ""), ("tries + 1", "min(tries + 1, 20)"), ("        require not busy\n", "")
     assert answer(replaced(text, *fixes)) is CLEAN
@@ -892,7 +892,7 @@ def test_a_wider_run_is_open_if_the_bounds_cannot_be_lifted():
 
 @pytest.mark.parametrize("part", ["System", "ClauseView", "judge_wider_run"])
 def test_a_wider_run_is_open_if_its_replay_cannot_begin(part, monkeypatch):
-    monkeypatch.setattr(EndlessRuns, "find", lambda *_: None)
+    monkeypatch.setattr(UnboundedRunSearch, "find", lambda *_: None)
     with patch.object(find, part, side_effect=TooCostly):
         found = result(verdict_of(WEARING_OUT, engine_named("interpreter"), threads=1), "L")
     assert "was not replayed" in found.open_run.message
@@ -1121,7 +1121,7 @@ def test_a_loop_is_not_refuted_by_other_choices():
 
 
 def test_an_open_run_is_shown_when_the_time_is_up():
-    with patch("quorate.search.liveness.check._Checker.abstract_failure", side_effect=Stopped("time")):
+    with patch("quorate.search.liveness.check._PropertyChecker.abstract_failure", side_effect=Stopped("time")):
         found = result(verdict_of(CONSTRAINED, engine_named("interpreter"), threads=1), "L")
     assert found.status is Status.UNKNOWN and found.open_run is not None
 

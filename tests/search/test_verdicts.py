@@ -8,7 +8,7 @@ from typing import Any, Literal
 import pytest
 from quorate.check.engines import engine
 from quorate.interpret.replay import NotARun
-from quorate.search.answer import DEADLOCK, ERROR, Answer, End, Found
+from quorate.search.answer import DEADLOCK, ERROR, Answer, End, SearchFinding
 from quorate.search.capabilities import Preserves
 from quorate.search.check import check
 from quorate.search.engine import Engine
@@ -330,7 +330,7 @@ def test_unused_actions_have_a_count_of_zero() -> None:
 # --- replay of runs that engines report -------------------------------------------------------------
 
 
-def claiming(*found: Found) -> Engine:
+def claiming(*found: SearchFinding) -> Engine:
     """An engine that claims to have found something."""
 
     def engine(problem: Problem, options: Options, progress: Any) -> Answer:
@@ -342,14 +342,14 @@ def claiming(*found: Found) -> Engine:
 @pytest.mark.parametrize(
     "found",
     [
-        Found(0, ((0, 0), (2, 0))),  # no such step
-        Found(0, ((1, 0), (2, 0), (3, 0))),  # not an initial state
-        Found(0, ((0, 0), (1, 0))),  # the invariant holds
-        Found(DEADLOCK, ((0, 0),)),  # there is a step
-        Found(ERROR, ((0, 0),)),  # no operation is undefined
+        SearchFinding(0, ((0, 0), (2, 0))),  # no such step
+        SearchFinding(0, ((1, 0), (2, 0), (3, 0))),  # not an initial state
+        SearchFinding(0, ((0, 0), (1, 0))),  # the invariant holds
+        SearchFinding(DEADLOCK, ((0, 0),)),  # there is a step
+        SearchFinding(ERROR, ((0, 0),)),  # no operation is undefined
     ],
 )
-def test_invalid_run_of_an_engine_is_rejected(found: Found) -> None:
+def test_invalid_run_of_an_engine_is_rejected(found: SearchFinding) -> None:
     spec = spec_of(COUNTER + "invariant Low\n    x < 3\n")
     with pytest.raises(NotARun):
         check(spec, first(spec), engine=claiming(found))
@@ -358,7 +358,7 @@ def test_invalid_run_of_an_engine_is_rejected(found: Found) -> None:
 def test_valid_run_of_an_engine_is_accepted() -> None:
     spec = spec_of(COUNTER + "invariant Low\n    x < 3\n")
     run = tuple((i, 0) for i in range(4))
-    verdict = check(spec, first(spec), engine=claiming(Found(0, run)))
+    verdict = check(spec, first(spec), engine=claiming(SearchFinding(0, run)))
     assert statuses(verdict)["Low"] is Status.VIOLATED
 
 

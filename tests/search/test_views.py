@@ -19,7 +19,7 @@ from quorate.report.formats.json import verdict_from_json, verdict_to_json
 from quorate.report.results import verdict_result
 from quorate.report.text.verdicts import answer
 from quorate.search.check import check
-from quorate.search.interpreted.history_errors import interpreter_of
+from quorate.search.interpreted.history_errors import search_interpreter
 from quorate.search.problem import Options, problem
 from quorate.source import Source, SpecError
 from quorate.verdict import Outcome, Status
@@ -176,7 +176,7 @@ def test_the_export_has_the_view_but_not_for_liveness():
 @pytest.mark.parametrize("symmetry", [False, True])
 def test_the_kernel_compiles_without_warnings(symmetry, tmp_path):
     spec, decl = typed(lamps())
-    interpreter, _ = interpreter_of(spec, decl, Options())
+    interpreter, _ = search_interpreter(spec, decl, Options())
     question = replace(problem(interpreter, Options()), view=applied_view(interpreter.spec, decl))
     (model := tmp_path / "generated.h").write_text(generate(question, 16, symmetry).text, encoding="utf-8")
     generated = ["-Wno-unused-parameter", "-Wno-unused-label"]  # as in every model

@@ -9,7 +9,7 @@ from quorate.language.passes.widening import counters
 from quorate.search.check import check
 from quorate.search.liveness import graphs
 from quorate.search.liveness.proving.abstraction.check import Failure
-from quorate.search.liveness.proving.wider import WiderSystem
+from quorate.search.liveness.proving.wider import OverApproximation
 from quorate.search.problem import Options
 from quorate.verdict import Status
 
@@ -20,7 +20,9 @@ from tests.search.retry_specs import retry_text
 from tests.search.token_specs import token_text
 
 ALL, WITHIN, VIOLATED, UNKNOWN = "all runs", "within the bounds", "violated", "unknown"
-WITHOUT_WIDER = patch.multiple(WiderSystem, satisfies=lambda *_: False, abstract_failure=lambda *_: Failure.COARSE)
+WITHOUT_WIDER = patch.multiple(
+    OverApproximation, satisfies=lambda *_: False, abstract_failure=lambda *_: Failure.COARSE
+)
 
 
 def answer(text, engine="evaluator"):

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 from quorate.search.check import check
-from quorate.search.interpreted.reference import up_to
+from quorate.search.interpreted.reference import interpreter_up_to
 from quorate.search.problem import Options
 from quorate.verdict import Outcome
 
@@ -30,7 +30,7 @@ def case(name: str) -> Case:
 
 @each_spec
 def test_the_interpreter_finds_the_stated_values(name: str) -> None:
-    verdict = check(case(name).spec, case(name).decl, Options(), engine=up_to(1000))
+    verdict = check(case(name).spec, case(name).decl, Options(), engine=interpreter_up_to(1000))
     assert verdict.outcome is Outcome.PASSED
 
 

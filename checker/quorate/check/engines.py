@@ -16,8 +16,8 @@ from quorate.interpret.metered import MeteredInterpreter
 from quorate.language import ir
 from quorate.search.answer import Answer, End, TooManyStates
 from quorate.search.capabilities import Accepts, Preserves
-from quorate.search.engine import Engine, Unavailable, nothing
-from quorate.search.interpreted.reference import INTERPRETER, reference_runs, up_to
+from quorate.search.engine import Engine, Unavailable, empty_answer
+from quorate.search.interpreted.reference import INTERPRETER, interpreter_up_to, reference_runs
 from quorate.search.liveness.fair_steps import FairSteps
 from quorate.search.liveness.questions import FairRuns
 from quorate.search.problem import Options, Problem
@@ -152,7 +152,7 @@ class _StagedEngine:
                 if is_compiled and self.on_boundary:
                     self.on_boundary(problem)
             except STOPS as stop:
-                stopped = nothing(problem, End.by(stop))
+                stopped = empty_answer(problem, End.from_exception(stop))
                 return replace(stopped, engine=_NATIVE.name, preserves=_NATIVE.preserves, seconds=clock.seconds)
             spent, result = clock.seconds, stage.search(problem, options, progress)
             if isinstance(result, Refusal) and is_compiled:
@@ -217,11 +217,11 @@ def _explore_trial(problem: Problem, options: Options, _: OnProgress, *, on_disk
     meter = Meter(WORK_BEFORE_COMPILER if is_last else TRIAL_WORK)
     try:
         metered = MeteredInterpreter(problem.interpreter, meter)
-        return up_to(SMALL_STATES).explore(replace(problem, interpreter=metered), options, None)
+        return interpreter_up_to(SMALL_STATES).explore(replace(problem, interpreter=metered), options, None)
     except (TooCostly, RecursionError):
         if has_compiler():
             raise TooCostly from None
-        return up_to(SMALL_STATES).explore(problem, options, None)
+        return interpreter_up_to(SMALL_STATES).explore(problem, options, None)
     finally:
         meter.limit = sys.maxsize  # states that are kept refer to this interpreter
 

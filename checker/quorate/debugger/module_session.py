@@ -18,7 +18,7 @@ from quorate.debugger.until import COMPILED_STATES
 from quorate.debugger.walk import DisabledSteps, NamedStep, StepReasons, Walk, command_error
 from quorate.report.formats.step_names import stored_event
 from quorate.report.text.trace import event_text
-from quorate.search.answer import Answer, End, Found
+from quorate.search.answer import Answer, End, SearchFinding
 from quorate.search.problem import Options
 from quorate.search.progress import OnProgress
 from quorate.tla.configuration import Word
@@ -194,7 +194,7 @@ class ModuleSession(Walk[Successor]):
         if not isinstance(is_true, bool):
             raise command_error(f"`{text}` is not a condition", "compare it with a value")
         if is_true:
-            return Answer(End.FOUND, 1, 0, 0, 1, (), (), {}, (Found(0, ()),))
+            return Answer(End.FOUND, 1, 0, 0, 1, (), (), {}, (SearchFinding(0, ()),))
         if cut := self._last_cut():
             return Answer(End.COMPLETE, 1, 0, 0, 0, (), (), {Constraint(cut): 1}, ())
         answer, run = stepper.nearest(self._run[-1], stepper.system.state_formula(word), options, progress)

@@ -9,7 +9,7 @@ from quorate.hunt.liveness import ROUNDS_PER_TURN, LivenessHunt
 from quorate.hunt.rounds import Hunt, run_rounds
 from quorate.language import ir
 from quorate.search.answer import Answer, End
-from quorate.search.interpreted.left_out import with_left_out
+from quorate.search.interpreted.left_out import with_excluded_starts
 from quorate.search.liveness.results import LivenessResults
 from quorate.search.problem import Options, Problem
 from quorate.search.progress import OnProgress
@@ -44,7 +44,7 @@ def hunt_with_liveness(
             fair.take_turn()  # the first turn has only short rounds
         return has_enough(of_safety=False)
 
-    answer = with_left_out(problem, options, lambda: run_rounds(problem, plan, options, progress, after_round))
+    answer = with_excluded_starts(problem, options, lambda: run_rounds(problem, plan, options, progress, after_round))
     end, of_safety = answer.end, answer.end is End.FOUND
     is_stopped = any(found.subject in problem.stop_on for found in answer.found)
     if end in (End.FOUND, End.COMPLETE, End.STATES) and not is_stopped:
@@ -53,7 +53,7 @@ def hunt_with_liveness(
                 fair.take_turn()
             end = End.STATES if of_safety and names - fair.violated.keys() else end
         except STOPS as stop:
-            end = End.by(stop)
+            end = End.from_exception(stop)
     if end is not End.INTERRUPTED and has_enough(of_safety=of_safety):
         end = End.FOUND
     return replace(_add_liveness_counts(answer, problem, fair), end=end), fair.results()

@@ -17,7 +17,7 @@ from quorate.native.fair_goals import FairGoals
 from quorate.native.library import MAX_TRUNCATED_RUNS, Stop
 from quorate.native.models import state_of
 from quorate.native.walks.walker import WalkSearch, WalkTask
-from quorate.search.liveness.questions import FoundRun, Lead
+from quorate.search.liveness.questions import FoundRun, TruncatedRun
 
 
 class FairWalker(NoveltyWalker):
@@ -89,10 +89,12 @@ class FairRound(WalkSearch):
             (c, FoundRun(tuple(self._take_states(each)), each.loop_from, choice.names)) for each, (c, choice) in found
         ]
 
-    def truncated_runs(self) -> list[Lead]:
+    def truncated_runs(self) -> list[TruncatedRun]:
         """The truncated runs that the search has found. Call it once, after `run`."""
         found = ((each, self._choices[each.target]) for each in self._truncated or () if each.states)
-        return [Lead(clause, choice.names, each.passes, self._take_states(each)) for each, (clause, choice) in found]
+        return [
+            TruncatedRun(clause, choice.names, each.passes, self._take_states(each)) for each, (clause, choice) in found
+        ]
 
     def _take_states(self, lasso: CLasso) -> Iterator[State]:
         """The states of a lasso, whose memory is freed at once."""

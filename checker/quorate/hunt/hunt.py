@@ -17,12 +17,12 @@ from quorate.language.analyses.liveness import checked_liveness
 from quorate.language.load import requested_invariants
 from quorate.language.passes.pipelines import prepare_for_instance, prepare_for_safety
 from quorate.search.answer import DEADLOCK, Answer, End
-from quorate.search.check import Extent, extent, to_verdict
+from quorate.search.check import Extent, search_extent, to_verdict
 from quorate.search.engine import Unavailable
 from quorate.search.interpreted.declared import replay_declared
-from quorate.search.interpreted.history_errors import unchecked_history
-from quorate.search.interpreted.left_out import with_left_out
-from quorate.search.liveness.results import LivenessResults, doubt_reason
+from quorate.search.interpreted.history_errors import unchecked_history_notes
+from quorate.search.interpreted.left_out import with_excluded_starts
+from quorate.search.liveness.results import LivenessResults, suspected_run_reason
 from quorate.search.problem import Options, Problem, problem
 from quorate.search.progress import OnProgress
 from quorate.search.reporting.terminal_advice import terminal_advice
@@ -87,16 +87,16 @@ def run_hunt(
                 asked = _requested_names(problem, options, witnesses, liveness)
                 answer, results = hunt_with_liveness(spec, problem, asked, plan, options, progress)
             else:
-                answer = with_left_out(problem, options, lambda: run_rounds(problem, plan, options, progress))
+                answer = with_excluded_starts(problem, options, lambda: run_rounds(problem, plan, options, progress))
                 results = LivenessResults(())
         except Unavailable as reason:
             raise needs_compiler_error(reason) from None
         verdict = verdict_of(problem, answer, plan, options, results)
         replay_declared(spec, (*verdict.properties, *verdict.open_runs))
-    notes = (*answer.notes, *results.notes, *unchecked_history(spec, decl, problem.interpreter.spec))
+    notes = (*answer.notes, *results.notes, *unchecked_history_notes(spec, decl, problem.interpreter.spec))
     verdict = replace(verdict, notes=(*notes, *terminal_advice(problem.interpreter, answer, verdict)))
     if verdict.doubts and answer.end is End.FOUND and verdict.assurance is Assurance.INCONCLUSIVE:
-        verdict = replace(verdict, reason=doubt_reason([p.name for p in verdict.doubts]))
+        verdict = replace(verdict, reason=suspected_run_reason([p.name for p in verdict.doubts]))
     if liveness:
         return verdict, results
     checked = prepare_for_instance(spec, decl)
@@ -200,4 +200,4 @@ def extent_of_hunt(answer: Answer, options: Options) -> Extent:
         case End.STATES:
             return Extent(Assurance.INCONCLUSIVE, "the hunt ended after its last round", cut="states")
         case _:
-            return extent(answer, options)
+            return search_extent(answer, options)

@@ -1,6 +1,6 @@
 """The hunt for fair runs that violate liveness properties. It never says that a property holds.
 
-It has the graphs of `search.liveness.check`, but each round samples only a part of one. The same `Confirmation` judges
+It has the graphs of `search.liveness.check`, but each round samples only a part of one. The same `RunClassifier` judges
 the runs that it finds. As in `rounds`, results count in order, so a seed repeats the hunt on any number of threads.
 """
 
@@ -40,13 +40,13 @@ from quorate.native.library import SearchEnd
 from quorate.native.walks.walker import WalkResult, WalkTask, first_capacity
 from quorate.search.engine import Unavailable
 from quorate.search.interpreted.simulate import WalkProgress
-from quorate.search.liveness.disproving.confirmation import Confirmation
-from quorate.search.liveness.disproving.judgement import Confirmed, Open
-from quorate.search.liveness.disproving.longer.fairness import doubt_about_ends
-from quorate.search.liveness.disproving.longer.resizing import larger
-from quorate.search.liveness.graphs import graphs_of, unsupported
-from quorate.search.liveness.questions import FoundRun, Lead
-from quorate.search.liveness.results import LivenessResults, unknown
+from quorate.search.liveness.disproving.confirmation import RunClassifier
+from quorate.search.liveness.disproving.judgement import ConfirmedRun, OpenRun
+from quorate.search.liveness.disproving.longer.fairness import order_end_reason
+from quorate.search.liveness.disproving.longer.resizing import resized_interpreter
+from quorate.search.liveness.graphs import liveness_graph_specs, unsupported_results
+from quorate.search.liveness.questions import FoundRun, TruncatedRun
+from quorate.search.liveness.results import LivenessResults, undecided_result
 from quorate.search.problem import Options, Problem
 from quorate.search.progress import OnProgress, Progress
 from quorate.source import SpecError
@@ -77,13 +77,16 @@ MAX_RUNS = 16
 
 _UNDEFINED = "not checked in all states: a liveness formula is undefined in one. `quorate check` shows the run to it"
 
-_Outcome: TypeAlias = tuple[WalkResult, list[tuple[ir.LeadsTo, FoundRun]], list[Lead]]
+_Outcome: TypeAlias = tuple[WalkResult, list[tuple[ir.LeadsTo, FoundRun]], list[TruncatedRun]]
 
 
 class _FairGraph:
-    """A spec of `graphs_of`, which is compiled when a round first needs it. Its methods may raise Unavailable."""
+    """A spec of `liveness_graph_specs`, which is compiled when a round first needs it.
 
-    def __init__(self, confirmation: Confirmation, interpreter: Interpreter, capacity: int) -> None:
+    Its methods may raise Unavailable.
+    """
+
+    def __init__(self, confirmation: RunClassifier, interpreter: Interpreter, capacity: int) -> None:
         self.confirmation, self.interpreter = confirmation, interpreter
         self._walker: FairWalker | None = None
         self._starts: dict[str, list[State]] = {}
@@ -96,7 +99,9 @@ class _FairGraph:
         In a short order, a run that recovers can last longer than one that needs some elements to get stuck.
         """
         spec, orders = self.interpreter.spec, self.confirmation.bounds.orders
-        interpreter = larger(self.interpreter.instance, spec, {name: n + MORE_ELEMENTS for name, n in orders.items()})
+        interpreter = resized_interpreter(
+            self.interpreter.instance, spec, {name: n + MORE_ELEMENTS for name, n in orders.items()}
+        )
         return _FairGraph(self.confirmation, interpreter, min(2 * self._capacity, MAX_CAPACITY))
 
     @cached_property
@@ -151,16 +156,16 @@ class _HuntedProperty:
     """The last rounds that have run out of new states."""
     has_unconfirmed: bool = False
     has_looked_beyond: bool = False
-    truncated: list[Lead] = field(default_factory=list)
+    truncated: list[TruncatedRun] = field(default_factory=list)
     """Those of this turn."""
     can_lengthen: bool = True
-    suspected_run: Open | None = None
+    suspected_run: OpenRun | None = None
     """The first run of the instance that is open."""
 
     @property
     def open_run(self) -> PropertyResult | None:
-        found = self.suspected_run or self.graph.confirmation.endless.open_run(self.property_)
-        return None if found is None else self.graph.confirmation.result(found)
+        found = self.suspected_run or self.graph.confirmation.unbounded.open_run(self.property_)
+        return None if found is None else self.graph.confirmation.result_with_run(found)
 
     @property
     def is_suspected(self) -> bool:
@@ -250,7 +255,7 @@ class LivenessHunt:
                     walking.stop()
         for hunted in self._open_properties() if self.plan.follows_leads else ():
             if run := self._find_unbounded_run(hunted, memory):
-                hunted.result = hunted.graph.confirmation.result(run)
+                hunted.result = hunted.graph.confirmation.result_with_run(run)
                 if hunted.result.status is Status.VIOLATED:
                     self.violated[hunted.result.name] = hunted.result
 
@@ -258,7 +263,7 @@ class LivenessHunt:
         """A result for each property. One without a violation is unknown."""
         others = [*(each.result for each in self._hunted or () if each.result), *self._refused]
         known = {result.name: result for result in reversed(others)} | self.violated
-        found = tuple(known.get(p.name) or unknown(p, "not violated so far") for p in self.properties)
+        found = tuple(known.get(p.name) or undecided_result(p, "not violated so far") for p in self.properties)
         open_runs = {run.name: run for each in self._hunted or () if (run := each.open_run)}
         found = tuple(each if each.trace else replace(each, open_run=open_runs.get(each.name)) for each in found)
         results = LivenessResults(found, states=self.states, unseen=frozenset(p.name for p in found).difference(known))
@@ -271,11 +276,13 @@ class LivenessHunt:
         return replace(results, notes=(note,))
 
     def _prepare_properties(self) -> list[_HuntedProperty]:
-        if refused := unsupported(self.spec, self.decl):
+        if refused := unsupported_results(self.spec, self.decl):
             self._refused = refused
             return []
-        _, specs, self._refused = graphs_of(self.spec, self.decl)
-        judges = (Confirmation.of(each, self.spec, self.decl, self.options, self._forward_progress) for each in specs)
+        _, specs, self._refused = liveness_graph_specs(self.spec, self.decl)
+        judges = (
+            RunClassifier.for_graph(each, self.spec, self.decl, self.options, self._forward_progress) for each in specs
+        )
         graphs = (_FairGraph(j, j.steps.interpreter, first_capacity(j.steps.interpreter.spec)) for j in judges)
         return [_HuntedProperty(graph, property_) for graph in graphs for property_ in graph.interpreter.spec.liveness]
 
@@ -292,7 +299,9 @@ class LivenessHunt:
                     hunted.rounds += 1
                     return hunted, walking
             except Unavailable as reason:
-                hunted.result = unknown(hunted.property_, f"not checked: a hunt needs compiled code, but {reason}")
+                hunted.result = undecided_result(
+                    hunted.property_, f"not checked: a hunt needs compiled code, but {reason}"
+                )
             hunted.is_hunted = False
         return None
 
@@ -309,7 +318,7 @@ class LivenessHunt:
         strategy = draw_strategy(choose_views, facts, chance) if choose_views else usual_strategy(facts, chance)
         task = WalkTask(starts, chance.getrandbits(64), steps, memory)
         is_last = number % ROUNDS_PER_TURN == ROUNDS_PER_TURN - 1
-        with_truncated = self.plan.follows_leads and is_last and graph.confirmation.endless.can_search(property_)
+        with_truncated = self.plan.follows_leads and is_last and graph.confirmation.unbounded.can_search(property_)
         most = MAX_RUNS if hunted.has_unconfirmed else 1
         return FairRound(walker, graph.goals, property_, task, strategy, most, with_leads=with_truncated)
 
@@ -321,7 +330,7 @@ class LivenessHunt:
             self._record_round(hunted, *future.result()[:2])
             raise
         if walking.is_undefined:
-            hunted.result = hunted.result or unknown(hunted.property_, _UNDEFINED)
+            hunted.result = hunted.result or undecided_result(hunted.property_, _UNDEFINED)
         hunted.truncated += truncated
         return self._record_round(hunted, result, runs)
 
@@ -359,24 +368,28 @@ class LivenessHunt:
         confirmation = hunted.graph.confirmation
         for clause, run in runs:
             with suppress(EvaluationError):  # a step beside the loop is undefined, which the hunt for safety reports
-                match confirmation.judge(hunted.property_, clause, run):
-                    case Confirmed(found):
+                match confirmation.classify(hunted.property_, clause, run):
+                    case ConfirmedRun(found):
                         self.violated[found.name] = found
                         return True
-                    case Open() as suspected:  # a search of all states may still refute it, so it does not end a check
+                    case (
+                        OpenRun() as suspected
+                    ):  # a search of all states may still refute it, so it does not end a check
                         hunted.suspected_run = hunted.suspected_run or suspected
-                hunted.result = hunted.result or unknown(hunted.property_, doubt_about_ends(confirmation.bounds))
+                hunted.result = hunted.result or undecided_result(
+                    hunted.property_, order_end_reason(confirmation.bounds)
+                )
             hunted.has_unconfirmed = True
         return False
 
-    def _find_unbounded_run(self, hunted: _HuntedProperty, memory: int) -> Confirmed | Open | None:
+    def _find_unbounded_run(self, hunted: _HuntedProperty, memory: int) -> ConfirmedRun | OpenRun | None:
         """A run that the bounds hide.
 
         If no truncated run of the turn gives one, a round with longer orders is tried.
         """
         graph, unbounded, truncated, hunted.truncated = (
             hunted.graph,
-            hunted.graph.confirmation.endless,
+            hunted.graph.confirmation.unbounded,
             hunted.truncated,
             [],
         )
@@ -388,7 +401,7 @@ class LivenessHunt:
         if not truncated or hunted.is_suspected:
             return None
         on_loop = partial(self._report_progress, is_confirming=True)
-        run = unbounded.follow(hunted.property_, truncated, graph.interpreter, self.states, on_loop)
+        run = unbounded.continue_truncated_runs(hunted.property_, truncated, graph.interpreter, self.states, on_loop)
         if run is None and unbounded.bounds.orders and hunted.can_lengthen and not hunted.idle:
             try:
                 truncated = self._longer_truncated_runs(hunted, memory)
@@ -396,10 +409,12 @@ class LivenessHunt:
                 hunted.can_lengthen = False
             else:
                 worth = LONGER_WORK_FACTOR * self.states
-                run = unbounded.follow(hunted.property_, truncated, graph.longer_graph.interpreter, worth, on_loop)
+                run = unbounded.continue_truncated_runs(
+                    hunted.property_, truncated, graph.longer_graph.interpreter, worth, on_loop
+                )
         return run
 
-    def _longer_truncated_runs(self, hunted: _HuntedProperty, memory: int) -> list[Lead]:
+    def _longer_truncated_runs(self, hunted: _HuntedProperty, memory: int) -> list[TruncatedRun]:
         graph, property_ = hunted.graph.longer_graph, hunted.property_
         chance = Random(f"leads {self.plan.seed} {hunted.rounds}")
         if not (starts := graph.starts(property_, chance)):

@@ -27,7 +27,7 @@ from quorate.native.engine import POLL_SECONDS, SECONDS_PER_CHARACTER
 from quorate.native.kernels import MAX_CAPACITY
 from quorate.native.library import SearchEnd
 from quorate.native.walks.walker import LabelledRun, WalkResult, WalkSearch, WalkTask, first_capacity
-from quorate.search.answer import Answer, End, Found
+from quorate.search.answer import Answer, End, SearchFinding
 from quorate.search.capabilities import Preserves
 from quorate.search.interpreted.simulate import WalkProgress
 from quorate.search.problem import Options, Problem
@@ -179,7 +179,7 @@ class Hunter(ABC):
                 while (end := self._advance()) is None:
                     pass
             except STOPS as stop:
-                end = End.by(stop)
+                end = End.from_exception(stop)
             finally:
                 self.stop_rounds()
         if end in (End.TIME, End.INTERRUPTED):
@@ -264,7 +264,7 @@ class Hunter(ABC):
         stops: list[Cause] = []
         left = self.options.budget.seconds_left
         budget = Budget(None if left is None else max(left, MIN_SHORTENING_SECONDS))
-        found = [Found(subject, self._shorten_run(subject, budget, stops)) for subject in self.found]
+        found = [SearchFinding(subject, self._shorten_run(subject, budget, stops)) for subject in self.found]
         end = End.INTERRUPTED if "interrupted" in stops else end
         notes = ["the time ran out while the run was made shorter"] * ("time" in stops and end is End.FOUND)
         return Answer(

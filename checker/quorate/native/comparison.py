@@ -18,7 +18,7 @@ from quorate.native.compiler.state_packing import TooLong
 from quorate.native.library import LevelSample, Library, Search, Settings
 from quorate.native.models import CALL_WORK, NativeModel
 from quorate.search.answer import Answer, End
-from quorate.search.interpreted.sample import EnginesDiffer, SampledSteps, work_for
+from quorate.search.interpreted.sample import EnginesDiffer, SampledSteps, sample_work
 from quorate.search.problem import Problem
 
 _RUNS = 4  # from the initial states
@@ -37,9 +37,9 @@ def compare_with_interpreter(
     problem: Problem, model: NativeModel, library: Library, stored: StoredStates, answer: Answer
 ) -> None:
     """Test the answer of a search that is complete, or complete to its depth. Raises EnginesDiffer and OutOfMemory."""
-    sample = SampledSteps(problem, {each.subject for each in answer.found}, work_for(answer.transitions))
+    sample = SampledSteps(problem, {each.subject for each in answer.found}, sample_work(answer.transitions))
     last = answer.depth if answer.end is End.DEPTH else None
-    with closing(library.search(Settings(1, (), memory=1 << 20, slots=1))) as stepper, sample.exploring():
+    with closing(library.search(Settings(1, (), memory=1 << 20, slots=1))) as stepper, sample.explore_then_check():
         comparison = _Comparison(sample, model, library, stored, stepper, last)
         interleave_runs(comparison.compare_run, stored.samples(), max(answer.depth - (last is not None), 0))
 
@@ -79,7 +79,7 @@ class _Comparison:
             if may_hide and (start is None or depth > start.depth):
                 self._require_stored(state, depth)
                 return
-            if not sample.reach(state):
+            if not sample.add_reached(state):
                 return
             self._require_stored(state, depth)
             if depth == self._last:

@@ -25,11 +25,11 @@ from quorate.native.library import Counts, Library, OutOfMemory, Search, SearchE
 from quorate.native.models import GeneratedModel, NativeModel, packed_form, state_of
 from quorate.native.spread import measure_spread
 from quorate.native.symmetric_runs import concretise_run
-from quorate.search.answer import DEADLOCK, ERROR, Answer, End, Found
-from quorate.search.engine import GOALS, nothing, require
+from quorate.search.answer import DEADLOCK, ERROR, Answer, End, SearchFinding
+from quorate.search.engine import GOALS, empty_answer, require_supported
 from quorate.search.problem import Options, Problem
-from quorate.search.progress import LEVELS, Growth, Progress
-from quorate.search.visited import Visited
+from quorate.search.progress import GROWTH_LEVELS, Growth, Progress
+from quorate.search.visited import VisitedStates
 from quorate.support import machine
 from quorate.support.budget import STOPS, UNLIMITED, Budget, Stopwatch, cause_of
 from quorate.support.machine import memory_used
@@ -89,7 +89,7 @@ def explore(
     Raises Unavailable if there is no compiler or the engine does not support something, and SpecError if an initial
     value is undefined.
     """
-    require(ALLOWED, problem)
+    require_supported(ALLOWED, problem)
     clock = clock or Stopwatch()
     symmetry = options.symmetry is not False and not problem.exact
     unused = ("hash compaction is not used: the instance has a view",) if problem.view and options.hash_compact else ()
@@ -106,7 +106,7 @@ def explore(
                 work = CompileJob(program.text, ("HASH_COMPACT",) if options.hash_compact else (), THOROUGH)
                 library, better = load_first_library(work, options.budget)
         except STOPS as stop:
-            return replace(nothing(problem, End.by(stop)), seconds=clock.seconds)
+            return replace(empty_answer(problem, End.from_exception(stop)), seconds=clock.seconds)
         monitor = SearchMonitor(progress, clock, Optimiser(better))
         answer = (searcher or _search_in_memory)(problem, options, program, library, monitor)
         if answer is not None:
@@ -143,7 +143,7 @@ class SearchMonitor:
         counts = search.counts()
         waiting, seconds = counts.states - counts.expanded, self.clock.seconds
         now = Progress(counts.states, counts.transitions, counts.depth, waiting, seconds, found=search.found_numbers())
-        return replace(now, growth=Growth(search.level_sizes(LEVELS), counts.seconds, counts.bytes))
+        return replace(now, growth=Growth(search.level_sizes(GROWTH_LEVELS), counts.seconds, counts.bytes))
 
     def report(self, search: Search) -> None:
         if self.progress is not None and not search.stopped:
@@ -196,7 +196,7 @@ def _search_in_memory(
     try:
         search = library.search(replace(settings(problem, options), starts=starts))
     except OutOfMemory:
-        return nothing(problem, End.MEMORY)
+        return empty_answer(problem, End.MEMORY)
 
     def state(number: int) -> State:
         return state_of(program, search.state(number))
@@ -207,7 +207,7 @@ def _search_in_memory(
         monitor.report_limit(search, outcome)
         if outcome is SearchEnd.CAPACITY:
             monitor.used_bits = search.used_bits()
-            return nothing(problem, End(search.stopped)) if search.stopped else None
+            return empty_answer(problem, End(search.stopped)) if search.stopped else None
         model = GeneratedModel(program, problem.interpreter.instance)
         answer = build_answer(problem, model, library, search, End(search.stopped) if search.stopped else outcome.end)
         if problem.marked is not None:
@@ -217,7 +217,7 @@ def _search_in_memory(
         if keep is not None:
             is_kept = True
             weakref.finalize(state, search.close)
-            keep(Visited(problem.interpreter, answer, state))
+            keep(VisitedStates(problem.interpreter, answer, state))
         return answer
     finally:
         monitor.close()
@@ -269,7 +269,7 @@ def _hash_compaction_note(states: int) -> str:
 
 def _collect_findings(
     problem: Problem, model: NativeModel, library: Library, search: SearchResults
-) -> tuple[Found, ...]:
+) -> tuple[SearchFinding, ...]:
     """All findings, with their runs as Python values. Probes have no run."""
     subjects = problem.subjects
     found = []
@@ -279,7 +279,7 @@ def _collect_findings(
         if finding is None or problem.ignores(subject) or (subject == DEADLOCK and not problem.deadlock):
             continue
         if subject >= 0 and problem.goals[subject].kind == "probe":
-            found.append(Found(subject, ()))
+            found.append(SearchFinding(subject, ()))
             continue
         depth, is_step = finding
         length = depth + 1 + is_step
@@ -294,7 +294,7 @@ def _collect_findings(
                 run = concretise_run(problem, subject, is_step, forms, canonical)
             else:
                 run = tuple(model.unpack_state(state) for state in packed)
-            found.append(Found(subject, run))
+            found.append(SearchFinding(subject, run))
     return tuple(sorted(found, key=lambda each: (len(each.run), each.subject)))
 
 

@@ -14,7 +14,7 @@ from quorate.native.comparison import StatePacker, interleave_runs
 from quorate.native.compiler.lower.functions.actions import FIRST_GOAL
 from quorate.native.library import FairNode, LevelSample, Library, NativeFairGraph, Search
 from quorate.native.models import NativeModel
-from quorate.search.interpreted.sample import EnginesDiffer, SampledSteps, work_for
+from quorate.search.interpreted.sample import EnginesDiffer, SampledSteps, sample_work
 from quorate.search.liveness.fair_steps import Enabled, FairSteps, Group
 from quorate.search.problem import Problem
 
@@ -27,8 +27,8 @@ def compare_graph(
 ) -> None:
     """Test the graph of a complete search, whose goals are the formulas. Raises EnginesDiffer."""
     counts = search.counts()
-    sample = SampledSteps(problem, range(len(problem.goals)), work_for(counts.transitions))
-    with sample.exploring():
+    sample = SampledSteps(problem, range(len(problem.goals)), sample_work(counts.transitions))
+    with sample.explore_then_check():
         interleave_runs(_Comparison(sample, model, library, graph).compare_run, search.samples(), counts.depth)
 
 
@@ -45,7 +45,7 @@ class _Comparison:
         while True:
             if (stored := packing.canonical_form(packed := packing.pack(state))) != packed:
                 state = packing.unpack(stored)
-            if not sample.reach(state):
+            if not sample.add_reached(state):
                 return
             node = self._graph.node(stored)
             if node is None or (depth == 0 and not node.initial):

@@ -17,7 +17,7 @@ from quorate.native.compiler.lower.encoding import encoding_of
 from quorate.native.compiler.lower.functions.actions import FIRST_GOAL
 from quorate.native.compiler.shapes import UnsupportedError
 from quorate.native.kernels import FIRST_CAPACITY
-from quorate.search.liveness.bound_names import values_of
+from quorate.search.liveness.bound_names import bound_name_values
 from quorate.search.problem import Goal
 from quorate.source import Span
 from quorate.support.frozen import frozen
@@ -66,7 +66,7 @@ class FairGoals:
         domains = self.interpreter.instance.valuations[0].domains
         types, computed = (
             {b.uid: _require_literal_type(domains, b.type) for b in clause.binders},
-            values_of(self.interpreter, clause),
+            bound_name_values(self.interpreter, clause),
         )
         pools = (
             dict.fromkeys([*domains.values(types[b.uid], b.span), *computed.get(b.uid, ())]) for b in clause.binders

@@ -34,8 +34,8 @@ from quorate.native.library import (
 from quorate.native.models import GeneratedModel, NativeModel
 from quorate.native.spread import mask_of
 from quorate.search.answer import TooManyStates
-from quorate.search.engine import GOALS, Unavailable, require
-from quorate.search.liveness.questions import FoundRun, Lead, Question, counting
+from quorate.search.engine import GOALS, Unavailable, require_supported
+from quorate.search.liveness.questions import FoundRun, RunQuery, TruncatedRun, counting_states_on_stop
 from quorate.search.problem import Options, Problem
 from quorate.search.progress import Progress
 from quorate.support.budget import Limit, Stopped, Stopwatch, stop_for
@@ -80,7 +80,7 @@ class NativeRuns:
     release: Callable[[], None] = lambda: None
     notes: tuple[str, ...] = ()
 
-    def find(self, question: Question) -> FoundRun | None:
+    def find(self, question: RunQuery) -> FoundRun | None:
         for choice, wanted in self._queries(question):
             found = self.graph.find_run(wanted)
             self._check_graph_status()
@@ -90,7 +90,7 @@ class NativeRuns:
         self.compare()
         return None
 
-    def dead_end(self, question: Question) -> Sequence[State] | None:
+    def dead_end(self, question: RunQuery) -> Sequence[State] | None:
         for _, wanted in self._queries(question):
             found = self.graph.dead_end(wanted)
             self._check_graph_status()
@@ -98,16 +98,17 @@ class NativeRuns:
                 return tuple(map(self.model.unpack_state, found[0]))
         return None
 
-    def leads(self, property_: ir.Liveness) -> Iterator[Lead]:
+    def truncated_runs(self, property_: ir.Liveness) -> Iterator[TruncatedRun]:
         for clause in property_.clauses:
-            for choice, wanted in self._queries(Question(property_, clause)):
+            for choice, wanted in self._queries(RunQuery(property_, clause)):
                 found = self.graph.truncated_runs(wanted)
                 self._check_graph_status()
                 yield from (
-                    Lead(clause, choice.names, passes, map(self.model.unpack_state, run)) for passes, run in found
+                    TruncatedRun(clause, choice.names, passes, map(self.model.unpack_state, run))
+                    for passes, run in found
                 )
 
-    def _queries(self, question: Question) -> Iterator[tuple[GoalChoice, NativeQuery]]:
+    def _queries(self, question: RunQuery) -> Iterator[tuple[GoalChoice, NativeQuery]]:
         spec, property_, clause = self.goals.interpreter.spec, question.property_, question.clause
         excluded = [action.qualified in property_.excluded for action in spec.actions]
         for choice in self._choices(clause):
@@ -125,10 +126,10 @@ class NativeRuns:
         except Unavailable:  # renaming needs nothing but memory
             raise Stopped("memory") from None
 
-    def begins(self, clause: ir.LeadsTo) -> bool:
+    def has_true_premise(self, clause: ir.LeadsTo) -> bool:
         return any(self.graph.goals_occur(choice.premise) for choice in self.goals.choices[id(clause)])
 
-    def limited(self) -> bool:
+    def bound_disables_fair_step(self) -> bool:
         return self.graph.bound_cuts_fair_step()
 
     def meets_bound(self, clause: ir.LeadsTo | None) -> bool:
@@ -164,7 +165,7 @@ def native_runs(
         with compile_errors_as_unavailable():
             goals = FairGoals(interpreter)
             problem = Problem(interpreter, tuple(goals.goals), exact=True)
-            require(ALLOWED, problem)
+            require_supported(ALLOWED, problem)
             program = generate(problem, capacity, options.symmetry is not False, fairness=True)
             library = Library(
                 build(CompileJob(program.text, (), THOROUGH if states > OPTIMISE_FROM_STATES else QUICK, FAIR_RUNS))
@@ -197,7 +198,7 @@ def explore_fair_runs(
         search = library.search(settings(problem, replace(options, depth=None)))
     except OutOfMemory:
         raise Stopped("memory") from None
-    with ExitStack() as unless_returned, counting(lambda: search.counts().states):
+    with ExitStack() as unless_returned, counting_states_on_stop(lambda: search.counts().states):
         unless_returned.callback(search.close)
         outcome = run(search)
         if search.stopped:

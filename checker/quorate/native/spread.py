@@ -9,7 +9,7 @@ from quorate.language import ir
 from quorate.native.compiler.shapes import bits
 from quorate.native.compiler.state_packing import Field, Layout
 from quorate.native.library import Search
-from quorate.search.reporting.spread import parts_of, ranked
+from quorate.search.reporting.spread import sorted_spread, variable_groups
 from quorate.support.budget import Stopwatch
 from quorate.verdict.coverage import Spread, VariableSpread
 
@@ -24,7 +24,7 @@ class _Sketch(ctypes.Structure):
 
 def measure_spread(spec: ir.Spec, layout: Layout, search: Search) -> Spread | None:
     """The spread of as many states of a search that has ended as can be read in `MAX_SECONDS`."""
-    parts = parts_of(spec)
+    parts = variable_groups(spec)
     groups = [layout.fields, *(tuple(layout.fields[i] for i in part) for part in parts.values())]
     masks = [mask_of(group).to_bytes(8 * layout.state_words, "little") for group in groups]
     try:
@@ -42,7 +42,7 @@ def measure_spread(spec: ir.Spec, layout: Layout, search: Search) -> Spread | No
         return done if sketch.level and count > done * (1 - _NOISE) else count
 
     variables = map(VariableSpread, parts, map(distinct, sketches[1::2]), map(distinct, sketches[2::2]))
-    return ranked(done, variables, estimated=any(each.level for each in sketches)) if done else None
+    return sorted_spread(done, variables, estimated=any(each.level for each in sketches)) if done else None
 
 
 def mask_of(fields: Iterable[Field]) -> int:

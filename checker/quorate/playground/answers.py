@@ -17,7 +17,7 @@ from quorate.report.html import page as html
 from quorate.report.text import verdicts as text
 from quorate.report.text.style import Style, sanitize
 from quorate.search.check import check
-from quorate.search.interpreted.reference import up_to
+from quorate.search.interpreted.reference import interpreter_up_to
 from quorate.search.problem import Options
 from quorate.search.progress import Progress
 from quorate.source import Diagnostic, Severity, Source, SpecError
@@ -120,7 +120,7 @@ def _check_instance(spec: ir.Spec, request: Request, notify: Notify) -> Verdict:
     def progress(now: Progress) -> None:
         notify({"line": f"{count(now.states, 'state')}, depth {now.depth}"})
 
-    verdict = check(spec, decl, progress=progress, engine=up_to(MAX_STATES))
+    verdict = check(spec, decl, progress=progress, engine=interpreter_up_to(MAX_STATES))
     return follow_up(spec, decl, Options(), progress, verdict, "interpreter")
 
 

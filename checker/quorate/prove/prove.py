@@ -47,7 +47,7 @@ from quorate.prove.validation.cross_check import cross_check
 from quorate.prove.validation.simulation import validate_network
 from quorate.prove.validation.validate import validate_plan
 from quorate.prove.witness.start import InitialStateSearch
-from quorate.search.agenda import items_of, proof_agenda
+from quorate.search.agenda import proof_agenda, property_items
 from quorate.search.engine import Engine
 from quorate.source import Diagnostic, SpecError
 from quorate.support.budget import STOPS, Budget, Cause, Stopwatch, cause_of, stop_for
@@ -97,7 +97,7 @@ def prove(
     InvalidProof or FalseProof if the kernel or the interpreter rejects the proof. `hints` replaces the cache of proofs
     on disk.
     """
-    left_out = items_of(p for p in spec.liveness if p.name in options.left_out)
+    left_out = property_items(p for p in spec.liveness if p.name in options.left_out)
     spec = spec.without_liveness_properties(options.left_out)
     outcome = replace(_run_proof(spec, options, progress, hints)[0], left_out=tuple(left_out))
     return (

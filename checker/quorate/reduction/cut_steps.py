@@ -13,7 +13,7 @@ from quorate.interpret.interpreter import Interpreter
 from quorate.language import ir
 from quorate.language.ir import build
 from quorate.language.passes.constraints import constraint_statements
-from quorate.search.answer import ERROR, Answer, Found
+from quorate.search.answer import ERROR, Answer, SearchFinding
 from quorate.search.problem import Problem
 
 
@@ -41,7 +41,7 @@ def _constraints_as_guards(action: ir.ActionDecl) -> ir.ActionDecl:
     return replace(action, body=(*guards, *(statement for statement in action.body if statement not in tests)))
 
 
-def is_covered(problem: Problem, found: Found) -> bool:
+def is_covered(problem: Problem, found: SearchFinding) -> bool:
     """Whether a finding of the second problem is one of the first: it needs no step from outside of a constraint."""
     is_inside = all(map(problem.interpreter.is_within_constraints, found.run[:-1]))
-    return is_inside and (found.subject != ERROR or problem.shows(ERROR, found.run))
+    return is_inside and (found.subject != ERROR or problem.run_shows(ERROR, found.run))

@@ -17,7 +17,7 @@ from quorate.language.ir import build
 from quorate.reduction.enabling import enabling_conditions
 from quorate.search.answer import DEADLOCK, ERROR, Answer, End
 from quorate.search.capabilities import Preserves
-from quorate.search.interpreted.sample import LEAST_WORK_UNITS, EnginesDiffer, SampledSteps
+from quorate.search.interpreted.sample import MIN_WORK_UNITS, EnginesDiffer, SampledSteps
 from quorate.search.problem import Goal, Problem
 from quorate.support.frozen import frozen
 
@@ -85,12 +85,12 @@ def enabling_guesses(problem: Problem, approximation: Problem, *, with_messages:
 
 def _sample_true_conditions(problem: Problem, conditions: Sequence[_Condition]) -> set[frozenset[frozenset[str]]]:
     """For the states of some random runs, what each of the true conditions reads."""
-    steps = SampledSteps(replace(problem, goals=()), (DEADLOCK, ERROR), LEAST_WORK_UNITS // 2)
+    steps = SampledSteps(replace(problem, goals=()), (DEADLOCK, ERROR), MIN_WORK_UNITS // 2)
     runs, found = list[list[State]](), set[frozenset[frozenset[str]]]()
-    with steps.exploring():
-        steps.random_runs(runs)
+    with steps.explore_then_check():
+        steps.add_random_runs(runs)
     ends = dict.fromkeys(run[-1] for run in runs)  # they have the fewest steps, so they come first
-    with steps.exploring():
+    with steps.explore_then_check():
         for state in ends | dict.fromkeys(state for run in runs for state in run):
             true = [each for each in conditions if steps.interpreter.holds((each.formula,), state)]
             if true and state in ends and steps.expand(state).stuck and not steps.interpreter.may_stop(state):

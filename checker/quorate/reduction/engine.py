@@ -24,7 +24,7 @@ from quorate.reduction.runs import replay_on_declared, slice_run
 from quorate.reduction.split import obstacle_notes, split
 from quorate.reduction.switches import without_switches
 from quorate.reduction.widening import describe_differences, over_approximate, with_repeated_lies, with_smaller_ghosts
-from quorate.search.answer import ERROR, Answer, End, Found
+from quorate.search.answer import ERROR, Answer, End, SearchFinding
 from quorate.search.engine import ReducedAnswer, Unavailable
 from quorate.search.problem import Options, Problem
 from quorate.search.progress import OnProgress
@@ -170,7 +170,9 @@ def _with_cut_findings(problem: Problem, answer: ReducedAnswer, further: Reduced
     return replace(answer, end=further.end, found=tuple(found.values()), unconfirmed=unsettled - found.keys())
 
 
-def _replay_finding(problem: Problem, approximation: Problem, found: Found, options: Options) -> Found | None:
+def _replay_finding(
+    problem: Problem, approximation: Problem, found: SearchFinding, options: Options
+) -> SearchFinding | None:
     """The finding with a sliced run of the declared problem, or None if no such run is found."""
     if not found.run:
         return found
@@ -180,7 +182,7 @@ def _replay_finding(problem: Problem, approximation: Problem, found: Found, opti
         if declared is None:
             return None
         run = slice_run(problem, found.subject, declared, options.budget)
-    return Found(found.subject, run.states)
+    return SearchFinding(found.subject, run.states)
 
 
 def _approximation_notes(problem: Problem) -> Iterator[str]:

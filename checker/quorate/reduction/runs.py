@@ -39,7 +39,7 @@ def slice_run(problem: Problem, subject: int, run: Run, budget: Budget = UNLIMIT
     No single step can then be left out, with those that this disables, and neither can all steps of a node. But the
     work is linear in the length of the run, and ends with the budget. So a long run can keep such steps.
     """
-    if not problem.shows(subject, run.states):
+    if not problem.run_shows(subject, run.states):
         raise NotARun("the reported run does not show its finding")
     slicing = _RunSlicer(problem, subject, run, budget, MIN_SLICING + SLICING_FACTOR * len(run.steps))
     while True:
@@ -84,7 +84,7 @@ class _RunSlicer:
 
     def drop_end(self) -> None:
         states = self.run.states
-        needed = next(n for n in count() if self.problem.shows(self.subject, states[max(0, n - 1) : n + 1]))
+        needed = next(n for n in count() if self.problem.run_shows(self.subject, states[max(0, n - 1) : n + 1]))
         self.run = Run(self.run.start, self.run.steps[:needed])
 
     def _drop(self, dropped: Collection[int]) -> None:
@@ -96,7 +96,7 @@ class _RunSlicer:
         rest = (steps[i] for i in range(first, len(steps)) if i not in dropped)
         state = steps[first - 1].state if first else self.run.start
         shorter = Run(self.run.start, (*steps[:first], *_replay_steps(self.problem.interpreter, state, rest)))
-        if self.problem.shows(self.subject, _last_states(shorter)):
+        if self.problem.run_shows(self.subject, _last_states(shorter)):
             self.run = shorter
 
 
@@ -143,7 +143,7 @@ def replay_on_declared(problem: Problem, subject: int, approximation: Interprete
     The search follows the steps of the guide. It may leave one out, or take others first: above all those that
     clear a queue to its node. It prefers the runs that have come furthest with the fewest such changes.
     """
-    interpreter, shows = problem.interpreter, partial(problem.shows, subject)
+    interpreter, shows = problem.interpreter, partial(problem.run_shows, subject)
     wanted = [_label(approximation, step) for step in guide.steps]
     if (start := next(_matching_initial_states(problem, approximation, guide.start), None)) is None:
         return None

@@ -11,15 +11,15 @@ from quorate.reduction import ghost_fields, locality, polarity
 from quorate.reduction.lifetimes import lifetimes
 from quorate.reduction.native.task import ObservedPattern, Split
 from quorate.reduction.polarity import Cause, SentUse, exact_kinds, uses_of_sent
-from quorate.search.engine import require
+from quorate.search.engine import require_supported
 from quorate.search.problem import Goal, Problem
 from quorate.source import Span
 
 
 def split(problem: Problem) -> Split:
     """The nodes and the centre of a problem on the set network. Raises Unavailable."""
-    require(polarity.ALLOWED, problem)
-    require(locality.ALLOWED, problem)
+    require_supported(polarity.ALLOWED, problem)
+    require_supported(locality.ALLOWED, problem)
     spec = problem.interpreter.spec
     places = locality.locality(spec)
     uses = uses_of_sent(spec, problem.goals, problem.stop_on)

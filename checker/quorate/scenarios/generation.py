@@ -20,7 +20,7 @@ from quorate.language import ir
 from quorate.language.control_paths import Branch, control_paths_of
 from quorate.language.passes.pipelines import prepare_for_instance, prepare_for_traces
 from quorate.scenarios.walks import Counting, random_runs
-from quorate.search.interpreted.simulate import MOST_STARTS, Walks
+from quorate.search.interpreted.simulate import MAX_STARTS, Walks
 from quorate.source import Span, SpecError
 from quorate.support.budget import STOPS, UNLIMITED, Budget, cause_of
 from quorate.support.frozen import frozen
@@ -113,7 +113,7 @@ def _add_walks(suite: Suite, walks: Walks, budget: Budget, progress: Counting | 
         ]
 
     try:
-        starts = [*islice(driver.initial(), MOST_STARTS)]
+        starts = [*islice(driver.initial(), MAX_STARTS)]
         for states, steps in random_runs(starts, len(driver.spec.actions), moves, walks, budget):
             found.append(Scenario(states, steps, (walk_goal(len(found) + 1),)))
             if progress is not None:

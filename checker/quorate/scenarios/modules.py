@@ -10,7 +10,7 @@ from quorate.check.modules import ModuleInstance
 from quorate.conform.read.events import Json
 from quorate.scenarios.generation import CoverageGoal, walk_goal
 from quorate.scenarios.walks import Counting, random_runs
-from quorate.search.interpreted.simulate import MOST_STARTS, Walks
+from quorate.search.interpreted.simulate import MAX_STARTS, Walks
 from quorate.search.problem import Options
 from quorate.source import Diagnostic, SpecError
 from quorate.support.budget import STOPS, Budget, cause_of
@@ -76,7 +76,7 @@ class ModuleSuite:
         def moves(row: Row, label: int) -> list[tuple[Successor, Row]]:
             return [(each, each.values) for each in steps(row) if each.label == label]
 
-        starts = [*islice(self._stepper.initial(), MOST_STARTS)]
+        starts = [*islice(self._stepper.initial(), MAX_STARTS)]
         for number, (rows, taken) in enumerate(random_runs(starts, len(self._goals), moves, walks, self._budget), 1):
             self._runs[walk_goal(number)] = rows[0], taken
             progress(number, walks.number)

@@ -9,30 +9,34 @@ from quorate.language import ir
 from quorate.language.passes.history import HistoryErrors
 from quorate.language.passes.lies import has_equal_lies_bound
 from quorate.language.passes.pipelines import prepare_for_instance, prepare_for_safety
-from quorate.search.reporting.expectations import as_written
+from quorate.search.reporting.expectations import expect_line_text
 from quorate.verdict import PropertyResult, Status
 from quorate.verdict.agenda import NO_DEADLOCK, NO_ERRORS, REPEATED_LIES, WHOLE_PROOF, Item, Topic, expect_line
 
 
 def instance_agenda(spec: ir.Spec, decl: ir.InstanceDecl, *, deadlock: bool = True) -> tuple[Item, ...]:
-    """The items of an instance, in the order of a report. Without `deadlock`, an option allows deadlocks."""
+    """Return the items of an instance, in the order of a report. `deadlock` is false if an option allows deadlocks."""
     return (
         *checked_claims(spec, decl, deadlock=deadlock),
         *[NO_ERRORS] * (not decl.allow_unchecked_errors),
-        *[REPEATED_LIES] * _bounds_lies(spec, decl),
-        *(expect_line(as_written(each), span_place(each.span)) for each in decl.expected),
+        *[REPEATED_LIES] * _has_lie_bound(spec, decl),
+        *(expect_line(expect_line_text(line), span_place(line.span)) for line in decl.expected),
     )
 
 
 def checked_claims(spec: ir.Spec, decl: ir.InstanceDecl, *, deadlock: bool) -> tuple[Item, ...]:
-    """The items for the properties of an instance, and for freedom from deadlock."""
+    """Return the items for the properties of an instance, and for freedom from deadlock."""
     safety = (p for p in spec.properties if p.kind not in ("assume", "terminal"))
-    claims = (*items_of(safety), *[NO_DEADLOCK] * (deadlock and not decl.allow_deadlock), *items_of(spec.liveness))
+    claims = (
+        *property_items(safety),
+        *[NO_DEADLOCK] * (deadlock and not decl.allow_deadlock),
+        *property_items(spec.liveness),
+    )
     return tuple(item for item in claims if decl.only is None or item.name in decl.only)
 
 
 def open_results(spec: ir.Spec, decl: ir.InstanceDecl, *, deadlock: bool) -> tuple[PropertyResult, ...]:
-    """The properties on the agenda of an instance, all undecided."""
+    """Return the properties on the agenda of an instance, all undecided."""
     kinds = {claim.name: claim.kind for claim in spec.claims}
     return tuple(
         PropertyResult(item.name, "deadlock" if item == NO_DEADLOCK else kinds[item.name], Status.UNKNOWN, item.place)
@@ -40,8 +44,8 @@ def open_results(spec: ir.Spec, decl: ir.InstanceDecl, *, deadlock: bool) -> tup
     )
 
 
-def _bounds_lies(spec: ir.Spec, decl: ir.InstanceDecl) -> bool:
-    """Whether a search for some item would have the bound `EQUAL_LIES`."""
+def _has_lie_bound(spec: ir.Spec, decl: ir.InstanceDecl) -> bool:
+    """Return whether a search for some item would have the bound `EQUAL_LIES`."""
     errors = HistoryErrors.UNSTORED if decl.allow_unchecked_errors else HistoryErrors.ALL
     has_lies = any(action.kind == "lie" for action in spec.actions)
     return has_lies and any(
@@ -50,8 +54,8 @@ def _bounds_lies(spec: ir.Spec, decl: ir.InstanceDecl) -> bool:
 
 
 def proof_agenda(spec: ir.Spec) -> tuple[Item, ...]:
-    return *items_of(spec.provable_claims), WHOLE_PROOF
+    return *property_items(spec.provable_claims), WHOLE_PROOF
 
 
-def items_of(claims: Iterable[ir.Property | ir.Liveness]) -> Iterator[Item]:
+def property_items(claims: Iterable[ir.Property | ir.Liveness]) -> Iterator[Item]:
     return (Item(Topic.PROPERTY, claim.name, span_place(claim.span)) for claim in claims)

@@ -13,7 +13,7 @@ from quorate.support.budget import cause_of
 from quorate.support.frozen import frozen
 from quorate.verdict.coverage import Spread
 
-MOST_WITNESSES = 64
+MAX_WITNESSES = 64
 """The most runs to a target, as in runtime.h."""
 
 
@@ -34,22 +34,22 @@ class End(Enum):
     SUPERSEDED = "superseded"
 
     @staticmethod
-    def by(stop: BaseException) -> End:
-        """The end of a search that has caught one of `STOPS`."""
+    def from_exception(stop: BaseException) -> End:
+        """Return the reason why a search ended that has caught one of `STOPS`."""
         return End(cause_of(stop))
 
 
-# Subjects other than watches, whose subject is their position.
+# Subjects other than monitors, whose subject is their position.
 DEADLOCK = -1
 ERROR = -2
 
 
 @frozen
-class Found:
-    """A finding. `subject` is the position of a watch, `DEADLOCK` or `ERROR`; `run` shows it.
+class SearchFinding:
+    """A finding. `subject` is the position of a monitor, `DEADLOCK` or `ERROR`; `run` shows it.
 
-    For a watch on steps, the last two states of the run are the step. For an error, an expression or a step property is
-    undefined in the last state. The last state of a violation or error can be outside of a constraint.
+    For a monitor on steps, the last two states of the run are the step. For an error, an expression or a step property
+    is undefined in the last state. The last state of a violation or error can be outside of a constraint.
     """
 
     subject: int
@@ -75,7 +75,7 @@ class Answer:
     taken: tuple[int, ...]
     discovered: tuple[int, ...]
     bounds: Mapping[Bound, int]
-    found: tuple[Found, ...]
+    found: tuple[SearchFinding, ...]
     seconds: float = 0.0
     engine: str = ""
     notes: tuple[str, ...] = ()

@@ -27,28 +27,28 @@ from quorate.language.passes.claims import without_liveness
 from quorate.language.passes.links import is_fair_set
 from quorate.language.passes.views import applied_view, hidden_variables
 from quorate.search.agenda import instance_agenda
-from quorate.search.answer import DEADLOCK, ERROR, Answer, End, Found
+from quorate.search.answer import DEADLOCK, ERROR, Answer, End, SearchFinding
 from quorate.search.capabilities import Preserves
 from quorate.search.early_results import EarlyResults
 from quorate.search.engine import Engine, ReducedAnswer
 from quorate.search.interpreted.declared import replay_declared, sample_declared
-from quorate.search.interpreted.greater_choices import deadlock_doubt
-from quorate.search.interpreted.history_errors import interpreter_of
-from quorate.search.interpreted.left_out import as_whole_answer, left_out, with_findings
+from quorate.search.interpreted.greater_choices import hidden_deadlock_reason
+from quorate.search.interpreted.history_errors import search_interpreter
+from quorate.search.interpreted.left_out import answer_if_decisive, check_excluded_starts, with_findings
 from quorate.search.interpreted.reference import INTERPRETER
 from quorate.search.liveness.fair_steps import FairSteps
-from quorate.search.liveness.proving.scope import seen_whole
+from quorate.search.liveness.proving.scope import observed_bounds
 from quorate.search.liveness.questions import FairRuns
-from quorate.search.liveness.results import LivenessResults, of_error, unknown
+from quorate.search.liveness.results import LivenessResults, result_of_error, undecided_result
 from quorate.search.problem import Goal, Options, Problem, problem
-from quorate.search.progress import OnProgress, in_stage
+from quorate.search.progress import OnProgress, stage_progress
 from quorate.search.reporting.coverage import coverage_of
-from quorate.search.reporting.expectations import expectations, notes, other_lengths
+from quorate.search.reporting.expectations import compare_expectations, length_mismatch_notes, state_count_notes
 from quorate.search.reporting.forecast import with_forecast
-from quorate.search.reporting.grouping import grouped
+from quorate.search.reporting.grouping import reorder_findings
 from quorate.search.reporting.terminal_advice import terminal_advice
-from quorate.search.reporting.unchecked import with_doubtful_deadlock, with_unchecked_deadlock
-from quorate.search.reporting.views import under_view, with_hidden_findings
+from quorate.search.reporting.unchecked import with_unchecked_deadlock, with_undecided_deadlock
+from quorate.search.reporting.views import with_hidden_findings, with_view_assumption
 from quorate.support.budget import STOPS, cause_of
 from quorate.support.frozen import frozen
 from quorate.verdict import ActionCount, Assurance, Census, Clause, Cut, PropertyResult, Status, Verdict, cut_text
@@ -72,21 +72,23 @@ def check(
     """
     options = options or Options()
     with guard_recursion(spec):
-        task = _prepared(spec, decl, options, engine)
-        question, early = task.problem, EarlyResults(task.problem, progress)
+        task = _prepare_check(spec, decl, options, engine)
+        safety_problem, early = task.problem, EarlyResults(task.problem, progress)
         solve = partial(with_forecast, recommended, engine.answer) if recommended else engine.answer
-        first = left_out(question, options)
-        answer = as_whole_answer(question, first) or with_findings(solve(question, options, early.in_search), first)
-        answer = with_hidden_findings(question, answer)
+        excluded_starts = check_excluded_starts(safety_problem, options)
+        answer = answer_if_decisive(safety_problem, excluded_starts) or with_findings(
+            solve(safety_problem, options, early.safety_progress), excluded_starts
+        )
+        answer = with_hidden_findings(safety_problem, answer)
         if Preserves.DEADLOCKS not in answer.preserves:
-            task = replace(task, problem=replace(question, deadlock=False))
+            task = replace(task, problem=replace(safety_problem, deadlock=False))
         sample_declared(spec, task.problem, answer, task.agenda, has_all_errors=not task.omissions)
-        liveness = _liveness_results(spec, decl, engine, answer, options, early.after(answer))
-        return _with_notes(task, answer, _confirmed(task, answer, liveness, progress), liveness)
+        liveness = _liveness_results(spec, decl, engine, answer, options, early.liveness_progress(answer))
+        return _with_notes(task, answer, _confirm_verdict(task, answer, liveness, progress), liveness)
 
 
 @frozen
-class _Task:
+class _InstanceCheck:
     """The check of one instance. `problem` is the part that the engine's search for safety decides."""
 
     spec: ir.Spec
@@ -101,84 +103,90 @@ class _Task:
     """Notes on the errors that the search cannot see, because it omits ghost state."""
 
 
-def _prepared(spec: ir.Spec, decl: ir.InstanceDecl, options: Options, engine: Engine) -> _Task:
+def _prepare_check(spec: ir.Spec, decl: ir.InstanceDecl, options: Options, engine: Engine) -> _InstanceCheck:
+    """Build the search problem of an instance for this engine, with its agenda."""
     agenda = instance_agenda(spec, decl, deadlock=options.deadlock)
     check_ghost_start(spec, decl)
-    interpreter, omissions = interpreter_of(without_liveness(spec), decl, options)
-    whole = bool(checked_liveness(spec, decl))
-    question = wanted = problem(interpreter, options, whole=whole)
+    interpreter, omissions = search_interpreter(without_liveness(spec), decl, options)
+    has_liveness = bool(checked_liveness(spec, decl))
+    safety_problem = wanted = problem(interpreter, options, whole=has_liveness)
     if Preserves.DEADLOCKS not in engine.preserves:
         # It may still show that there is none, but does not go on for this.
-        question = problem(interpreter, replace(options, deadlock=False), whole=whole)
-        question = replace(question, deadlock=wanted.deadlock)
-    question = replace(question, view=applied_view(interpreter.spec, decl))
-    question = replace(question, marked=with_branch_flags(interpreter.spec) if options.coverage else None)
-    return _Task(spec, decl, options, engine, agenda, question, wanted.deadlock, omissions)
+        safety_problem = problem(interpreter, replace(options, deadlock=False), whole=has_liveness)
+        safety_problem = replace(safety_problem, deadlock=wanted.deadlock)
+    safety_problem = replace(safety_problem, view=applied_view(interpreter.spec, decl))
+    safety_problem = replace(safety_problem, marked=with_branch_flags(interpreter.spec) if options.coverage else None)
+    return _InstanceCheck(spec, decl, options, engine, agenda, safety_problem, wanted.deadlock, omissions)
 
 
-def _confirmed(task: _Task, answer: Answer, liveness: LivenessResults, progress: OnProgress) -> Verdict:
-    """The verdict, with its runs replayed, and without a claim that the search does not support."""
-    question, options = task.problem, task.options
-    verdict = to_verdict(question, answer, extent(answer, options), liveness)
+def _confirm_verdict(task: _InstanceCheck, answer: Answer, liveness: LivenessResults, progress: OnProgress) -> Verdict:
+    """Return the verdict, with its runs replayed, and without a claim that the search does not support."""
+    problem, options = task.problem, task.options
+    verdict = to_verdict(problem, answer, search_extent(answer, options), liveness)
     replay_declared(task.spec, (*verdict.properties, *verdict.open_runs))
     if any(p.kind == "deadlock" and p.status is Status.HOLDS for p in verdict.properties):
         try:
-            doubt = deadlock_doubt(
-                question, answer, task.engine, options, in_stage(progress, "deadlocks that a bound hides")
+            reason = hidden_deadlock_reason(
+                problem, answer, task.engine, options, stage_progress(progress, "deadlocks that a bound hides")
             )
         except STOPS as stop:
             verdict = replace(verdict, cut=cause_of(stop))
-            doubt = f"{cut_text(verdict.cut)} in the search for deadlocks that a bound hides"
-        verdict = verdict if doubt is None else with_doubtful_deadlock(verdict, doubt)
-    lacks_deadlock = task.wants_deadlock and not question.deadlock
+            reason = f"{cut_text(verdict.cut)} in the search for deadlocks that a bound hides"
+        verdict = verdict if reason is None else with_undecided_deadlock(verdict, reason)
+    lacks_deadlock = task.wants_deadlock and not problem.deadlock
     if lacks_deadlock and task.decl.names_deadlock:
         verdict = with_unchecked_deadlock(verdict)
-    if _omissions(task, answer) or (lacks_deadlock and _has_partial_terminal(task.spec)):
+    if _omission_notes(task, answer) or (lacks_deadlock and _has_partial_terminal(task.spec)):
         verdict = replace(verdict, error_free=None, error_free_but_liveness=False)
     return replace(verdict, agenda=task.agenda)
 
 
-def _omissions(task: _Task, answer: Answer) -> tuple[str, ...]:
-    """They only restrict a "holds"."""
+def _omission_notes(task: _InstanceCheck, answer: Answer) -> tuple[str, ...]:
+    """Return the notes on omitted ghost state if the search was complete, since they only qualify a "holds"."""
     return task.omissions if answer.end in (End.COMPLETE, End.DEPTH) else ()
 
 
-def _with_notes(task: _Task, answer: Answer, verdict: Verdict, liveness: LivenessResults) -> Verdict:
-    """The verdict with its notes, and its coverage of branches."""
-    spec, decl, question = task.spec, task.decl, task.problem
-    remarks = (
-        *notes(spec, decl),
-        *other_lengths(decl, verdict),
+def _with_notes(task: _InstanceCheck, answer: Answer, verdict: Verdict, liveness: LivenessResults) -> Verdict:
+    """Return the verdict with its notes, and with its coverage of branches."""
+    spec, decl, problem = task.spec, task.decl, task.problem
+    all_notes = (
+        *state_count_notes(spec, decl),
+        *length_mismatch_notes(decl, verdict),
         *delivery_notes(spec),
         *answer.notes,
         *bound_notes(spec, decl, verdict),
-        *_omissions(task, answer),
-        *_without_symmetry(spec, question),
-        *terminal_advice(question.interpreter, answer, verdict),
+        *_omission_notes(task, answer),
+        *_symmetry_notes(spec, problem),
+        *terminal_advice(problem.interpreter, answer, verdict),
         *(clock_notes(spec) if answer.end is End.COMPLETE else ()),
         *liveness.notes,
     )
-    coverage = None if question.marked is None else coverage_of(spec, question.marked, answer)
-    return replace(verdict, notes=remarks, coverage=coverage)
+    coverage = None if problem.marked is None else coverage_of(spec, problem.marked, answer)
+    return replace(verdict, notes=all_notes, coverage=coverage)
 
 
 def _has_partial_terminal(spec: ir.Spec) -> bool:
-    """Whether a `terminal` may be undefined. Only a search for deadlocks evaluates it."""
+    """Return whether a `terminal` may be undefined. Only a search for deadlocks evaluates it."""
     analysis = Analysis(spec)
     return not all(analysis.is_total(clause) for p in spec.properties if p.kind == "terminal" for clause in p.clauses)
 
 
 def bound_notes(spec: ir.Spec, decl: ir.InstanceDecl, verdict: Verdict) -> Iterator[str]:
-    """The bounds of unbounded types that the census does not name. They can also limit choices and initial states."""
+    """Yield a note for each bound of an unbounded type that the statistics do not name.
+
+    Such a bound can also limit choices and initial states.
+    """
     is_counted = verdict.assurance is Assurance.EXHAUSTIVE and not verdict.census.reduced
     for limit in instance_type_bounds(spec, decl) if verdict.assurance is not Assurance.VIOLATED else ():
-        if not dict(verdict.census.bounds).get(str(limit)) and (not is_counted or limit.name in seen_whole(spec, decl)):
+        if not dict(verdict.census.bounds).get(str(limit)) and (
+            not is_counted or limit.name in observed_bounds(spec, decl)
+        ):
             yield f"only within the limit {limit}; runs with more are not covered"
 
 
-def _without_symmetry(spec: ir.Spec, question: Problem) -> Iterator[str]:
-    """A note for each sort whose elements `choose` distinguishes."""
-    instance = question.interpreter.instance
+def _symmetry_notes(spec: ir.Spec, problem: Problem) -> Iterator[str]:
+    """Yield a note for each sort whose elements `choose` distinguishes."""
+    instance = problem.interpreter.instance
     in_search = sorts_ordered_by_choose(instance.spec, instance.decl)
     in_liveness = sorts_ordered_by_choose(spec) if checked_liveness(spec, instance.decl) else {}
     for name, span in (in_liveness | in_search).items():
@@ -192,39 +200,41 @@ def _without_symmetry(spec: ir.Spec, question: Problem) -> Iterator[str]:
 
 # --- liveness ---------------------------------------------------------------------------------------
 
-_SLOWER = 20  # the interpreter gets this fraction of the states of a search beyond the instance
+_INTERPRETER_SLOWDOWN = 20  # the interpreter gets this fraction of the states of a search beyond the instance
 
 
 def _liveness_results(
     spec: ir.Spec, decl: ir.InstanceDecl, engine: Engine, answer: Answer, options: Options, progress: OnProgress
 ) -> LivenessResults:
-    """The results for liveness properties. They can only be decided if the search covered all states."""
+    """Return the results for liveness properties. They can only be decided if the search covered all states."""
     wanted = checked_liveness(spec, decl)
     if not wanted:
         return LivenessResults(())
     if (runs := engine.fair_runs) is None or Preserves.FAIRNESS not in answer.preserves:
         why = f"the engine `{answer.engine}` does not check liveness"
-    elif answer.end is not End.COMPLETE or any(found.subject == ERROR for found in answer.found):
+    elif answer.end is not End.COMPLETE or any(finding.subject == ERROR for finding in answer.found):
         why = "the search did not cover all states"
     elif answer.view is not None and answer.view.unsoundness_reason is not None:
         why = note_text(Note(NoteKind.VIEW, "the view may hide runs", "check it in an instance without `view`"))
     else:
         from quorate.search.liveness.check import check_liveness  # fifty modules, which safety does not need
 
-        def runs_of(steps: FairSteps, most: int | None) -> FairRuns:
-            if most is None:
-                return runs(steps, options, in_stage(progress, "fair runs"), answer)
-            interpreted = min(options.interpreted_fair_states, most // _SLOWER)
-            fewer = replace(options, states=min(options.states or most, most), interpreted_fair_states=interpreted)
+        def runs_of(steps: FairSteps, max_states: int | None) -> FairRuns:
+            if max_states is None:
+                return runs(steps, options, stage_progress(progress, "fair runs"), answer)
+            interpreted = min(options.interpreted_fair_states, max_states // _INTERPRETER_SLOWDOWN)
+            fewer = replace(
+                options, states=min(options.states or max_states, max_states), interpreted_fair_states=interpreted
+            )
             stage = f"fair runs beyond the bounds (at most {fewer.states:,} states)"
-            return runs(steps, fewer, in_stage(progress, stage, is_brief=True), answer)
+            return runs(steps, fewer, stage_progress(progress, stage, is_brief=True), answer)
 
         try:
             return check_liveness(spec, decl, runs_of, options, answer.bounds.keys(), progress)
         except STOPS as stop:  # outside of its searches. The results for safety remain
             cut = cause_of(stop)
-            return LivenessResults(tuple(unknown(p, cut_text(cut)) for p in wanted), cut=cut)
-    return LivenessResults(tuple(unknown(p, prefix_fact("not checked: ", why)) for p in wanted))
+            return LivenessResults(tuple(undecided_result(p, cut_text(cut)) for p in wanted), cut=cut)
+    return LivenessResults(tuple(undecided_result(p, prefix_fact("not checked: ", why)) for p in wanted))
 
 
 # --- coverage ---------------------------------------------------------------------------------------
@@ -234,20 +244,20 @@ def _liveness_results(
 class Extent:
     """The part of the state space that a search covered.
 
-    `reason`: why the search did not cover everything. `unseen`: the message for a property without a known violation.
-    `cut`: the limit that ended the search, as in `Verdict`.
+    `reason`: why the search did not cover everything. `open_message`: the message for a property without a known
+    violation. `cut`: the limit that ended the search, as in `Verdict`.
     """
 
     assurance: Assurance
     reason: str = ""
     depth: int | None = None
     seed: int | None = None
-    unseen: str = "not violated so far"
+    open_message: str = "not violated so far"
     cut: Cut = ""
 
 
-def extent(answer: Answer, options: Options) -> Extent:
-    """The coverage that follows from how a search ended. It does not take violations into account."""
+def search_extent(answer: Answer, options: Options) -> Extent:
+    """Return the extent that follows from how a search ended. It does not take violations into account."""
     match answer.end:
         case End.COMPLETE:
             return Extent(Assurance.EXHAUSTIVE)
@@ -276,84 +286,87 @@ def extent(answer: Answer, options: Options) -> Extent:
 
 
 def to_verdict(
-    question: Problem,
+    problem: Problem,
     answer: Answer,
-    reach: Extent,
+    covered: Extent,
     liveness: LivenessResults | None = None,
     *,
     keep_order: bool = False,
 ) -> Verdict:
-    """The verdict that follows from an engine's answer. Raises NotARun if a reported run is not a run of the spec.
+    """Return the verdict that follows from an engine's answer.
+
+    Raises NotARun if a reported run is not a run of the spec.
 
     Unless `keep_order` is set, related steps of a counterexample are moved together before it is replayed.
     """
     if not keep_order:
-        answer = replace(answer, found=grouped(question, answer.found))
+        answer = replace(answer, found=reorder_findings(problem, answer.found))
     liveness = liveness or LivenessResults(())
-    instance = question.interpreter.instance
-    if any(found.subject == ERROR for found in answer.found) and reach.assurance is not Assurance.SAMPLED:
+    instance = problem.interpreter.instance
+    if any(finding.subject == ERROR for finding in answer.found) and covered.assurance is not Assurance.SAMPLED:
         # The states after an undefined step are not explored.
-        reach = replace(reach, assurance=Assurance.INCONCLUSIVE, reason="an operation is undefined")
+        covered = replace(covered, assurance=Assurance.INCONCLUSIVE, reason="an operation is undefined")
     unconfirmed = answer.unconfirmed if isinstance(answer, ReducedAnswer) else frozenset()
     if unconfirmed and (ERROR in unconfirmed or answer.end is End.FOUND):
-        reach = replace(reach, assurance=Assurance.INCONCLUSIVE, reason=_doubt(question, unconfirmed))
-    results = (*_results(question, answer, reach, unconfirmed), *liveness.properties)
-    census = _census(question, answer, reach.assurance is Assurance.EXHAUSTIVE)
+        covered = replace(covered, assurance=Assurance.INCONCLUSIVE, reason=_unconfirmed_reason(problem, unconfirmed))
+    results = (*_property_results(problem, answer, covered, unconfirmed), *liveness.properties)
+    census = _search_statistics(problem, answer, covered.assurance is Assurance.EXHAUSTIVE)
     preserves = answer.preserves
     if answer.view is None and hidden_variables(instance.spec, instance.decl.view):
         preserves &= ~Preserves.COUNTS
     elif answer.view is not None and answer.view.unsoundness_reason is not None:
         preserves &= ~Preserves.SHORTEST_RUNS
-    is_covered = reach.assurance in (Assurance.EXHAUSTIVE, Assurance.BOUNDED)
+    is_covered = covered.assurance in (Assurance.EXHAUSTIVE, Assurance.BOUNDED)
     verdict = Verdict(
         spec=instance.spec.name,
         instance=instance.decl.name,
         engine=answer.engine,
-        assurance=reach.assurance,
+        assurance=covered.assurance,
         properties=results,
         sizes=instance.sizes,
         census=replace(census, vacuous=(*census.vacuous, *liveness.vacuous)),
-        expectations=expectations(
+        expectations=compare_expectations(
             instance.decl,
             results,
             answer.states,
-            reach.assurance is Assurance.EXHAUSTIVE,
+            covered.assurance is Assurance.EXHAUSTIVE,
             preserves,
             up_to_symmetry=answer.up_to_symmetry,
             shortest_stops=not any(map(is_fair_set, instance.spec.networks)),
         ),
-        reason=reach.reason,
-        depth_bound=reach.depth,
+        reason=covered.reason,
+        depth_bound=covered.depth,
         seconds=answer.seconds + liveness.seconds,
-        seed=reach.seed,
-        cut=reach.cut or liveness.cut,
+        seed=covered.seed,
+        cut=covered.cut or liveness.cut,
         checks_assertions=has_assertions(instance.spec),
-        error_free=reach.assurance if is_covered and liveness.is_whole else None,
-        error_free_but_liveness=reach.assurance is Assurance.EXHAUSTIVE and not liveness.is_whole,
+        error_free=covered.assurance if is_covered and liveness.is_fully_evaluated else None,
+        error_free_but_liveness=covered.assurance is Assurance.EXHAUSTIVE and not liveness.is_fully_evaluated,
     )
-    open_ = [result for result in liveness.properties if result.status is Status.UNKNOWN]
-    if open_ and verdict.assurance is Assurance.EXHAUSTIVE:
-        reason = "; ".join(dict.fromkeys(f"{p.name} is not decided: {notes_in(p.message)[0].fact}" for p in open_))
+    undecided = [result for result in liveness.properties if result.status is Status.UNKNOWN]
+    if undecided and verdict.assurance is Assurance.EXHAUSTIVE:
+        reason = "; ".join(dict.fromkeys(f"{p.name} is not decided: {notes_in(p.message)[0].fact}" for p in undecided))
         verdict = replace(verdict, assurance=Assurance.INCONCLUSIVE, reason=reason)
     if unconfirmed and verdict.assurance is Assurance.EXHAUSTIVE:
-        verdict = replace(verdict, assurance=Assurance.INCONCLUSIVE, reason=_doubt(question, unconfirmed))
+        verdict = replace(verdict, assurance=Assurance.INCONCLUSIVE, reason=_unconfirmed_reason(problem, unconfirmed))
     if verdict.failures or (verdict.violations and answer.end is End.FOUND and not unconfirmed):
         verdict = replace(verdict, assurance=Assurance.VIOLATED, reason="")
-    return under_view(verdict, answer)
+    return with_view_assumption(verdict, answer)
 
 
 _UNCONFIRMED = "not decided: the run that was found does not fit the declared network and limits"
 
 
-def _doubt(question: Problem, subjects: frozenset[int]) -> str:
-    names = ("an undefined operation" if s == ERROR else question.goals[s].name for s in sorted(subjects))
+def _unconfirmed_reason(problem: Problem, subjects: frozenset[int]) -> str:
+    """Return why these subjects are undecided: their runs do not fit the declared network and limits."""
+    names = ("an undefined operation" if s == ERROR else problem.goals[s].name for s in sorted(subjects))
     return f"the run for {', '.join(names)} does not fit the declared network and limits (try `--engine plain`)"
 
 
-def _census(question: Problem, answer: Answer, exhaustive: bool) -> Census:
-    actions = question.interpreter.spec.actions
+def _search_statistics(problem: Problem, answer: Answer, exhaustive: bool) -> Census:
+    actions = problem.interpreter.spec.actions
     counts = zip(actions, answer.taken, answer.discovered, strict=True)
-    found = {each.subject for each in answer.found}
+    subjects = {finding.subject for finding in answer.found}
     return Census(
         states=answer.states,
         transitions=answer.transitions,
@@ -365,77 +378,78 @@ def _census(question: Problem, answer: Answer, exhaustive: bool) -> Census:
         bounds=tuple(sorted((str(bound), states) for bound, states in answer.bounds.items())),
         vacuous=tuple(
             Clause(span_text(goal.span), (), span_place(goal.span))
-            for i, goal in enumerate(question.goals)
-            if goal.kind == "probe" and i not in found and exhaustive
+            for i, goal in enumerate(problem.goals)
+            if goal.kind == "probe" and i not in subjects and exhaustive
         ),
         symmetry=answer.symmetry,
         reduced=isinstance(answer, ReducedAnswer),
     )
 
 
-def _results(
-    question: Problem, answer: Answer, reach: Extent, unconfirmed: frozenset[int]
+def _property_results(
+    problem: Problem, answer: Answer, covered: Extent, unconfirmed: frozenset[int]
 ) -> tuple[PropertyResult, ...]:
-    by_subject = {found.subject: found for found in answer.found}
+    by_subject = {finding.subject: finding for finding in answer.found}
     results = [
         PropertyResult(goal.name, goal.kind, Status.UNKNOWN, span_place(goal.span), message=_UNCONFIRMED)
         if i in unconfirmed
-        else _result(question, goal, by_subject.get(i), reach)
-        for i, goal in enumerate(question.goals)
+        else _goal_result(problem, goal, by_subject.get(i), covered)
+        for i, goal in enumerate(problem.goals)
         if goal.kind != "probe"
     ]
-    if question.deadlock:
-        results.append(_deadlock(question, by_subject.get(DEADLOCK), reach))
+    if problem.deadlock:
+        results.append(_deadlock_result(problem, by_subject.get(DEADLOCK), covered))
     if (error := by_subject.get(ERROR)) is not None:
-        results.append(undefined(question, error.run))
+        results.append(error_result(problem, error.run))
     return tuple(results)
 
 
-def _result(question: Problem, goal: Goal, found: Found | None, reach: Extent) -> PropertyResult:
-    known = PropertyResult(goal.name, goal.kind, Status.UNKNOWN, span_place(goal.span))
-    if found is None:
-        return _unseen(known, reach)
-    interpreter, run = question.interpreter, found.run
+def _goal_result(problem: Problem, goal: Goal, finding: SearchFinding | None, covered: Extent) -> PropertyResult:
+    """Return the result for a goal, after replaying the run of its finding. Raises NotARun."""
+    result = PropertyResult(goal.name, goal.kind, Status.UNKNOWN, span_place(goal.span))
+    if finding is None:
+        return _result_without_finding(result, covered)
+    interpreter, run = problem.interpreter, finding.run
     trace = trace_from_states(interpreter, run, goal.clauses, may_leave=goal.is_violation)
     last, old = run[-1], run[-2] if goal.kind == "step" else None
-    if not question.shows(found.subject, run):
+    if not problem.run_shows(finding.subject, run):
         raise NotARun(f"the run reported for `{goal.name}` does not show it")
     if goal.is_violation:
         clauses = explain_false(interpreter, goal.clauses, last, old)
-        return add_key_steps(replace(known, status=Status.VIOLATED, trace=trace, clauses=clauses), interpreter, run)
+        return add_key_steps(replace(result, status=Status.VIOLATED, trace=trace, clauses=clauses), interpreter, run)
     clauses = explain_true(interpreter, goal.clauses, last)
-    return add_key_steps(replace(known, status=Status.REACHED, trace=trace, clauses=clauses), interpreter, run)
+    return add_key_steps(replace(result, status=Status.REACHED, trace=trace, clauses=clauses), interpreter, run)
 
 
-def _unseen(known: PropertyResult, reach: Extent) -> PropertyResult:
-    """The result for a property without a known violation, or for a `reachable` without a known witness."""
-    if known.kind == "reachable":
-        if reach.assurance is Assurance.EXHAUSTIVE:
-            return replace(known, status=Status.UNREACHED)
-        return replace(known, message="not reached so far")
-    if reach.assurance is Assurance.BOUNDED and known.kind == "deadlock":
-        return replace(known, status=Status.HOLDS, message=f"checked in states below depth {reach.depth}")
-    if reach.assurance in (Assurance.EXHAUSTIVE, Assurance.BOUNDED):
-        return replace(known, status=Status.HOLDS)
-    return replace(known, message=reach.unseen)
+def _result_without_finding(result: PropertyResult, covered: Extent) -> PropertyResult:
+    """Return the result for a property without a known violation, or for a `reachable` without a known witness."""
+    if result.kind == "reachable":
+        if covered.assurance is Assurance.EXHAUSTIVE:
+            return replace(result, status=Status.UNREACHED)
+        return replace(result, message="not reached so far")
+    if covered.assurance is Assurance.BOUNDED and result.kind == "deadlock":
+        return replace(result, status=Status.HOLDS, message=f"checked in states below depth {covered.depth}")
+    if covered.assurance in (Assurance.EXHAUSTIVE, Assurance.BOUNDED):
+        return replace(result, status=Status.HOLDS)
+    return replace(result, message=covered.open_message)
 
 
-def _deadlock(question: Problem, found: Found | None, reach: Extent) -> PropertyResult:
-    known = PropertyResult("Deadlock", "deadlock", Status.UNKNOWN)
-    if found is None:
-        return _unseen(known, reach)
-    interpreter, last = question.interpreter, found.run[-1]
-    if not question.shows(DEADLOCK, found.run):
+def _deadlock_result(problem: Problem, finding: SearchFinding | None, covered: Extent) -> PropertyResult:
+    result = PropertyResult("Deadlock", "deadlock", Status.UNKNOWN)
+    if finding is None:
+        return _result_without_finding(result, covered)
+    interpreter, last = problem.interpreter, finding.run[-1]
+    if not problem.run_shows(DEADLOCK, finding.run):
         raise NotARun("the state reported as a deadlock is not one")
-    trace = trace_from_states(interpreter, found.run)
-    stuck = replace(known, status=Status.VIOLATED, trace=trace, message=deadlock_note(interpreter, last))
-    return add_key_steps(stuck, interpreter, found.run)
+    trace = trace_from_states(interpreter, finding.run)
+    stuck = replace(result, status=Status.VIOLATED, trace=trace, message=deadlock_note(interpreter, last))
+    return add_key_steps(stuck, interpreter, finding.run)
 
 
-def undefined(question: Problem, run: tuple[State, ...]) -> PropertyResult:
-    """The result for a run that ends with an undefined operation or a value outside its range."""
-    interpreter = question.interpreter
-    error = question.error_after(run)
+def error_result(problem: Problem, run: tuple[State, ...]) -> PropertyResult:
+    """Return the result for a run that ends with an undefined operation or a value outside its range."""
+    interpreter = problem.interpreter
+    error = problem.error_after(run)
     if error is None:
         raise NotARun("the reported run does not end in an undefined operation")
-    return of_error(interpreter, run, error)
+    return result_of_error(interpreter, run, error)

@@ -20,28 +20,31 @@ class EarlyResults:
     progress: OnProgress
 
     @property
-    def in_search(self) -> OnProgress:
-        """For the search for safety, in which only native code reports its findings."""
+    def safety_progress(self) -> OnProgress:
+        """The callback for the search for safety, in which only native code reports its findings."""
         if (progress := self.progress) is None:
             return None
 
         def report(now: Progress) -> None:
-            found = [each for i, each in enumerate(self.problem.subjects) if i in now.found]  # later ones are branches
-            progress(replace(now, results=self._decisions(found, found, "native")))
+            found_subjects = [
+                subject for i, subject in enumerate(self.problem.subjects) if i in now.found
+            ]  # later ones are branches
+            progress(replace(now, results=self._decisions(found_subjects, found_subjects, "native")))
 
         return report
 
-    def after(self, answer: Answer) -> OnProgress:
-        """For the check of liveness, which follows a complete search."""
-        found, progress = {each.subject for each in answer.found}, self.progress
-        if progress is None or answer.end is not End.COMPLETE or ERROR in found:
+    def liveness_progress(self, answer: Answer) -> OnProgress:
+        """Return the callback for the check of liveness, which follows a complete search."""
+        found_subjects, progress = {finding.subject for finding in answer.found}, self.progress
+        if progress is None or answer.end is not End.COMPLETE or ERROR in found_subjects:
             return progress
-        results = self._decisions(self.problem.subjects, found, answer.engine)
+        results = self._decisions(self.problem.subjects, found_subjects, answer.engine)
         return lambda now: progress(replace(now, results=results))
 
-    def _decisions(self, subjects: Iterable[int], found: Collection[int], engine: str) -> tuple[Decision, ...]:
+    def _decisions(self, subjects: Iterable[int], found_subjects: Collection[int], engine: str) -> tuple[Decision, ...]:
+        """Return the decision on each of the `subjects`, given those of which the search has a finding."""
         violation, witness = (Status.HOLDS, Status.VIOLATED), (Status.UNREACHED, Status.REACHED)
         goals = ((i, goal) for i, goal in enumerate(self.problem.goals) if goal.kind != "probe")
         named = {i: (goal.name, violation if goal.is_violation else witness) for i, goal in goals}
         named |= {DEADLOCK: ("Deadlock", violation)} if self.problem.deadlock else {}
-        return tuple(Decision(named[i][0], named[i][1][i in found], engine) for i in subjects if i in named)
+        return tuple(Decision(named[i][0], named[i][1][i in found_subjects], engine) for i in subjects if i in named)

@@ -23,18 +23,18 @@ GOALS = constructs_of(Goal, "name clauses", kind="invariant lemma step reachable
 """The group of constructs for the goals of a problem."""
 
 
-def require(allowed: Allowlist, problem: Problem) -> None:
+def require_supported(allowed: Allowlist, problem: Problem) -> None:
     """Raise Unavailable unless all constructs in the spec, the instance and the goals are on the list."""
     instance = problem.interpreter.instance
-    if obstacle := allowed.obstacle(instance.spec, instance.decl, *problem.evaluated):
+    if obstacle := allowed.obstacle(instance.spec, instance.decl, *problem.evaluated_goals):
         raise Unavailable(obstacle)
 
 
-def nothing(problem: Problem, end: End) -> Answer:
-    """The answer if the search was stopped before it started."""
-    none = (0,) * len(problem.interpreter.spec.actions)
+def empty_answer(problem: Problem, end: End) -> Answer:
+    """Return the answer of a search that was stopped before it started."""
+    zeros = (0,) * len(problem.interpreter.spec.actions)
     return Answer(
-        end=end, states=0, transitions=0, depth=0, frontier=0, taken=none, discovered=none, bounds={}, found=()
+        end=end, states=0, transitions=0, depth=0, frontier=0, taken=zeros, discovered=zeros, bounds={}, found=()
     )
 
 
@@ -70,24 +70,30 @@ class Engine:
     explore_variant: Callable[[Problem, Options, OnProgress], Answer] | None = None
 
     def suits(self, problem: Problem, options: Options) -> bool:
-        """Whether the engine gives everything that was asked for. Without hash compaction, no result is lost."""
+        """Return whether the engine gives everything that the problem and the options ask for.
+
+        Hash compaction does not count, because no result is lost without it.
+        """
         reduces = problem.orbits or (options.symmetry and not problem.exact)
-        return problem.needs in self.preserves and (not reduces or Accepts.SYMMETRY in self.accepts)
+        return problem.must_preserve in self.preserves and (not reduces or Accepts.SYMMETRY in self.accepts)
 
     def answer(self, problem: Problem, options: Options, progress: OnProgress = None) -> Answer:
-        """The result of `explore`, with the engine that did the search. This engine may have chosen another one."""
-        if problem.view is not None and Accepts.VIEW not in self.accepts:
-            found = self.answer(replace(problem, view=None), options, progress)
-            ignored = f"the view is not used: the engine `{self.name}` does not support it"
-            return replace(found, notes=(*found.notes, ignored))
-        found = self.explore(problem, options, progress)
-        if found.engine:
-            return found
-        notes = (*found.notes, *self._ignored(problem, options))
-        return replace(found, engine=self.name, preserves=self.preserves | found.preserves, notes=notes)
+        """Run `explore`, and return its answer with the name of the engine that did the search.
 
-    def _ignored(self, problem: Problem, options: Options) -> tuple[str, ...]:
-        """The reason why symmetry reduction was asked for in vain."""
+        This engine may have chosen another one.
+        """
+        if problem.view is not None and Accepts.VIEW not in self.accepts:
+            answer = self.answer(replace(problem, view=None), options, progress)
+            ignored = f"the view is not used: the engine `{self.name}` does not support it"
+            return replace(answer, notes=(*answer.notes, ignored))
+        answer = self.explore(problem, options, progress)
+        if answer.engine:
+            return answer
+        notes = (*answer.notes, *self._unused_symmetry_notes(problem, options))
+        return replace(answer, engine=self.name, preserves=self.preserves | answer.preserves, notes=notes)
+
+    def _unused_symmetry_notes(self, problem: Problem, options: Options) -> tuple[str, ...]:
+        """Return a note on why symmetry reduction is not used, if it was asked for."""
         if options.symmetry and problem.exact and Preserves.COUNTS in self.preserves:
             return ("symmetry reduction is not used: `expect states` is the number of states without it",)
         if options.symmetry and Accepts.SYMMETRY not in self.accepts:

@@ -20,7 +20,7 @@ from quorate.search.answer import DEADLOCK, ERROR
 from quorate.search.capabilities import Preserves
 from quorate.search.progress import OnProgress
 from quorate.search.reporting.vacuity import probes
-from quorate.search.visited import Visited
+from quorate.search.visited import VisitedStates
 from quorate.source import Diagnostic, Span, SpecError
 from quorate.support.budget import UNLIMITED, Budget
 from quorate.support.frozen import frozen
@@ -46,7 +46,10 @@ class Goal:
         return self.kind in ("invariant", "lemma", "step")
 
     def is_partial(self, analysis: Analysis) -> bool:
-        """Whether it is a property that may be undefined. Each search evaluates it also after it is found."""
+        """Return whether the goal is a property that may be undefined.
+
+        Each search goes on evaluating such a goal after it is found.
+        """
         return (self.is_violation or self.kind == "reachable") and not all(map(analysis.is_total, self.clauses))
 
 
@@ -78,13 +81,13 @@ class Problem:
     """With it, a plain search in memory also reports the branches that it takes, and the spread of its states."""
 
     @property
-    def evaluated(self) -> tuple[Goal, ...]:
+    def evaluated_goals(self) -> tuple[Goal, ...]:
         """The goals, and the values of the view as further ones, for analyses of all that a search evaluates."""
         values = self.view.values if self.view else ()
         return (*self.goals, *(Goal("view", "probe", (value,), value.span) for value in values))
 
     def view_of(self, state: State) -> tuple[Value, ...] | None:
-        """The visible variables, the values of the view, and the world. None if a value is undefined."""
+        """Return the visible variables, the values of the view, and the valuation. None if a value is undefined."""
         if self.view is None:
             return state
         try:
@@ -99,15 +102,18 @@ class Problem:
         return DEADLOCK, ERROR, *range(len(self.goals))
 
     def initial(self) -> Iterator[State]:
-        """The states in which the search begins."""
+        """Yield the states in which the search begins."""
         return iter(self.starts) if self.starts else self.interpreter.initial()
 
     def ignores(self, subject: int) -> bool:
-        """Whether the subject is a waypoint of another search. All searches have the same goals, to compile once."""
+        """Return whether the subject is the waypoint of another search along the same route.
+
+        All these searches have the same goals, so that they are compiled only once.
+        """
         return subject >= 0 and subject != self.target and self.goals[subject].kind == "waypoint"
 
     def findings(self, run: Sequence[State], goals: Iterable[int]) -> Iterator[int]:
-        """Those of these goals that the last state or step of a run shows, and `ERROR` for each that is undefined."""
+        """Yield each of these goals that the last state or step of a run shows, and `ERROR` for an undefined one."""
         for subject in goals:
             goal = self.goals[subject]
             if goal.kind == "step" and len(run) == 1:
@@ -121,11 +127,11 @@ class Problem:
                     yield subject
 
     def cut_findings(self, before: State, after: State) -> Iterator[int]:
-        """The `findings` of a step that a constraint may cut. So they include no `reachable`."""
+        """Yield the `findings` of a step that a constraint may cut: violations and errors, but no `reachable`."""
         return self.findings((before, after), (i for i, goal in enumerate(self.goals) if goal.is_violation))
 
-    def shows(self, subject: int, run: Sequence[State]) -> bool:
-        """Whether the end of a run shows a subject. An undefined goal is not shown."""
+    def run_shows(self, subject: int, run: Sequence[State]) -> bool:
+        """Return whether the end of a run shows a subject. An undefined goal is not shown."""
         if subject == ERROR:
             return self.error_after(run) is not None
         if subject != DEADLOCK:
@@ -136,7 +142,7 @@ class Problem:
             return False
 
     def error_after(self, run: Sequence[State]) -> EvaluationError | None:
-        """The undefined operation at the end of a run, in a formula or a step that a search evaluates there.
+        """Return the undefined operation at the end of a run, in a formula or a step that a search evaluates there.
 
         Outside of a constraint, a search looks only for violations. It needs `terminal` only to decide a deadlock.
         """
@@ -156,13 +162,16 @@ class Problem:
         return error_in_step(interpreter, last) if is_explored else None
 
     def step_shows(self, subject: int, before: State, after: State) -> bool:
-        """Like `shows`, for a step that a constraint may cut. So it looks at no `reachable`, and at no next step."""
+        """Return whether a step that a constraint may cut shows a subject.
+
+        Unlike `run_shows`, it looks at no `reachable`, and at no next step.
+        """
         if subject == ERROR:
             return ERROR in self.cut_findings(before, after)
-        return self.goals[subject].is_violation and self.shows(subject, (before, after))
+        return self.goals[subject].is_violation and self.run_shows(subject, (before, after))
 
     @property
-    def needs(self) -> Preserves:
+    def must_preserve(self) -> Preserves:
         """What an engine must preserve to decide all properties and expectations."""
         expected = self.interpreter.instance.decl.expected
         needed = {
@@ -171,13 +180,16 @@ class Problem:
             Preserves.DEADLOCKS: self.deadlock,
             Preserves.FAIRNESS: self.whole,
         }
-        return Preserves(sum(each.value for each in needed if needed[each]))
+        return Preserves(sum(aspect.value for aspect in needed if needed[aspect]))
 
-    def last_level(self, found: Mapping[int, Sequence[object]]) -> int | None:
-        """The last level of a search that has found these subjects, each with its run; None if the search continues."""
-        levels = [len(found[subject]) - 1 for subject in self.stop_on & found.keys()]
-        if self.enough and self.enough <= found.keys():
-            levels.append(max(len(found[subject]) - 1 for subject in self.enough))
+    def last_level(self, runs: Mapping[int, Sequence[object]]) -> int | None:
+        """Return the level at which a search with these findings ends, or None if it continues.
+
+        `runs` has the run to each subject that is found.
+        """
+        levels = [len(runs[subject]) - 1 for subject in self.stop_on & runs.keys()]
+        if self.enough and self.enough <= runs.keys():
+            levels.append(max(len(runs[subject]) - 1 for subject in self.enough))
         return min(levels, default=None)
 
 
@@ -204,7 +216,7 @@ class Options:
     """A further limit for a search for fair runs that the much slower interpreter has to do."""
     reduced_work: float = inf
     """The most passes through the loops of a reduced search. With more, it raises TooCostly."""
-    keep_states: Callable[[Visited], None] | None = None
+    keep_states: Callable[[VisitedStates], None] | None = None
     """Gets the states when a plain search ends, if it has begun and has stored them whole in memory."""
     coverage: bool = False
     unread_ghosts: Literal["trial", "stored"] | frozenset[str] = "trial"
@@ -226,8 +238,11 @@ class Options:
 
 
 def problem(interpreter: Interpreter, options: Options, *, whole: bool = False) -> Problem:
-    """The search problem for an instance and options. With `whole`, the search covers all states unless it finds an
-    unexpected violation. Raises SpecError (Q0512) if there is no initial state."""
+    """Return the search problem for an instance and options.
+
+    With `whole`, the search covers all states unless it finds an unexpected violation. Raises SpecError (Q0512) if
+    there is no initial state.
+    """
     spec, decl = interpreter.spec, interpreter.instance.decl
     first_state(interpreter)
     goals = [
@@ -256,7 +271,7 @@ def problem(interpreter: Interpreter, options: Options, *, whole: bool = False) 
 
 
 def first_state(interpreter: Interpreter) -> State:
-    """The first initial state. Raises SpecError (Q0512) if there is none."""
+    """Return the first initial state. Raises SpecError (Q0512) if there is none."""
     for state in interpreter.initial():
         return state
     spec, name = interpreter.spec, interpreter.instance.decl.name

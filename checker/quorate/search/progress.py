@@ -25,7 +25,7 @@ class DiskProgress:
     left: float | None
 
 
-LEVELS = 5
+GROWTH_LEVELS = 5
 """The most levels in a `Growth`."""
 
 
@@ -88,7 +88,7 @@ class WorkProgress(Progress):
 OnProgress: TypeAlias = Callable[[Progress], None] | None
 
 
-def in_stage(progress: OnProgress, stage: str, *, is_brief: bool = False) -> OnProgress:
+def stage_progress(progress: OnProgress, stage: str, *, is_brief: bool = False) -> OnProgress:
     """Return a callback that adds the name of a stage to each report."""
     if progress is None:
         return None

@@ -10,7 +10,7 @@ from quorate.support.frozen import frozen
 
 
 @frozen
-class Visited:
+class VisitedStates:
     """The states that an `answer` counts. It says whether they are all, and whether symmetry or a view merged some.
 
     `state` gives the one with a number. They are numbered by depth; within a depth, the order can depend on threads.

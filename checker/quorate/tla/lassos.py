@@ -9,7 +9,7 @@ from quorate.interpret.closures import Env
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.language import ir
 from quorate.search.liveness.fair_steps import FairSteps
-from quorate.search.liveness.replay import due
+from quorate.search.liveness.replay import due_groups
 
 
 class Lasso:
@@ -42,7 +42,7 @@ class Lasso:
         loop = self._steps[self._loop_from :]
         enabled = [fair_steps.enabled(state) for state, _ in loop]
         pairs = zip(enabled, loop, strict=True)
-        return due(fair_steps, enabled) <= {
+        return due_groups(fair_steps, enabled) <= {
             group for found, step in pairs for taken, group in found.steps if taken.state == step[1]
         }
 

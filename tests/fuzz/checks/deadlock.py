@@ -11,7 +11,7 @@ from quorate.language.analyses.endless import node_orders
 from quorate.language.passes.claims import without_liveness
 from quorate.reduction.enabling import enabling_conditions
 from quorate.search.check import check
-from quorate.search.interpreted.reference import up_to
+from quorate.search.interpreted.reference import interpreter_up_to
 from quorate.source import SpecError
 from quorate.verdict import Status
 
@@ -49,7 +49,7 @@ def no_deadlock_is_missed(case: Case) -> Finding | None:
         return case.skip(error.diagnostics[0].message)
     if not any(p.kind == "deadlock" and p.status is Status.HOLDS for p in reduced.properties):
         return case.skip("the reduced search leaves deadlocks open")
-    plain = check(spec, decl, options, engine=up_to(INTERPRETED))
+    plain = check(spec, decl, options, engine=interpreter_up_to(INTERPRETED))
     if plain.violations:
         return Finding("deadlock", "verdict", f"the reduced search misses {plain.violations[0].name}")
     return case.skip(INCOMPLETE) if plain.cut else None

@@ -17,7 +17,7 @@ from quorate.reduction.native.task import Lifetime
 from quorate.reduction.split import split
 from quorate.reduction.widening import over_approximate
 from quorate.search.engine import Unavailable
-from quorate.search.interpreted.reference import watch
+from quorate.search.interpreted.reference import goal_monitor
 from quorate.search.problem import Problem
 
 from tests.fuzz.case import Case, Finding
@@ -70,7 +70,7 @@ def _differences(asked: Problem, all_tests: list[_Tests]) -> Iterator[str]:
         action for action in interpreter.spec.actions if not action.is_handler
     )  # inboxes keep their messages
     without_handlers = Interpreter(replace(interpreter.instance, spec=replace(interpreter.spec, actions=actions)))
-    watches = [each.on_state for goal in asked.goals if (each := watch(interpreter, goal)).on_state]
+    watches = [each.on_state for goal in asked.goals if (each := goal_monitor(interpreter, goal)).on_state]
 
     def findings(state: State) -> Iterator[bool | None]:
         for test in watches:

@@ -12,9 +12,9 @@ from quorate.language import ir
 from quorate.language.analyses.endless import node_types
 from quorate.language.passes.pipelines import prepare_for_liveness
 from quorate.search.check import check
-from quorate.search.interpreted.reference import up_to
+from quorate.search.interpreted.reference import interpreter_up_to
 from quorate.search.liveness.disproving.endless import find
-from quorate.search.liveness.proving.abstraction.check import failure_of
+from quorate.search.liveness.proving.abstraction.check import try_abstractions
 from quorate.support.budget import UNLIMITED
 from quorate.verdict import PropertyResult, Status, Verdict
 
@@ -50,7 +50,7 @@ def abstraction_loses_no_run(case: Case) -> Finding | None:
         return case.skip(INCOMPLETE)
     for name in (name for name in _liveness(case.whole) if _has(case.whole, name, Status.VIOLATED)):
         decl = replace(case.decl, only=(name,), limits=())
-        if not failure_of(prepare_for_liveness(case.spec, decl), decl, UNLIMITED, work=200_000):
+        if not try_abstractions(prepare_for_liveness(case.spec, decl), decl, UNLIMITED, work=200_000):
             return Finding("abstraction", "", f"`{name}` is violated, but holds in an abstraction")
     return None
 
@@ -62,7 +62,9 @@ def losses_agree(case: Case) -> Finding | None:
     for pattern, text in _WRITTEN_OUT.items():
         steps = re.sub(pattern, text, steps)
     plain = Case(f"spec Random\nsort Node\n{_SETS}{fields}{steps}{claims}")
-    verdicts = [check(each.spec, each.decl, ALL_FINDINGS, engine=up_to(MANY_STATES)) for each in (plain, case)]
+    verdicts = [
+        check(each.spec, each.decl, ALL_FINDINGS, engine=interpreter_up_to(MANY_STATES)) for each in (plain, case)
+    ]
     expected, found = ({name: p.status.value for name, p in _liveness(verdict).items()} for verdict in verdicts)
     if expected != found:
         return Finding("losses", "", f"written out: {expected}\nfair lossy: {found}")
@@ -157,7 +159,7 @@ def bounds_hide_nothing(case: Case) -> Finding | None:
     room = max(false.values(), default=0)
     verdicts = [case.written.verdict]
     if any(_has(verdicts[0], name, Status.HOLDS) for name in false):
-        verdicts.append(check(case.spec, _grown(case, room), ALL_FINDINGS, engine=up_to(MANY_STATES)))
+        verdicts.append(check(case.spec, _grown(case, room), ALL_FINDINGS, engine=interpreter_up_to(MANY_STATES)))
     for name, p in truth.items():
         if name in false and _holds_on_all_runs(verdicts[0], name):
             return Finding("bounds", "holds", f"`{name}` holds on all fair runs, but not without bounds")
@@ -176,7 +178,7 @@ def leads_show_nothing_false(case: Case) -> Finding | None:
     endless = _without_bounds(case)
     if endless is None or not endless.written.complete or not case.written.complete:
         return case.skip(NO_ENDLESS if endless is None else INCOMPLETE)
-    with patch.object(find, "near_start", return_value=[]):
+    with patch.object(find, "search_near_start", return_value=[]):
         found = check(case.spec, case.decl, ALL_FINDINGS, engine=engine_named("evaluator"))
     for name, p in _liveness(found).items():
         if p.trace is not None and _has(endless.written.verdict, name, Status.HOLDS):

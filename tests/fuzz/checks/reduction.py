@@ -25,7 +25,7 @@ from quorate.reduction.widening import describe_differences, over_approximate
 from quorate.search.answer import ERROR, End
 from quorate.search.check import check
 from quorate.search.engine import Unavailable
-from quorate.search.interpreted.reference import up_to, watch
+from quorate.search.interpreted.reference import goal_monitor, interpreter_up_to
 from quorate.search.problem import Options, Problem, problem
 from quorate.support.budget import Budget
 from quorate.verdict import Status, Verdict
@@ -67,7 +67,7 @@ def interpreted(asked: Problem, most: int) -> Seen:
     """What the interpreter sees in the first states. It shares no code with the reduced search."""
     interpreter, seen = asked.interpreter, Seen()
     sent = [v.kind == "sent" for v in interpreter.spec.variables] + [False]
-    watches = [watch(interpreter, goal) for goal in asked.goals]
+    watches = [goal_monitor(interpreter, goal) for goal in asked.goals]
 
     def look(*states: State) -> None:
         for i, each in enumerate(watches):
@@ -175,7 +175,7 @@ def reductions_agree(case: Case) -> Finding | None:
     if results[Reductions.ALL].end is not End.COMPLETE:
         return case.skip(f"the reduced search has more than {COMPILED:,} states")
     spec = without_liveness(case.spec)
-    plain = check(spec, case.decl, OPTIONS, engine=up_to(INTERPRETED))
+    plain = check(spec, case.decl, OPTIONS, engine=interpreter_up_to(INTERPRETED))
     reduced = check(spec, case.decl, replace(OPTIONS, threads=2), engine=engine("reduced"))
     if plain.cut:
         case.skip(f"only violations are compared: {INCOMPLETE}")

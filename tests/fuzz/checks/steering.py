@@ -16,7 +16,7 @@ from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import EnabledStep, Interpreter
 from quorate.interpret.replay import trace_of_steps
 from quorate.language.passes.pipelines import prepare_for_instance
-from quorate.search.answer import ERROR, MOST_WITNESSES
+from quorate.search.answer import ERROR, MAX_WITNESSES
 from quorate.search.problem import Options
 from quorate.verdict import Assurance, MapValue, Status, Trace, Verdict, show
 
@@ -95,7 +95,7 @@ def _steered(case: Case, route: Route, name: str, *, symmetry: bool) -> tuple[Ve
     options = Options(depth=2, stop_at_first=False, symmetry=symmetry, threads=2)
     verdict = follow_route(case.spec, case.decl, route, [solve], options)
     faulty = any(found.subject == ERROR for answer in answers for found in answer.found)
-    return verdict, not faulty and all(len(answer.found) < MOST_WITNESSES for answer in answers)
+    return verdict, not faulty and all(len(answer.found) < MAX_WITNESSES for answer in answers)
 
 
 def _wrong(case: Case, saved: Trace, verdict: Verdict) -> str:

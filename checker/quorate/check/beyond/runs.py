@@ -16,9 +16,9 @@ from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import CutStep, EnabledStep
 from quorate.language.analyses.endless import node_orders
 from quorate.search.agenda import checked_claims
-from quorate.search.answer import DEADLOCK, ERROR, End, Found
+from quorate.search.answer import DEADLOCK, ERROR, End, SearchFinding
 from quorate.search.check import Extent, to_verdict
-from quorate.search.engine import nothing
+from quorate.search.engine import empty_answer
 from quorate.search.interpreted.declared import replay_declared
 from quorate.search.problem import Options
 from quorate.search.reporting.forecast import command_line
@@ -140,8 +140,8 @@ def _replay_with_settings(
             return None if run.is_cut_off or any(run.differences) else violation
         goals = {goal.name: number for number, goal in enumerate(question.goals)}
         subject = ERROR if violation.is_error else DEADLOCK if violation.kind == "deadlock" else goals[violation.name]
-        if question.shows(subject, run.states):
-            answer = replace(nothing(question, End.FOUND), found=(Found(subject, tuple(run.states)),))
+        if question.run_shows(subject, run.states):
+            answer = replace(empty_answer(question, End.FOUND), found=(SearchFinding(subject, tuple(run.states)),))
             violations = to_verdict(question, answer, Extent(Assurance.INCONCLUSIVE), keep_order=True).violations
             replay_declared(spec, violations)
             return next((result for result in violations if result.kind == violation.kind), None)

@@ -18,7 +18,7 @@ from quorate.search.check import check
 from quorate.search.engine import Engine
 from quorate.search.interpreted.reference import INTERPRETER
 from quorate.search.problem import Options
-from quorate.search.progress import OnProgress, Progress, in_stage
+from quorate.search.progress import OnProgress, Progress, stage_progress
 from quorate.source import SpecError
 from quorate.support.budget import STOPS, Budget, Stopped, cause_of, stop_for
 from quorate.support.resource_limits import strictly_within
@@ -87,8 +87,8 @@ class SearchBeyond:
             return verdict
         if can_look_beyond(verdict):
             with self._short_budget() as budget:
-                self._run_short_look(verdict, budget, in_stage(progress, _STAGE))
-                self._look_for_known(verdict, budget, in_stage(progress, _STAGE))
+                self._run_short_look(verdict, budget, stage_progress(progress, _STAGE))
+                self._look_for_known(verdict, budget, stage_progress(progress, _STAGE))
         return verdict if self._result == Look() else replace(verdict, look=self._result)
 
     def search_larger_instances(self, verdict: Verdict, seconds: float, progress: OnProgress = None) -> Verdict:
@@ -98,7 +98,7 @@ class SearchBeyond:
         budget = Budget(seconds, self.options.budget.memory)
         self._notes += (f"{name} was left out, because {why}" for name, why in self._left_out.items())
         try:
-            self._run_short_look(verdict, budget, in_stage(progress, _STAGE))
+            self._run_short_look(verdict, budget, stage_progress(progress, _STAGE))
             larger = replace(self._larger_settings, allowed=AllowedSizes(self.spec, listing_work=PER_SECOND))
             largest = larger.more_elements(bounds := larger.higher_bounds())
             self._notes += larger.notes(largest)
@@ -106,7 +106,7 @@ class SearchBeyond:
             for number, settings in enumerate(planned):
                 turn = budget.turn((budget.seconds_left or 0) / (len(planned) - number))
                 self._search_until_timeout(
-                    settings, verdict, turn, in_stage(progress, ", ".join(setting_words(settings)))
+                    settings, verdict, turn, stage_progress(progress, ", ".join(setting_words(settings)))
                 )
             self._drop_needless_sorts(largest, [name for name in largest if name not in bounds], verdict, budget)
         except STOPS as stop:

@@ -15,7 +15,7 @@ from quorate.interpret.instance import instantiate
 from quorate.language import ir
 from quorate.search.agenda import open_results
 from quorate.search.check import check
-from quorate.search.liveness.results import doubt_reason
+from quorate.search.liveness.results import suspected_run_reason
 from quorate.search.problem import Options
 from quorate.search.progress import Decision, OnProgress, Progress
 from quorate.support import machine
@@ -200,7 +200,7 @@ class _Scheduler:
         reason = cut_text(cut) if cut and cut != plain.cut else plain.reason
         reason = f"out of time after {self.clock.seconds:.1f} s" if cut == "time" else reason
         if self.results.suspected_properties and cut != "interrupted":
-            cut, reason = "", doubt_reason(self.results.suspected_properties)
+            cut, reason = "", suspected_run_reason(self.results.suspected_properties)
         verdict = self.results.merge(plain, cut, reason, self.clock.seconds)
         if verdict.assurance is Assurance.INCONCLUSIVE and verdict.doubts and not verdict.reason:
             verdict = replace(verdict, reason=f"a run may violate {', '.join(p.name for p in verdict.doubts)}")

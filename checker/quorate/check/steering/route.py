@@ -17,9 +17,9 @@ from quorate.language.analyses.liveness import checked_liveness
 from quorate.language.passes.claims import without_liveness
 from quorate.language.passes.pipelines import prepare_for_instance
 from quorate.search.check import to_verdict
-from quorate.search.interpreted.history_errors import unchecked_history
-from quorate.search.interpreted.left_out import left_out
-from quorate.search.liveness.results import LivenessResults, unknown
+from quorate.search.interpreted.history_errors import unchecked_history_notes
+from quorate.search.interpreted.left_out import check_excluded_starts
+from quorate.search.liveness.results import LivenessResults, undecided_result
 from quorate.search.problem import Goal, Options, Problem, problem
 from quorate.search.progress import OnProgress
 from quorate.source import Diagnostic, Source, SpecError
@@ -75,14 +75,16 @@ def follow_route(
             search.notes += run_notes
             search.begin_with(replayed.states)
         else:
-            search.findings = {finding.subject: finding.run for finding in left_out(search_problem, options).found}
+            search.findings = {
+                finding.subject: finding.run for finding in check_excluded_starts(search_problem, options).found
+            }
         extent = search.run_attempts(attempts)
         wanted = checked_liveness(spec, decl)
-        liveness = LivenessResults(tuple(unknown(p, "not checked: the search is steered") for p in wanted))
+        liveness = LivenessResults(tuple(undecided_result(p, "not checked: the search is steered") for p in wanted))
         answer = search.combined_answer()
         verdict = to_verdict(search_problem, answer, extent, liveness, keep_order=True)
     results = tuple(_with_saved_steps(saved, result) for result in verdict.properties)
-    notes = (*answer.notes, *unchecked_history(spec, decl, search_problem.interpreter.spec))
+    notes = (*answer.notes, *unchecked_history_notes(spec, decl, search_problem.interpreter.spec))
     return replace(verdict, properties=results, steered=True, notes=notes)
 
 

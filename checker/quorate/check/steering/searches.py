@@ -4,7 +4,7 @@ There is one search for each waypoint, which begins in the states in which the o
 for violations. Their runs are joined, so each run of the result begins in an initial state.
 
 All waypoints are goals of one program, so it is compiled once. A search continues from all nearest states of a
-waypoint, up to `MOST_WITNESSES`, so the result does not depend on an engine's choice between them.
+waypoint, up to `MAX_WITNESSES`, so the result does not depend on an engine's choice between them.
 """
 
 from __future__ import annotations
@@ -16,9 +16,9 @@ from typing import TypeAlias
 
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import Interpreter, State
-from quorate.search.answer import DEADLOCK, ERROR, Answer, End, Found
+from quorate.search.answer import DEADLOCK, ERROR, Answer, End, SearchFinding
 from quorate.search.capabilities import Preserves
-from quorate.search.check import Extent, extent
+from quorate.search.check import Extent, search_extent
 from quorate.search.problem import Goal, Options, Problem
 from quorate.search.progress import OnProgress, Progress
 from quorate.source import Diagnostic, SpecError
@@ -146,7 +146,7 @@ class SteeredSearch:
     def _final_extent(self, answer: Answer) -> Extent:
         """Return the extent of the whole steered search. Its reason names the first waypoint that is not reached."""
         missed = next(iter(self.waypoints[len(self.passed) :]), None)
-        reach, place = extent(answer, self.options), self._position_text()
+        reach, place = search_extent(answer, self.options), self._position_text()
         within = f"within {count(reach.depth or 0, 'step')} " if answer.end is End.DEPTH else ""
         covered = answer.end in (End.COMPLETE, End.DEPTH)
         if missed is None:
@@ -179,7 +179,7 @@ class SteeredSearch:
             taken=tuple(map(sum, zip(zeros, *(a.taken for a in answers), strict=True))),
             discovered=tuple(map(sum, zip(zeros, *(a.discovered for a in answers), strict=True))),
             bounds=sum((Counter(a.bounds) for a in answers), Counter()),
-            found=tuple(Found(subject, run) for subject, run in self.findings.items()),
+            found=tuple(SearchFinding(subject, run) for subject, run in self.findings.items()),
             seconds=self.clock.seconds,
             engine=last.engine if last else "interpreter",
             notes=tuple(dict.fromkeys((*self.notes, *route, *(note for a in answers for note in a.notes)))),

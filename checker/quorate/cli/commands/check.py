@@ -36,7 +36,7 @@ if TYPE_CHECKING:
     from quorate.cli.output.state_dump import Dump
     from quorate.language.ir import EngineChoice, InstanceDecl, Spec
     from quorate.native.disk.storage import Storage
-    from quorate.search.visited import Visited
+    from quorate.search.visited import VisitedStates
     from quorate.tla.direct.kept import KeptStates
     from quorate.verdict import StateGraph, Verdict
 
@@ -195,7 +195,7 @@ def command(
         return verdict
 
     explored: list[_ExploredInstance] = []
-    kept: list[Visited] = []
+    kept: list[VisitedStates] = []
     kept_of_module: list[KeptStates] = []
     single = wanted.option or ("--disk" if storage else "--dump" if dump else "")
     afterwards = None if looks is None else looks.run_searches

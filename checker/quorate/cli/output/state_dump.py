@@ -21,9 +21,9 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.report.text.verdicts import verdict_line
 from quorate.search.answer import ERROR, Answer, End
-from quorate.search.check import extent
+from quorate.search.check import search_extent
 from quorate.search.problem import Options
-from quorate.search.visited import Visited
+from quorate.search.visited import VisitedStates
 from quorate.support.frozen import frozen
 from quorate.support.plurals import count
 from quorate.verdict import Outcome, Variable, Verdict, value_to_json
@@ -51,7 +51,7 @@ class Dump:
 
 
 @contextmanager
-def spec_dump(spec: ir.Spec, kept: list[Visited]) -> Iterator[Dump | None]:
+def spec_dump(spec: ir.Spec, kept: list[VisitedStates]) -> Iterator[Dump | None]:
     """The states of the last search, if there was one."""
     if not kept:
         yield None
@@ -111,7 +111,7 @@ def _incompleteness_warnings(answer: Answer, verdict: Verdict) -> Iterator[str]:
     elif answer.end is End.DEPTH:
         yield f"the dump may be incomplete: it has the states up to depth {answer.depth:,}"
     elif answer.end is not End.COMPLETE:
-        yield f"the dump may be incomplete: {extent(answer, Options()).reason}"
+        yield f"the dump may be incomplete: {search_extent(answer, Options()).reason}"
     if symmetry := answer.symmetry or verdict.census.symmetry:
         yield f"of the states that differ only by a renaming of {', '.join(symmetry)}, the dump has one"
     if answer.view is not None or verdict.assumes_view:
@@ -124,7 +124,7 @@ def _line_batches(states: Dump, progress: Callable[[int], None]) -> Iterator[str
         yield "\n".join(islice(states.lines, _LINES_PER_WRITE))
 
 
-def _state_lines(visited: Visited) -> Iterator[str]:
+def _state_lines(visited: VisitedStates) -> Iterator[str]:
     """An object for each state. It also has the open constants and the counters of limits, so no two are equal."""
     instance = visited.interpreter.instance
     types = {each.name: each.type for each in instance.spec.constants}

@@ -113,7 +113,7 @@ def _program(
     if view is not None:
         compared = replace(encoding, layout=view.layout)
         encoding = replace(encoding, layout=replace(encoding.layout, min_bytes=view.layout.state_bytes))
-    sorts = permuted_sorts(compared, problem.evaluated) if symmetric else ()
+    sorts = permuted_sorts(compared, problem.evaluated_goals) if symmetric else ()
     if fairness:
         sorts = tuple(fix_liveness_elements(sorts, spec))
     # A canonical state has other names for the nodes, so each step affects all of them.
@@ -149,7 +149,7 @@ def _program(
     if len(bounds) > MAX_BOUNDS:
         raise UnsupportedError(f"there are more than {MAX_BOUNDS} bounds")
     unreduced = (
-        tuple(explain_unpermuted_sorts(compared, problem.evaluated, sorts)) if symmetric and not fairness else ()
+        tuple(explain_unpermuted_sorts(compared, problem.evaluated_goals, sorts)) if symmetric and not fairness else ()
     )
     unoptimised = tuple(f"the search is slower: {each}" for each in (*touch.obstacles, unknown) if each)
     return Program(

@@ -21,7 +21,7 @@ from quorate.native.disk.session import DiskSession
 from quorate.native.disk.shards import OpenShard, Shards
 from quorate.native.disk.storage import Storage
 from quorate.search.answer import Answer
-from quorate.search.engine import GOALS, Unavailable, nothing, require
+from quorate.search.engine import GOALS, Unavailable, empty_answer, require_supported
 from quorate.search.problem import Options, Problem
 from quorate.search.progress import Progress
 from quorate.source import Diagnostic, SpecError
@@ -63,10 +63,10 @@ def explore(
         with disk_errors():
             if options.hash_compact:
                 raise DiskError("Q0713", "`--disk` does not work with `--hash-compact`", "remove `--hash-compact`")
-            require(ALLOWED, problem)
+            require_supported(ALLOWED, problem)
             answer, notes = run_on_shards(storage, options, attempt)
     except SearchSuspended as reason:
-        return nothing(problem, reason.end)
+        return empty_answer(problem, reason.end)
     return replace(answer, notes=(*notes, *answer.notes))
 
 

@@ -20,7 +20,7 @@ from quorate.native.disk.watching import POLL_SECONDS, DiskMonitor
 from quorate.native.library import Library, OutOfMemory, SearchEnd, Settings, run_in_thread
 from quorate.native.models import GeneratedModel
 from quorate.search.answer import Answer, End
-from quorate.search.engine import nothing
+from quorate.search.engine import empty_answer
 from quorate.search.problem import Options, Problem
 from quorate.support.budget import Cause
 from quorate.support.frozen import frozen
@@ -85,7 +85,7 @@ class DiskSession:
             self._resumed = None
             return None
         except SearchSuspended as reason:
-            return nothing(problem, self._shards.stopped or reason.end)
+            return empty_answer(problem, self._shards.stopped or reason.end)
 
     def _begin(self, task: _Task, empty: Manifest) -> Answer:
         self._shards.load(task.program.text, empty.parts)

@@ -33,7 +33,7 @@ from quorate.native.fair_runs import NativeRuns, explore_fair_runs
 from quorate.native.kernels import FIRST_CAPACITY, compile_errors_as_unavailable
 from quorate.native.library import Search, SearchEnd
 from quorate.search.answer import Answer, End
-from quorate.search.engine import GOALS, Unavailable, nothing, require
+from quorate.search.engine import GOALS, Unavailable, empty_answer, require_supported
 from quorate.search.problem import Options, Problem
 from quorate.search.progress import OnProgress
 from quorate.source import SpecError
@@ -76,7 +76,7 @@ def explore(
             if unchecked := model.runtime.unchecked_states:
                 answer = replace(answer, states=answer.states - unchecked)
     except STOPS as stop:
-        answer = nothing(problem, End.by(stop))
+        answer = empty_answer(problem, End.from_exception(stop))
     notes = (*(why if options.symmetry else ()), *compiler_notes())
     return replace(answer, seconds=clock.seconds, notes=notes, up_to_symmetry=symmetric, is_evaluated=True)
 
@@ -117,8 +117,8 @@ def _sorts(problem: Problem) -> tuple[tuple[PermutedSort, ...], tuple[str, ...]]
         encoding = encoding_of(problem.interpreter.instance, FIRST_CAPACITY)
         if problem.view is not None:
             encoding = replace(encoding, layout=compile_view(encoding, problem.view).layout)
-        sorts = permuted_sorts(encoding, problem.evaluated)
-        return sorts, tuple(explain_unpermuted_sorts(encoding, problem.evaluated, sorts))
+        sorts = permuted_sorts(encoding, problem.evaluated_goals)
+        return sorts, tuple(explain_unpermuted_sorts(encoding, problem.evaluated_goals, sorts))
     except UnsupportedError as reason:
         if problem.orbits:
             raise Unavailable(str(reason)) from None
@@ -131,7 +131,7 @@ def _model(
 ) -> Iterator[EvaluatedModel]:
     if options.hash_compact or options.inspects_states:
         raise Unavailable("the evaluator does not store hashes, count branches or keep its states")
-    require(ALLOWED, problem)
+    require_supported(ALLOWED, problem)
     with compile_errors_as_unavailable(), open_runtime(kernel, defines, options.budget, brief=brief) as runtime:
         model = EvaluatedModel(runtime, problem, sorts, BRIEFLY_LISTED if brief else MAX_VALUES)
         try:

@@ -9,10 +9,17 @@ from quorate.native.build import compiler_notes
 from quorate.native.engine import POLL_SECONDS
 from quorate.native.library import SearchEnd, run_in_thread
 from quorate.native.walks.walker import Walker, WalkResult, WalkSearch, WalkTask, first_capacity
-from quorate.search.answer import Answer, End, Found
+from quorate.search.answer import Answer, End, SearchFinding
 from quorate.search.capabilities import Preserves
-from quorate.search.engine import Unavailable, nothing
-from quorate.search.interpreted.simulate import ENGINE, MOST_STARTS, WalkProgress, Walks, WalkSample, interpreted
+from quorate.search.engine import Unavailable, empty_answer
+from quorate.search.interpreted.simulate import (
+    ENGINE,
+    MAX_STARTS,
+    WalkProgress,
+    Walks,
+    WalkSample,
+    walk_with_interpreter,
+)
 from quorate.search.problem import Options, Problem
 from quorate.search.progress import OnProgress
 from quorate.support.budget import STOPS, Budget, Stopwatch
@@ -26,10 +33,10 @@ def sample(problem: Problem, walks: Walks, options: Options, progress: OnProgres
     try:
         taken = _sample_compiled(problem, walks, options, progress, clock)
     except Unavailable as reason:
-        taken = interpreted(problem, walks, options, progress)
+        taken = walk_with_interpreter(problem, walks, options, progress)
         notes: tuple[str, ...] = (f"simulated by the interpreter, which is much slower than compiled code: {reason}",)
     except STOPS as stop:
-        taken, notes = WalkSample(replace(nothing(problem, End.by(stop)), engine=ENGINE), 0), ()
+        taken, notes = WalkSample(replace(empty_answer(problem, End.from_exception(stop)), engine=ENGINE), 0), ()
     else:
         notes = compiler_notes()
     return replace(taken, answer=replace(taken.answer, notes=notes, seconds=clock.seconds))
@@ -40,9 +47,7 @@ def _sample_compiled(
 ) -> WalkSample:
     """If a list of the model is too short, all walks are taken again with longer ones."""
     chance, interpreter = random.Random(walks.seed), problem.interpreter
-    starts = interpreter.initial_if_few(MOST_STARTS) or interpreter.sample_initial(
-        min(walks.number, MOST_STARTS), chance
-    )
+    starts = interpreter.initial_if_few(MAX_STARTS) or interpreter.sample_initial(min(walks.number, MAX_STARTS), chance)
     memory = options.budget.memory_left
     task, capacity = WalkTask(starts, chance.getrandbits(64), walks.length, memory), first_capacity(interpreter.spec)
     while True:
@@ -69,7 +74,7 @@ def _run_with_progress(walking: WalkSearch, progress: OnProgress, clock: Stopwat
 
 def _build_answer(walker: Walker, result: WalkResult, end: End) -> Answer:
     found = [
-        Found(subject, walker.prepare_shrink(subject, labelled, 0).run_to_states())
+        SearchFinding(subject, walker.prepare_shrink(subject, labelled, 0).run_to_states())
         for subject, labelled in result.found.items()
     ]
     return Answer(

@@ -32,7 +32,7 @@ from quorate.native.library import SearchEnd, Stop
 from quorate.native.models import packed_form, state_of
 from quorate.native.walks.structures import LABEL_BYTES, CCounts, CRun, CTask
 from quorate.search.answer import DEADLOCK
-from quorate.search.engine import GOALS, require
+from quorate.search.engine import GOALS, require_supported
 from quorate.search.problem import Problem
 from quorate.support.budget import Cause
 from quorate.support.frozen import frozen
@@ -171,7 +171,7 @@ class Walker(Walks):
 
         Raises Unavailable and SpecError.
         """
-        require(cls.ALLOWED, problem)
+        require_supported(cls.ALLOWED, problem)
         for each in capacities_to_try(capacity):
             with compile_errors_as_unavailable(), suppress(TooLong):
                 program = generate(problem, each, symmetric=False, fairness=cls.FAIRNESS, walks=True)
@@ -204,7 +204,7 @@ class Walker(Walks):
 
     def unpack_run(self, subject: int, packed: Iterable[bytes]) -> tuple[State, ...]:
         problem, run = self.problem, tuple(state_of(self.program, each) for each in packed)
-        if problem.interpreter.cut_interpreter is None or problem.shows(subject, run):
+        if problem.interpreter.cut_interpreter is None or problem.run_shows(subject, run):
             return run
         cut = problem.interpreter.expand(run[-1]).beyond
         return (*run, *islice((after for after in cut if problem.step_shows(subject, run[-1], after)), 1))

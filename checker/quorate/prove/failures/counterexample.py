@@ -42,7 +42,7 @@ from quorate.prove.solver.budget import LITERALS_PER_SECOND, STEPS_PER_SECOND, B
 from quorate.prove.solver.finite_scope import FiniteCheck, FiniteModel
 from quorate.prove.solver.grounding import YES, FiniteScope, Grounder
 from quorate.search.answer import ERROR, End
-from quorate.search.interpreted.search import Limits, Watch, search
+from quorate.search.interpreted.search import Limits, Monitor, search
 from quorate.source import SpecError
 from quorate.support.frozen import frozen
 from quorate.support.work import TooCostly
@@ -393,10 +393,10 @@ def _search_instance(
     clauses = _goal_clauses(plan, o)
     others = [x for p in plan.spec.properties if p.name == o.about for n, x in enumerate(p.clauses) if n != o.clause]
 
-    def make_monitor(monitored: Sequence[ir.Expr]) -> Watch:
+    def make_monitor(monitored: Sequence[ir.Expr]) -> Monitor:
         if o.kind == "step":
-            return Watch(on_step=lambda before, after: not interpreter.holds(monitored, after, before))
-        return Watch(on_state=lambda state: not interpreter.holds(monitored, state))
+            return Monitor(on_step=lambda before, after: not interpreter.holds(monitored, after, before))
+        return Monitor(on_state=lambda state: not interpreter.holds(monitored, state))
 
     monitors = [make_monitor(each) for each in (clauses, others) if each]
     limits = Limits(work=seconds, states=states, stop_on=frozenset((0,)), deadlock=False)

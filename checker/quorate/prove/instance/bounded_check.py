@@ -16,7 +16,7 @@ from quorate.prove.instance.validation import is_sampled, validate_run
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.terms import Term
 from quorate.prove.planning.transitions import locate_errors_at
-from quorate.search.answer import ERROR, Answer, End, Found
+from quorate.search.answer import ERROR, Answer, End, SearchFinding
 from quorate.search.capabilities import Preserves
 from quorate.search.engine import Engine
 from quorate.search.problem import Options, Problem
@@ -40,9 +40,11 @@ def explore(problem: Problem, options: Options, progress: Callable[[Progress], N
     except (TimeoutError, TooCostly):
         reached = End.TIME
     except STOPS as stop:
-        reached = End.by(stop)
+        reached = End.from_exception(stop)
     zeros = (0,) * len(problem.interpreter.spec.actions)
-    found = tuple(Found(subject, run) for subject, run in sorted(search.found.items(), key=lambda item: len(item[1])))
+    found = tuple(
+        SearchFinding(subject, run) for subject, run in sorted(search.found.items(), key=lambda item: len(item[1]))
+    )
     return Answer(
         end=reached,
         states=0,

@@ -34,7 +34,7 @@ from quorate.prove.planning.transitions import DEFINEDNESS_IN_VERDICTS, clause_n
 from quorate.prove.prove import ProofProgress, with_validation
 from quorate.prove.validation.simulation import validate_network
 from quorate.prove.validation.situations import ClauseKey
-from quorate.search.check import bound_notes, undefined
+from quorate.search.check import bound_notes, error_result
 from quorate.search.problem import Options, Problem, problem
 from quorate.search.reporting.unchecked import with_unchecked_liveness
 from quorate.source import Diagnostic, SpecError
@@ -266,7 +266,9 @@ class _Induction:
         if real:
             clauses = () if clause is None else (clause,)
             found = PropertyResult(item.property, item.kind, Status.VIOLATED, item.place, trace, clauses)
-            found = add_key_steps(found, self.interpreter, states) if error is None else undefined(self.problem, states)
+            found = (
+                add_key_steps(found, self.interpreter, states) if error is None else error_result(self.problem, states)
+            )
             self.violations.setdefault(found.name, found)
         sizes = self.interpreter.instance.sizes
         return InductionFailure(trace, sizes, (), clause, real or None, trace if real else None)

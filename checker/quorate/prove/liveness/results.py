@@ -18,7 +18,7 @@ from quorate.prove.liveness.orders import finite_only_properties
 from quorate.prove.liveness.unsupported import unsupported_reason
 from quorate.prove.planning.obligations import ProofPlan
 from quorate.prove.solver.results import DischargeResult
-from quorate.search.liveness.assumptions import assumptions, fair_actions
+from quorate.search.liveness.assumptions import assumption_notes, fair_actions
 from quorate.verdict import PropertyResult, Status
 from quorate.verdict.check import UNSUPPORTED
 
@@ -78,7 +78,7 @@ def liveness_notes(plan: ProofPlan, found: Iterable[PropertyResult]) -> Iterator
     """The assumptions of the proofs: fair steps, unbounded orders, and finitely many elements."""
     known = liveness_claims(plan.spec)
     proved = [known[p.name] for p in found if p.status is Status.HOLDS]
-    yield from assumptions(plan.spec, [(claim.liveness, _usable_fair_actions(plan, claim)) for claim in proved])
+    yield from assumption_notes(plan.spec, [(claim.liveness, _usable_fair_actions(plan, claim)) for claim in proved])
     ends = OrderEndAnalysis(plan.spec)
     if proved and (orders := " and ".join(sorted(ends.unbounded - ends.observed_orders.keys()))):
         yield f"liveness is proved for {orders} without an end"

@@ -12,9 +12,9 @@ from dataclasses import replace
 
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.language import ir
-from quorate.search.liveness.fair_runs import Wanted, fair_run
+from quorate.search.liveness.fair_runs import RunPattern, find_fair_run
 from quorate.search.liveness.fair_steps import Enabled, FairSteps
-from quorate.search.liveness.state_space import state_space
+from quorate.search.liveness.state_space import build_state_space
 from quorate.support.budget import UNLIMITED
 
 _MAX_STATES = 300  # the most in which fair runs are looked for
@@ -24,12 +24,14 @@ def has_fair_run(
     interpreter: Interpreter, property_: ir.Liveness, begun: Iterable[State], has_headroom: Callable[[State], bool]
 ) -> bool:
     """Whether such a run passes one of the states `begun`. Raises TooManyStates, Undefined and EvaluationError."""
-    space = state_space(_StepsWithinBounds(interpreter), UNLIMITED, most=_MAX_STATES)
+    space = build_state_space(_StepsWithinBounds(interpreter), UNLIMITED, most=_MAX_STATES)
     states, starts, is_assumed = space.states, set(begun), interpreter.predicate(property_.assumed)
     excluded = frozenset(n for n, a in enumerate(interpreter.spec.actions) if a.qualified in property_.excluded)
-    wanted = Wanted(lambda n: states[n] in starts, lambda _: True, lambda n: is_assumed(states[n]), excluded)
+    wanted = RunPattern(lambda n: states[n] in starts, lambda _: True, lambda n: is_assumed(states[n]), excluded)
     initial = [n for n in space.initial if has_headroom(states[n])]
-    return fair_run(space.graph, initial, space.graph.reached(initial, lambda _: True), wanted) is not None
+    return (
+        find_fair_run(space.graph, initial, space.graph.reachable_states(initial, lambda _: True), wanted) is not None
+    )
 
 
 class _StepsWithinBounds(FairSteps):

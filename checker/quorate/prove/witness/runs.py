@@ -41,7 +41,7 @@ from quorate.prove.witness.proposals import (
 )
 from quorate.prove.witness.start import InitialStateSearch
 from quorate.search.answer import TooManyStates
-from quorate.search.liveness.questions import Undefined
+from quorate.search.liveness.questions import UndefinedFormula
 from quorate.support.work import PER_SECOND, Meter
 
 _WORK_PER_INSTANCE = PER_SECOND // 2  # for each instance
@@ -138,7 +138,7 @@ class _RunSearch:
     def _check_fairness(self, interpreter: Interpreter) -> _SearchOutcome:
         if not self.property_.assumed and not self.property_.excluded:
             return _SearchOutcome.FAIR_RUN
-        with suppress(TooManyStates, Undefined, *CONFIRMATION_ERRORS):
+        with suppress(TooManyStates, UndefinedFormula, *CONFIRMATION_ERRORS):
             begun = (
                 state for state, has_begun in self._explore_states(interpreter, Meter(_WORK_PER_INSTANCE)) if has_begun
             )

@@ -11,7 +11,7 @@ from quorate.native.compiler.state_packing import TooLong, encode
 from quorate.native.library import SearchEnd
 from quorate.reduction.native.description import Description
 from quorate.reduction.native.library import MAX_SAMPLES, ReducedSearch
-from quorate.search.interpreted.sample import EnginesDiffer, SampledSteps, work_for
+from quorate.search.interpreted.sample import EnginesDiffer, SampledSteps, sample_work
 
 _MAX_IMAGES = 100_000  # of all states under all renamings
 
@@ -21,9 +21,9 @@ def check_coverage(
 ) -> SearchEnd:
     """Test a complete search that has `found` these subjects. Returns how the test ended. Raises EnginesDiffer."""
     problem, runs = description.problem, list[list[State]]()
-    sample = SampledSteps(problem, found, work_for(running.counts().transitions) // 2)
-    with sample.exploring():
-        sample.random_runs(runs)
+    sample = SampledSteps(problem, found, sample_work(running.counts().transitions) // 2)
+    with sample.explore_then_check():
+        sample.add_random_runs(runs)
     most = min(MAX_SAMPLES, _MAX_IMAGES // renamings)
     places = [(run, steps) for run in runs for steps in range(len(run))][:most]
     try:

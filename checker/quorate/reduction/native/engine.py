@@ -19,8 +19,8 @@ from quorate.reduction.native.description import Description
 from quorate.reduction.native.library import SEARCH, FindingFlags, ReducedSearch, build_libraries
 from quorate.reduction.native.program import generate
 from quorate.reduction.native.task import ReducedResult, Reductions, Split
-from quorate.search.answer import ERROR, End, Found
-from quorate.search.engine import GOALS, ReducedProgress, require
+from quorate.search.answer import ERROR, End, SearchFinding
+from quorate.search.engine import GOALS, ReducedProgress, require_supported
 from quorate.search.problem import Options, Problem
 from quorate.search.progress import OnProgress
 from quorate.support import machine
@@ -46,8 +46,8 @@ def search(
     the `combinations`. Raises Unavailable if there is no compiler or the engine does not support something, and
     SpecError if an initial value is undefined. Without `census`, a sample tests a complete search.
     """
-    require(ALLOWED, problem)
-    require(parts.ALLOWED, problem)
+    require_supported(ALLOWED, problem)
+    require_supported(parts.ALLOWED, problem)
     clock, capacity, careful = clock or Stopwatch(), FIRST_CAPACITY, False
     symmetric = Reductions.SYMMETRY in reductions
     while capacity <= MAX_CAPACITY:
@@ -64,7 +64,7 @@ def search(
             running = ReducedSearch(*libraries, task)
         except STOPS as stop:
             return ReducedResult(
-                End.by(stop), 0, 0, 0, (), (False,) * len(problem.interpreter.spec.actions), frozenset()
+                End.from_exception(stop), 0, 0, 0, (), (False,) * len(problem.interpreter.spec.actions), frozenset()
             )
         with closing(running), closing(runtime):
             ending = _run_with_progress(running, runtime, options, clock, progress)
@@ -119,13 +119,13 @@ def _results(description: Description, running: ReducedSearch, end: End) -> Redu
     )
 
 
-def _collect_findings(description: Description, running: ReducedSearch) -> Iterator[Found]:
+def _collect_findings(description: Description, running: ReducedSearch) -> Iterator[SearchFinding]:
     for number, subject in enumerate(description.problem.subjects):
         run = running.run_to(number)
         if run == [] and FindingFlags.WITH_RUN in description.finding_flags(subject):
             raise NotARun("a step of the reduced search has no real message")
         if run is not None:
-            yield Found(subject, tuple(_with_all_messages(description, run)))
+            yield SearchFinding(subject, tuple(_with_all_messages(description, run)))
 
 
 def _with_all_messages(description: Description, run: Sequence[bytes]) -> Iterator[State]:

@@ -7,7 +7,7 @@ from enum import Flag
 from quorate.bounds import Bound
 from quorate.interpret.interpreter import State
 from quorate.language import ir
-from quorate.search.answer import End, Found
+from quorate.search.answer import End, SearchFinding
 from quorate.support.frozen import frozen
 
 
@@ -78,7 +78,7 @@ class ReducedResult:
     stored: int
     expanded: int
     transitions: int
-    found: tuple[Found, ...]
+    found: tuple[SearchFinding, ...]
     """Each run is a run of the spec, but need not be a shortest one. A probe has none."""
     taken: tuple[bool, ...]
     """For each action, whether it has a step."""

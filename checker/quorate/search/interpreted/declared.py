@@ -20,38 +20,42 @@ from quorate.language import ir
 from quorate.language.passes.pipelines import prepare_without_reductions
 from quorate.search.answer import ERROR, Answer, End
 from quorate.search.engine import ReducedAnswer
-from quorate.search.interpreted.sample import LEAST_WORK_UNITS, SampledSteps
+from quorate.search.interpreted.sample import MIN_WORK_UNITS, SampledSteps
 from quorate.search.problem import Problem
 from quorate.source import SpecError
 from quorate.support.work import Meter, TooCostly
 from quorate.verdict import PropertyResult, Trace
 from quorate.verdict.agenda import NO_ERRORS, REPEATED_LIES, Item
 
-_WORK = LEAST_WORK_UNITS // 4
+_WORK = MIN_WORK_UNITS // 4
 
 
 def sample_declared(
-    spec: ir.Spec, question: Problem, answer: Answer, agenda: Collection[Item], *, has_all_errors: bool
+    spec: ir.Spec, problem: Problem, answer: Answer, agenda: Collection[Item], *, has_all_errors: bool
 ) -> None:
     """Raise EnginesDiffer if a random run of the declared spec shows something that a complete search did not.
 
-    If the verdict leaves repeated lies open, the runs are those of the question. They still test the reduced search.
+    If the verdict leaves repeated lies open, the runs are those of the problem. They still test the reduced search.
     """
-    found = {each.subject for each in answer.found}
-    found.update(answer.unconfirmed if isinstance(answer, ReducedAnswer) else ())
-    if answer.end is not End.COMPLETE or ERROR in found or (answer.view is not None and answer.view.unsoundness_reason):
+    found_subjects = {finding.subject for finding in answer.found}
+    found_subjects.update(answer.unconfirmed if isinstance(answer, ReducedAnswer) else ())
+    if (
+        answer.end is not End.COMPLETE
+        or ERROR in found_subjects
+        or (answer.view is not None and answer.view.unsoundness_reason)
+    ):
         return
-    found.update(i for i, goal in enumerate(question.goals) if goal.kind == "probe")
+    found_subjects.update(i for i, goal in enumerate(problem.goals) if goal.kind == "probe")
     with suppress(SpecError):  # a variable that the search leaves out can be too large
         if REPEATED_LIES not in agenda:
-            decl = question.interpreter.instance.decl
-            question = replace(
-                question, interpreter=Interpreter(instantiate(prepare_without_reductions(spec, decl), decl))
+            decl = problem.interpreter.instance.decl
+            problem = replace(
+                problem, interpreter=Interpreter(instantiate(prepare_without_reductions(spec, decl), decl))
             )
-            found.update(() if has_all_errors and NO_ERRORS in agenda else (ERROR,))
-        sample = SampledSteps(question, found, _WORK)
-        with sample.exploring():
-            sample.random_runs([])
+            found_subjects.update(() if has_all_errors and NO_ERRORS in agenda else (ERROR,))
+        sample = SampledSteps(problem, found_subjects, _WORK)
+        with sample.explore_then_check():
+            sample.add_random_runs([])
 
 
 def replay_declared(spec: ir.Spec, results: Iterable[PropertyResult]) -> None:
@@ -63,24 +67,27 @@ def replay_declared(spec: ir.Spec, results: Iterable[PropertyResult]) -> None:
             with suppress(TooCostly, SpecError, RecursionError):
                 if (key := repr(origin)) not in interpreters:
                     interpreters[key] = MeteredInterpreter(Interpreter(instance_from_origin(spec, origin)), meter)
-                _replay(interpreters[key], result.trace, result.kind)
+                _replay_trace(interpreters[key], result.trace, result.kind)
 
 
-def _replay(interpreter: MeteredInterpreter, trace: Trace, kind: str) -> None:
-    """A step can leave the declared state as it is: in fair runs, it may change only what is in transit."""
-    spec, known = interpreter.spec, trace_columns(interpreter.instance, trace)
+def _replay_trace(interpreter: MeteredInterpreter, trace: Trace, kind: str) -> None:
+    """Raise NotARun unless the interpreter can take the steps of a trace.
+
+    A step can leave the declared state as it is: in fair runs, it may change only what is in transit.
+    """
+    spec, recorded = interpreter.spec, trace_columns(interpreter.instance, trace)
     if kind == "liveness":  # a lie that was lost is sent again, with its ghost updates
-        known = {v.name: known[v.name] for v in spec.variables if v.name in known and v.kind != "ghost"}
-    states = [*first_states(interpreter, known)]  # they differ only in variables that the run leaves out
+        recorded = {v.name: recorded[v.name] for v in spec.variables if v.name in recorded and v.kind != "ghost"}
+    states = [*first_states(interpreter, recorded)]  # they differ only in variables that the run leaves out
     if states and not any(map(interpreter.is_initial, states)):
         raise NotARun("the reported run does not begin in an initial state of the declared spec")
     for number, step in enumerate(trace.steps, start=1):
         actions = [i for i, action in enumerate(spec.actions) if action.qualified == step.action]
         expansions = [interpreter.expand_action(action, state) for state in states for action in actions]
-        if not states or any(each.has_error for each in expansions):
+        if not states or any(expansion.has_error for expansion in expansions):
             return  # an error in ghost state that the run leaves out is not a part of its claim
-        after = dict.fromkeys([*(state for each in expansions for _, state in each.steps), *states])
-        states = [each for each in after if each == overlay_known(spec, known, each, number)]
+        after = dict.fromkeys([*(state for expansion in expansions for _, state in expansion.steps), *states])
+        states = [candidate for candidate in after if candidate == overlay_known(spec, recorded, candidate, number)]
         if not states:
             raise NotARun(f"the declared spec does not have step {number} of the reported run")
     if kind == "deadlock" and states and not any(map(interpreter.is_stuck, states)):

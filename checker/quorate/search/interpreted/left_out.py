@@ -11,49 +11,62 @@ from quorate.interpret.interpreter import Interpreter, State
 from quorate.language.analyses.expressions import Analysis
 from quorate.search.answer import Answer, End
 from quorate.search.capabilities import Preserves
-from quorate.search.interpreted.reference import INTERPRETER, GivenModel, watch
-from quorate.search.interpreted.search import Limits, Watch, search
+from quorate.search.interpreted.reference import INTERPRETER, CallbackModel, goal_monitor
+from quorate.search.interpreted.search import Limits, Monitor, search
 from quorate.search.problem import Options, Problem
 from quorate.source import Diagnostic, SpecError
 from quorate.support.frozen import frozen
 
 
-def with_left_out(problem: Problem, options: Options, solve: Callable[[], Answer]) -> Answer:
-    """The answer of `solve`, with the findings in the initial states that constraints leave out."""
-    first = left_out(problem, options)
-    return as_whole_answer(problem, first) or with_findings(solve(), first)
+def with_excluded_starts(problem: Problem, options: Options, solve: Callable[[], Answer]) -> Answer:
+    """Return the answer of `solve`, with the findings in the initial states that constraints leave out."""
+    first = check_excluded_starts(problem, options)
+    return answer_if_decisive(problem, first) or with_findings(solve(), first)
 
 
-def as_whole_answer(problem: Problem, first: Answer) -> Answer | None:
-    """The answer if the states that are `left_out` end the search, or use up a limit. They are not counted."""
-    if first.end is End.COMPLETE and problem.last_level({each.subject: each.run for each in first.found}) is None:
+def answer_if_decisive(problem: Problem, first: Answer) -> Answer | None:
+    """Return the final answer if the excluded initial states end the search or use up a limit, and else None.
+
+    These states are not counted.
+    """
+    if (
+        first.end is End.COMPLETE
+        and problem.last_level({finding.subject: finding.run for finding in first.found}) is None
+    ):
         return None
     end = End.FOUND if first.end is End.COMPLETE else first.end
     return replace(first, end=end, states=0, frontier=0, engine=INTERPRETER.name, preserves=Preserves.EVERYTHING)
 
 
 def with_findings(answer: Answer, first: Answer) -> Answer:
-    """The answer of a search, with the findings of `left_out`."""
-    known = {each.subject for each in first.found}
-    return replace(answer, found=(*first.found, *(each for each in answer.found if each.subject not in known)))
+    """Return the answer of a search, with the findings of `check_excluded_starts`."""
+    earlier_subjects = {finding.subject for finding in first.found}
+    return replace(
+        answer, found=(*first.found, *(finding for finding in answer.found if finding.subject not in earlier_subjects))
+    )
 
 
-def left_out(problem: Problem, options: Options) -> Answer:
-    """The result of checking the invariants and lemmas in these states. Raises SpecError if there are too many."""
+def check_excluded_starts(problem: Problem, options: Options) -> Answer:
+    """Check the invariants and lemmas in the initial states that constraints leave out.
+
+    Raises SpecError if there are too many.
+    """
     outside = problem.interpreter.cut_interpreter
     checked = [goal for goal in problem.goals if goal.is_violation and goal.kind != "step"]
     if outside is None or not checked or problem.starts:
         return Answer(End.COMPLETE, 0, 0, 0, 0, (), (), {}, ())
     analysis = Analysis(outside.spec)
     read = frozenset[str]().union(*(analysis.variables_read(clause) for goal in checked for clause in goal.clauses))
-    watches = [watch(outside, goal) if goal in checked else Watch() for goal in problem.goals]
+    monitors = [goal_monitor(outside, goal) if goal in checked else Monitor() for goal in problem.goals]
     limits = Limits(budget=options.budget, deadlock=False)
-    model = GivenModel(_LeftOut(problem.interpreter, outside, read).initial, lambda _: Expansion(()), lambda _: True)
-    return search(model, len(outside.spec.actions), watches, limits)
+    model = CallbackModel(
+        _ExcludedStarts(problem.interpreter, outside, read).initial, lambda _: Expansion(()), lambda _: True
+    )
+    return search(model, len(outside.spec.actions), monitors, limits)
 
 
 @frozen
-class _LeftOut:
+class _ExcludedStarts:
     """The initial states of `outside`. Only the variables in `read` matter."""
 
     inside: Interpreter
@@ -62,20 +75,23 @@ class _LeftOut:
 
     def initial(self) -> Iterator[State]:
         names = [variable.name for variable in self.outside.spec.variables]
-        for world in range(len(self.outside.instance.valuations)):
-            for pattern in self._patterns(world):
+        for valuation in range(len(self.outside.instance.valuations)):
+            for pattern in self._patterns(valuation):
                 pools = zip(names, self.outside.machine(pattern).variable_values(pattern), strict=True)
                 for values in itertools.product(*(pool if name in self.read else pool[:1] for name, pool in pools)):
-                    yield (*values, world)
+                    yield (*values, valuation)
 
-    def _patterns(self, world: int) -> list[State]:
-        """The patterns to check. None if all initial states agree on what is read, and the search has one of them."""
+    def _patterns(self, valuation: int) -> list[State]:
+        """Return the patterns to check.
+
+        There are none if all initial states agree on what is read, and the search has one of them.
+        """
         spec = self.outside.spec
         alike = all(v.initial is not None for v in spec.variables if v.name in self.read)
-        if alike and any(self.inside.initial_solutions(world)):
+        if alike and any(self.inside.initial_solutions(valuation)):
             return []
         try:
-            return self.outside.initial_solutions(world).all_solutions
+            return self.outside.initial_solutions(valuation).all_solutions
         except SpecError as error:
             if error.diagnostics[0].code != "Q0508":
                 raise

@@ -20,14 +20,14 @@ from quorate.search.problem import Goal, Problem
 from quorate.source import SpecError
 from quorate.support.work import Meter, TooCostly
 
-LEAST_WORK_UNITS = 300_000
+MIN_WORK_UNITS = 300_000
 """The work of a sample, about a tenth of a second."""
 
 STEPS_PER_WORK = 2_000
 """A long search gets one more unit of work for this many of its steps."""
 
-_STARTS = 200  # random initial states, if they are not listed
-_LONGEST = 200  # steps of a run
+_RANDOM_STARTS = 200  # random initial states, if they are not listed
+_MAX_RUN_STEPS = 200  # steps of a run
 _IDLE_RUNS = 3  # in a row without a new state
 
 
@@ -40,19 +40,19 @@ class EnginesDiffer(Exception):
         super().__init__(f"the search of {place} differs from the interpreter: {what}. Use `--engine interpreter`")
 
 
-def work_for(steps: int) -> int:
-    """The work of the sample for a search with this many steps."""
-    return LEAST_WORK_UNITS + steps // STEPS_PER_WORK
+def sample_work(steps: int) -> int:
+    """Return how much work the sample gets after a search with this many steps."""
+    return MIN_WORK_UNITS + steps // STEPS_PER_WORK
 
 
 class SampledSteps:
-    """Random steps of a problem, for which an engine has `found` these subjects and no others.
+    """Takes random steps of a problem, for which an engine has found the `found_subjects` and no others.
 
-    Take the steps in `exploring`. The methods raise EnginesDiffer.
+    Take the steps in `explore_then_check`. The methods raise EnginesDiffer.
     """
 
     def __init__(self, problem: Problem, found: Collection[int], work: int) -> None:
-        self.problem, self._found, self._work = problem, found, work
+        self.problem, self._found_subjects, self._work = problem, found, work
         self.meter, self.chance = Meter(0), random.Random(0)
         self._reached: dict[State, None] = {}
         self._steps: dict[tuple[State, State], None] = {}
@@ -64,14 +64,14 @@ class SampledSteps:
         return MeteredInterpreter(self.problem.interpreter, self.meter)
 
     @contextmanager
-    def exploring(self) -> Iterator[None]:
+    def explore_then_check(self) -> Iterator[None]:
         """Run the body until it has used two thirds of the work. Then evaluate the goals on what it has reached."""
-        with self._at_most(2 * self._work // 3):
+        with self._limit_work(2 * self._work // 3):
             yield
         self._evaluate_goals(self._work // 3 + max(0, self.meter.left))
 
     @contextmanager
-    def _at_most(self, work: int) -> Iterator[None]:
+    def _limit_work(self, work: int) -> Iterator[None]:
         """Limit the work of the body. It also ends at what is too large or too deep only for the interpreter."""
         self.meter.limit = self.meter.spent + work
         with suppress(TooCostly, SpecError, RecursionError):
@@ -80,7 +80,7 @@ class SampledSteps:
     # --- steps
 
     def initial(self) -> State:
-        """A random state in which the search begins."""
+        """Return a random state in which the search begins."""
         if self.problem.starts:
             return self.chance.choice(self.problem.starts)
         pattern = self.chance.choice(self._patterns)
@@ -89,9 +89,9 @@ class SampledSteps:
 
     @cached_property
     def _patterns(self) -> Sequence[State]:
-        return self.problem.interpreter.sample_patterns(_STARTS, self.chance)
+        return self.problem.interpreter.sample_patterns(_RANDOM_STARTS, self.chance)
 
-    def reach(self, state: State) -> bool:
+    def add_reached(self, state: State) -> bool:
         """Add a reachable state. Returns whether it is new."""
         self.meter.spend(len(state))
         is_new = state not in self._reached
@@ -99,50 +99,51 @@ class SampledSteps:
         return is_new
 
     def expand(self, state: State) -> Expansion:
-        """All steps from a reachable state."""
-        expansion = self._note(state, self.interpreter.expand(state))
+        """Return all steps from a reachable state, after checking them for errors and a deadlock."""
+        expansion = self._record_expansion(state, self.interpreter.expand(state))
         if expansion.beyond:
             self._cut_steps.append((state, self.chance.choice(expansion.beyond)))
         if self.problem.deadlock and expansion.stuck:
             try:
                 if not self.interpreter.may_stop(state):
-                    self._expect(DEADLOCK, "there is a deadlock")
+                    self._require_found(DEADLOCK, "there is a deadlock")
             except EvaluationError:
-                self._expect(ERROR, "a `terminal` property is undefined")
+                self._require_found(ERROR, "a `terminal` property is undefined")
         return expansion
 
-    def _note(self, state: State, expansion: Expansion) -> Expansion:
+    def _record_expansion(self, state: State, expansion: Expansion) -> Expansion:
         if expansion.has_error:
-            self._expect(ERROR, "a step is undefined or out of range")
+            self._require_found(ERROR, "a step is undefined or out of range")
         self.meter.spend((1 + len(expansion.steps)) * (4 + len(state)))
         if expansion.steps:
             self._steps[state, self.chance.choice(expansion.steps)[1]] = None
         return expansion
 
     def new_successor(self, expansion: Expansion) -> State | None:
-        """A random new state after one of the steps, which is then reached. All actions have the same chance."""
+        """Return a random state after one of the steps that is not reached yet. All actions have the same chance."""
         new: dict[int, list[State]] = {}
         for action, after in expansion.steps:
             if after not in self._reached:
                 new.setdefault(action, []).append(after)
         return self.chance.choice(self.chance.choice([*new.values()])) if new else None
 
-    def random_runs(self, runs: list[list[State]]) -> None:
+    def add_random_runs(self, runs: list[list[State]]) -> None:
         """Add runs from the initial states, until they find nothing new."""
         idle = 0
         while idle < _IDLE_RUNS:
-            known = len(self._reached)
+            count_before = len(self._reached)
             runs.append(run := [self.initial()])
-            self.reach(run[0])
-            while len(run) <= _LONGEST and (after := self._some_successor(run[-1], run)) is not None:
+            self.add_reached(run[0])
+            while len(run) <= _MAX_RUN_STEPS and (after := self._some_successor(run[-1], run)) is not None:
                 run.append(after)
-                self.reach(after)
-            idle = 0 if len(self._reached) > known else idle + 1
+                self.add_reached(after)
+            idle = 0 if len(self._reached) > count_before else idle + 1
 
     def _some_successor(self, state: State, avoided: Sequence[State]) -> State | None:
+        """Return a random successor of a state that is not `avoided`, or None if there is none."""
         actions = range(len(self.problem.interpreter.spec.actions))
         for action in self.chance.sample(actions, len(actions)):
-            steps = self._note(state, self.interpreter.expand_action(action, state)).steps
+            steps = self._record_expansion(state, self.interpreter.expand_action(action, state)).steps
             self.meter.spend(len(steps) * len(avoided) // 2)
             others: list[State] = [after for _, after in steps if after not in avoided]
             if others:
@@ -157,27 +158,28 @@ class SampledSteps:
         goals = [
             (i, g)
             for i, g in enumerate(self.problem.goals)
-            if (i not in self._found or g.is_partial(analysis)) and not self.problem.ignores(i)
+            if (i not in self._found_subjects or g.is_partial(analysis)) and not self.problem.ignores(i)
         ]
-        goals.sort(key=lambda each: each[1].is_violation)  # these matter most, and get what is left
+        goals.sort(key=lambda numbered_goal: numbered_goal[1].is_violation)  # these matter most, and get what is left
         states: list[tuple[State | None, State]] = [(None, state) for state in self._reached]
         for number, (subject, goal) in enumerate(goals):
             share = work // (len(goals) - number) // (1 if goal.is_violation else 4)
             cases = [*(self._steps if goal.kind == "step" else states), *(self._cut_steps if goal.is_violation else ())]
-            with self._at_most(share):
+            with self._limit_work(share):
                 self.meter.spend(len(cases))
-                self._evaluate(subject, goal, self.chance.sample(cases, len(cases)))
+                self._evaluate_goal(subject, goal, self.chance.sample(cases, len(cases)))
             work -= share - max(0, self.meter.left)
 
-    def _evaluate(self, subject: int, goal: Goal, cases: Iterable[tuple[State | None, State]]) -> None:
+    def _evaluate_goal(self, subject: int, goal: Goal, cases: Iterable[tuple[State | None, State]]) -> None:
         for before, state in cases:
             self.meter.spend(8)
             try:
                 if self.interpreter.holds(goal.clauses, state, before) is not goal.is_violation:
-                    self._expect(subject, f"`{goal.name}` is {'violated' if goal.is_violation else 'reached'}")
+                    self._require_found(subject, f"`{goal.name}` is {'violated' if goal.is_violation else 'reached'}")
             except EvaluationError:
-                self._expect(ERROR, f"`{goal.name}` is undefined")
+                self._require_found(ERROR, f"`{goal.name}` is undefined")
 
-    def _expect(self, subject: int, what: str) -> None:
-        if subject not in self._found:
+    def _require_found(self, subject: int, what: str) -> None:
+        """Raise EnginesDiffer unless the engine has found this subject too."""
+        if subject not in self._found_subjects:
             raise EnginesDiffer(self.problem, what)

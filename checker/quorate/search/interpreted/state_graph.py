@@ -13,7 +13,7 @@ from quorate.interpret.replay import TraceWriter
 from quorate.language import ir
 from quorate.language.passes.claims import without_liveness
 from quorate.search.answer import TooManyStates
-from quorate.search.interpreted.history_errors import interpreter_of
+from quorate.search.interpreted.history_errors import search_interpreter
 from quorate.search.problem import Goal, Options, problem
 from quorate.search.progress import OnProgress, Progress
 from quorate.verdict import Edge, StateGraph
@@ -26,26 +26,28 @@ def state_graph(
     options: Options | None = None,
     progress: OnProgress = None,
 ) -> StateGraph:
-    """The states in breadth-first order, with all steps between them.
+    """Return the states in breadth-first order, with all steps between them.
 
     The options `depth` and `deadlock` apply. Raises TooManyStates if there are more than `most` states, and SpecError
     if the instance cannot be explored.
     """
     options = options or Options()
     with guard_recursion(spec):
-        question = problem(interpreter_of(without_liveness(spec), decl, options)[0], options)
-        goals = tuple(goal for goal in question.goals if goal.is_violation)
-        return _Walk(question.interpreter, goals, question.deadlock, most, options.depth, progress).graph()
+        search_problem = problem(search_interpreter(without_liveness(spec), decl, options)[0], options)
+        goals = tuple(goal for goal in search_problem.goals if goal.is_violation)
+        return _GraphBuilder(
+            search_problem.interpreter, goals, search_problem.deadlock, most, options.depth, progress
+        ).build()
 
 
 @dataclass
-class _Walk:
+class _GraphBuilder:
     """Builds the graph. `numbers` has the number of each state, `violated` the properties violated in each state."""
 
     interpreter: Interpreter
     goals: tuple[Goal, ...]
     deadlock: bool
-    most: int
+    max_states: int
     depth: int | None
     progress: OnProgress
     numbers: dict[State, int] = field(default_factory=dict)
@@ -55,20 +57,20 @@ class _Walk:
     edges: dict[Edge, None] = field(default_factory=dict)
     unexplored: set[int] = field(default_factory=set)
 
-    def graph(self) -> StateGraph:
+    def build(self) -> StateGraph:
         for state in self.interpreter.initial():
-            self.add(state, 0)
+            self.add_state(state, 0)
         initial = len(self.numbers)
         writers: dict[int, TraceWriter] = {}
         for state in self.states:  # grows during the loop
-            world = self.interpreter.valuation_index(state)
-            if world not in writers:
-                writers[world] = TraceWriter(self.interpreter, state)
-            at = self.numbers[state]
-            if self.depth is not None and self.depths[at] >= self.depth:
-                self.unexplored.add(at)
+            valuation = self.interpreter.valuation_index(state)
+            if valuation not in writers:
+                writers[valuation] = TraceWriter(self.interpreter, state)
+            number = self.numbers[state]
+            if self.depth is not None and self.depths[number] >= self.depth:
+                self.unexplored.add(number)
                 continue
-            self.expand(state, at, writers[world])
+            self.expand(state, number, writers[valuation])
         shown = tuple(writers[self.interpreter.valuation_index(s)].show_state(s) for s in self.states)
         variables = next(iter(writers.values())).variables
         return StateGraph(
@@ -83,30 +85,30 @@ class _Walk:
             unexplored=frozenset(self.unexplored),
         )
 
-    def add(self, state: State, depth: int) -> int:
-        """The number of a state; a new state gets the next number."""
-        known = self.numbers.get(state)
-        if known is None:
-            if len(self.numbers) >= self.most:
+    def add_state(self, state: State, depth: int) -> int:
+        """Return the number of a state; a new state gets the next number."""
+        number = self.numbers.get(state)
+        if number is None:
+            if len(self.numbers) >= self.max_states:
                 raise TooManyStates(len(self.numbers))
-            known = self.numbers[state] = len(self.numbers)
+            number = self.numbers[state] = len(self.numbers)
             self.states.append(state)
             self.depths.append(depth)
-            self.violated.append(self.broken(state))
-            if self.progress is not None and known % 64 == 0:
-                self.progress(Progress(known, len(self.edges), depth, 0, 0.0))
-        return known
+            self.violated.append(self.violated_in_state(state))
+            if self.progress is not None and number % 64 == 0:
+                self.progress(Progress(number, len(self.edges), depth, 0, 0.0))
+        return number
 
-    def expand(self, state: State, at: int, writer: TraceWriter) -> None:
+    def expand(self, state: State, source: int, writer: TraceWriter) -> None:
         for taken in self.interpreter.steps(state):
             if isinstance(taken, EnabledStep):
-                to = self.add(taken.state, self.depths[at] + 1)
-                broken = self.broken_by(state, taken.state)
-                self.edges.setdefault(Edge(at, to, writer.show_step(state, taken), broken))
+                target = self.add_state(taken.state, self.depths[source] + 1)
+                violated = self.violated_by_step(state, taken.state)
+                self.edges.setdefault(Edge(source, target, writer.show_step(state, taken), violated))
             elif isinstance(taken, FailedStep):
-                self.violated[at].add("undefined operation")
+                self.violated[source].add("undefined operation")
         if self.deadlock and self.interpreter.is_stuck(state) and not self.may_stop(state):
-            self.violated[at].add("Deadlock")
+            self.violated[source].add("Deadlock")
 
     def may_stop(self, state: State) -> bool:
         try:
@@ -114,14 +116,14 @@ class _Walk:
         except EvaluationError:
             return False
 
-    def broken(self, state: State) -> set[str]:
+    def violated_in_state(self, state: State) -> set[str]:
         return {goal.name for goal in self.goals if goal.kind != "step" and not self.holds(goal, state)}
 
-    def broken_by(self, before: State, after: State) -> tuple[str, ...]:
+    def violated_by_step(self, before: State, after: State) -> tuple[str, ...]:
         return tuple(goal.name for goal in self.goals if goal.kind == "step" and not self.holds(goal, after, before))
 
     def holds(self, goal: Goal, state: State, old: State | None = None) -> bool:
-        """Whether a property holds. A property that is undefined in a state does not hold there."""
+        """Return whether a property holds. A property that is undefined in a state does not hold there."""
         try:
             return self.interpreter.holds(goal.clauses, state, old)
         except EvaluationError:

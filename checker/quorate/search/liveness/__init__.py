@@ -15,7 +15,7 @@ link can lose every time.
   fair-lossy links, and the step that ends the faults of a round. There, several fairness conditions are copies of an
   action, and `assuming always eventually` is weak fairness (`language/passes/recurrences.py`).
 * A bound can hide a violation, and the end of an order can make a run look fair. `proving/` tries to show that a
-  property also holds beyond the bounds. `disproving/` looks for runs there, and judges each suspected run.
+  property also holds beyond the bounds. `disproving/` looks for runs there, and classifies each suspected run.
 * Fairness has one definition. A hunt samples a subgraph, in which a fair step that leaves it is enabled and never
-  taken. The search for fair runs and their judgement are those of `check`.
+  taken. The search for fair runs and their classification are those of `check`.
 """

@@ -15,15 +15,18 @@ from quorate.search.liveness.towards_goal import FAULTS, nearest_first
 from quorate.verdict import show
 from quorate.verdict.notes import Note, NoteKind, note_text
 
-_MOST = 3  # steps that a text names
+_MAX_NAMED_STEPS = 3  # steps that a text names
 
 
-def advice(interpreter: Interpreter, loop: Loop, violation: Violation, run: Run | None = None) -> str:
-    """One sentence without a full stop, or an empty text. `run` ends with the loop."""
+def fairness_advice(interpreter: Interpreter, loop: Loop, violation: Violation, run: Run | None = None) -> str:
+    """Return advice on the steps that could prevent this violation: a sentence without a full stop, or nothing.
+
+    `run` ends with the loop.
+    """
     edges = zip(loop.enabled, loop.states[1:], strict=False)  # a run names only one of the copies of a step
-    taken = {group for found, after in edges for step, group in found.steps if step.state == after}
+    taken = {group for enabled, after in edges for step, group in enabled.steps if step.state == after}
     stops = len(loop.states) == 1
-    steps = [(step, group) for found in loop.enabled for step, group in found.steps]
+    steps = [(step, group) for enabled in loop.enabled for step, group in enabled.steps]
     added = {
         n for n, a in enumerate(interpreter.spec.actions) if a.origin is ir.Origin.FAULTS_END or is_recurrence_action(a)
     }
@@ -31,14 +34,14 @@ def advice(interpreter: Interpreter, loop: Loop, violation: Violation, run: Run 
     allowed = [(step, group) for step, group in steps if _fits_assumptions(step, violation)]
     if not stops and _prolongs_round(interpreter.spec, loop):
         return "the round never ends, because handlers or actions outside of roles always send another message"
-    if not stops and (kind := _never_first(interpreter.spec, loop)):
+    if not stops and (kind := _kind_never_first_in_queue(interpreter.spec, loop)):
         hint = "if these faults eventually stop for good in the real system, write `assuming no`"
         fact = f"`{kind}` need not arrive, because its connection always breaks before it is first in its queue"
         return note_text(Note(NoteKind.ASSUMPTION, fact, hint))
-    if not stops and (starved := _starved(interpreter.spec, loop)):
+    if not stops and (starved := _starved_slow_step(interpreter.spec, loop)):
         return f"`{starved}` is slow, and is never enabled in the loop; other fair steps may keep it waiting"
     if weak := [step for step, group in allowed if group is not None and group not in taken]:
-        names, verb, it = _names(interpreter, loop, nearest_first(interpreter, weak, violation))
+        names, verb, it = _step_names_phrase(interpreter, loop, nearest_first(interpreter, weak, violation))
         hint = f"`strongly fair` would claim that the real system cannot miss all these chances to take {it}"
         are_slow = all(is_slow(interpreter.spec.actions[step.action]) for step in weak)
         waits = " (a slow step is disabled while another fair step is enabled)" * are_slow
@@ -48,9 +51,11 @@ def advice(interpreter: Interpreter, loop: Loop, violation: Violation, run: Run 
     wanted = [step for step in unfair if interpreter.spec.actions[step.action].kind not in FAULTS]
     if useful := [step for step in wanted if (step, None) in allowed]:
         useful = nearest_first(interpreter, useful, violation)
-        names, verb, it = _names(interpreter, loop, useful)
+        names, verb, it = _step_names_phrase(interpreter, loop, useful)
         where = "in the last state" if stops else "in the loop"
-        fix = _fix(*(interpreter.spec.actions[n] for n in [*dict.fromkeys(step.action for step in useful)][:_MOST]))
+        fix = _fairness_fix(
+            *(interpreter.spec.actions[n] for n in [*dict.fromkeys(step.action for step in useful)][:_MAX_NAMED_STEPS])
+        )
         claim = f"the real system always takes {it} in the end, without an outside request or a fault"
         fact = f"{names} {verb} enabled {where}, but not fair"
         return note_text(Note(NoteKind.FAIRNESS, fact, f"only if {claim}, {fix}"))
@@ -59,7 +64,7 @@ def advice(interpreter: Interpreter, loop: Loop, violation: Violation, run: Run 
 
 
 def _why_stuck(interpreter: Interpreter, loop: Loop, unfair: list[EnabledStep], added: set[int]) -> str:
-    """Words for a loop that no fairness would end. The `unfair` steps leave it. `added` actions do not count."""
+    """Describe a loop that no fairness would end. The `unfair` steps leave it. `added` actions do not count."""
     stops = len(loop.states) == 1
     if stops and any(interpreter.spec.actions[step.action].kind not in FAULTS for step in unfair):
         return "no fair step is enabled in the last state"
@@ -77,43 +82,46 @@ def _why_stuck(interpreter: Interpreter, loop: Loop, unfair: list[EnabledStep], 
 
 
 def _fits_assumptions(step: EnabledStep, violation: Violation) -> bool:
-    """Whether a loop may have the step. To make any other one fair would only leave fewer runs to check."""
+    """Return whether the assumptions allow the step in a loop.
+
+    To make any other step fair would only leave fewer runs to check.
+    """
     try:
         return step.action not in violation.excluded and violation.assumed(step.state)
     except EvaluationError:
         return False
 
 
-def _starved(spec: ir.Spec, loop: Loop) -> str:
-    """The name of a fair step that is slow, if the loop enables no slow step. Otherwise an empty text."""
+def _starved_slow_step(spec: ir.Spec, loop: Loop) -> str:
+    """Return the name of a fair step that is slow, if the loop enables no slow step. Otherwise an empty text."""
     slow = [number for number, action in enumerate(spec.actions) if is_slow(action)]
-    if any(step.action in slow for found in loop.enabled for step, _ in found.steps):
+    if any(step.action in slow for enabled in loop.enabled for step, _ in enabled.steps):
         return ""
     return next((spec.actions[number].qualified for number in slow if spec.actions[number].fairness), "")
 
 
-def _never_first(spec: ir.Spec, loop: Loop) -> str:
-    """The kind of a message that the loop sends over fair-lossy links and drops with its queue, or an empty text."""
+def _kind_never_first_in_queue(spec: ir.Spec, loop: Loop) -> str:
+    """Return a kind of message that the loop sends over fair-lossy links and drops with its queue, if any."""
     channels = [number for number, variable in enumerate(spec.variables) if variable.kind == "channels"]
     queues = [[queue for number in channels for row in state[number] for queue in row] for state in loop.states]
-    waiting = [{message for queue in each for message in queue} for each in queues]
-    first = {queue[0] for each in queues for queue in each if queue}
+    waiting = [{message for queue in state_queues for message in queue} for state_queues in queues]
+    first = {queue[0] for state_queues in queues for queue in state_queues if queue}
     dropped = set.union(*waiting) - set.intersection(*waiting) - first
     return min((kind for kind, _ in dropped if spec.network_of(kind).fair), default="")
 
 
 def _changes_only_messages(spec: ir.Spec, loop: Loop) -> bool:
     """Whether a loop changes only the messages in transit."""
-    others = [number for number, variable in enumerate(spec.variables) if not _is_of_links(variable)]
+    others = [number for number, variable in enumerate(spec.variables) if not _is_link_variable(variable)]
     return all(state[number] == loop.states[0][number] for state in loop.states for number in others)
 
 
-def _is_of_links(variable: ir.VariableDecl) -> bool:
+def _is_link_variable(variable: ir.VariableDecl) -> bool:
     return variable.holds_messages or variable.origin is ir.Origin.ARRIVALS
 
 
 def _prolongs_round(spec: ir.Spec, loop: Loop) -> bool:
-    """Whether a loop receives messages, all within one synchronous round."""
+    """Return whether a loop receives messages, all within one synchronous round."""
     actions = [spec.actions[step.action] for step in loop.steps]
     is_synchronous = spec.network is not None and spec.network.synchronous
     return (
@@ -123,30 +131,35 @@ def _prolongs_round(spec: ir.Spec, loop: Loop) -> bool:
     )
 
 
-def _fix(action: ir.ActionDecl, *others: ir.ActionDecl) -> str:
-    """How to make an action fair. The line outside of the step also works for a step of a base, and for `heal`."""
+def _fairness_fix(action: ir.ActionDecl, *others: ir.ActionDecl) -> str:
+    """Return advice on how to make an action fair.
+
+    It suggests a line outside of the step, since that also works for a step of a base, and for `heal`.
+    """
     if action.fairness is not None and action.fairness.choice is not None:
         span = action.fairness.span
         return f"widen its arguments or its condition in the `fair any` at {span.source.name}:{span.line}"
     if action.fairness is not None:
         return f"weaken the condition after `fair where` for `{action.qualified}`"
-    lines = dict.fromkeys(f"`fair {each.qualified}`" for each in (action, *others) if each.fairness is None)
+    lines = dict.fromkeys(
+        f"`fair {candidate.qualified}`" for candidate in (action, *others) if candidate.fairness is None
+    )
     return f"add the line {' or '.join(lines)} at the end of the spec"
 
 
-def _names(interpreter: Interpreter, loop: Loop, steps: list[EnabledStep]) -> tuple[str, str, str]:
-    """The first step of each action, the verb, and the pronoun for them."""
+def _step_names_phrase(interpreter: Interpreter, loop: Loop, steps: list[EnabledStep]) -> tuple[str, str, str]:
+    """Return a phrase that names the first step of each action, with the verb and the pronoun that agree with it."""
     first: dict[int, str] = {}
     for step in steps:
         first.setdefault(step.action, step_name(interpreter, loop.states[0], step))
-    *others, last = list(first.values())[:_MOST]
+    *others, last = list(first.values())[:_MAX_NAMED_STEPS]
     if not others:
         return last, "is", "it"
     return f"{', '.join(others)} and {last}", "are", "one of them"
 
 
 def step_name(interpreter: Interpreter, state: State, step: EnabledStep) -> str:
-    """The step as traces name it: `enter(p0)`, `s0 grant(c0)`, or `c0 on Grant` without the message."""
+    """Return the step as traces name it: `enter(p0)`, `s0 grant(c0)`, or `c0 on Grant` without the message."""
     action, domains = interpreter.spec.actions[step.action], interpreter.domains(state)
     chosen = step.choices[: len(action.parameters) - (action.is_handler or action.sends_queued_message)]
     values = [show(to_value(domains, binder.type, value)) for binder, value in chosen]

@@ -10,14 +10,14 @@ from quorate.source import Span
 
 
 def fair_actions(spec: ir.Spec, property_: ir.Liveness) -> list[ir.ActionDecl]:
-    """The fair steps that can help to reach the goal."""
+    """Return the fair steps that can help to reach the goal."""
     if all(clause.form == "always" for clause in property_.clauses):
         return []
     return [a for a in spec.actions if a.fairness is not None and a.qualified not in property_.excluded]
 
 
 def assumes_delivery(spec: ir.Spec, property_: ir.Liveness) -> bool:
-    """Whether the property relies on fair handlers that assume more than their network promises."""
+    """Return whether the property relies on fair handlers that assume more than their network promises."""
     handlers = (action for action in fair_actions(spec, property_) if action.kind == "on" and action.is_fair_alone)
     return any(_promises_no_delivery(spec.network_of(action.message)) for action in handlers)
 
@@ -26,51 +26,54 @@ def _promises_no_delivery(network: ir.Network) -> bool:
     return network.kind == "set" and not network.fair
 
 
-def assumptions(spec: ir.Spec, holding: Sequence[tuple[ir.Liveness, Sequence[ir.ActionDecl]]]) -> Iterator[str]:
-    """Sentences about some properties, each with the fair steps that it uses."""
+def assumption_notes(spec: ir.Spec, holding: Sequence[tuple[ir.Liveness, Sequence[ir.ActionDecl]]]) -> Iterator[str]:
+    """Yield sentences on what some properties assume. Each property is given with the fair steps that it uses."""
     alike: dict[str, list[str]] = {}
     for property_, actions in holding:
-        named = (_group(action) for action in actions if action.origin is not ir.Origin.FAULTS_END)
+        named = (_fair_group_text(action) for action in actions if action.origin is not ir.Origin.FAULTS_END)
         alike.setdefault(", ".join(dict.fromkeys(named)), []).append(property_.name)
     for fair, names in alike.items():
         if fair:
             verb = "relies" if len(names) == 1 else "rely"
-            yield f"{listed(names)} {verb} on fairness, for each choice of the parameters: {fair}"
+            yield f"{join_words(names)} {verb} on fairness, for each choice of the parameters: {fair}"
     handlers = [action for _, actions in holding for action in actions if action.kind == "on" and action.is_fair_alone]
     for network in spec.networks:
-        if own := [action for action in handlers if spec.network_of(action.message) is network]:
-            yield from _of_handlers(network, own)
+        if network_handlers := [action for action in handlers if spec.network_of(action.message) is network]:
+            yield from _handler_assumptions(network, network_handlers)
     if any(action.origin is ir.Origin.NEXT_ROUND for _, actions in holding for action in actions):
         yield "a round that can end again and again does end"
     if any(action.origin is ir.Origin.FAULTS_END for _, actions in holding for action in actions):
         yield "only finitely many faults happen while the messages of one round are delivered"
     for_one_node = {action.qualified for action in spec.actions if action.kind == "lose" and action.role is not None}
     for property_, _ in holding:
-        parts = [_quoted(formula.span) for formula in (*property_.assumed, *property_.assumed_of_steps)]
+        parts = [_quoted_source(formula.span) for formula in (*property_.assumed, *property_.assumed_of_steps)]
         if parts := [*parts, *(f"no {name}" for name in property_.excluded if name not in for_one_node)]:
-            yield f"{property_.name} assumes, from some point on: {listed(parts)}"
+            yield f"{property_.name} assumes, from some point on: {join_words(parts)}"
         if property_.slow:
-            yield f"{property_.name} assumes partial synchrony: from some point on, {_of_slow_steps(property_.slow)}"
+            yield f"{property_.name} assumes partial synchrony: from some point on, {_slow_steps_text(property_.slow)}"
         if property_.recurring:
-            yield f"{property_.name} assumes {listed(_quoted(each.span) for each in property_.recurring)}"
+            yield (
+                f"{property_.name} assumes "
+                f"{join_words(_quoted_source(formula.span) for formula in property_.recurring)}"
+            )
 
 
-def _of_slow_steps(slow: Sequence[ir.SlowStep]) -> str:
-    names = dict.fromkeys(each.action for each in slow)
-    waiting = f"{listed(names)} {'happens' if len(names) == 1 else 'happen'} only if no other fair step is enabled"
-    required = (f"{each.action} requires {_quoted(each.condition.span)}" for each in slow if each.condition)
+def _slow_steps_text(slow: Sequence[ir.SlowStep]) -> str:
+    names = dict.fromkeys(step.action for step in slow)
+    waiting = f"{join_words(names)} {'happens' if len(names) == 1 else 'happen'} only if no other fair step is enabled"
+    required = (f"{step.action} requires {_quoted_source(step.condition.span)}" for step in slow if step.condition)
     return "; ".join((waiting, *required))
 
 
-def _quoted(span: Span) -> str:
+def _quoted_source(span: Span) -> str:
     return f"`{' '.join(span_text(span).split())}`"
 
 
-def _of_handlers(network: ir.Network, handlers: Sequence[ir.ActionDecl]) -> Iterator[str]:
-    """The assumptions of these fair handlers about their network."""
-    kinds = listed(dict.fromkeys(str(action.message) for action in handlers), "or")
+def _handler_assumptions(network: ir.Network, handlers: Sequence[ir.ActionDecl]) -> Iterator[str]:
+    """Yield the assumptions of these fair handlers about their network."""
+    kinds = join_words(dict.fromkeys(str(action.message) for action in handlers), "or")
     if network.fair:
-        yield from _of_fair_links(network, handlers, kinds)
+        yield from _fair_link_assumptions(network, handlers, kinds)
     elif _promises_no_delivery(network):
         yield (
             f"fair handlers assume more than the network promises: no {kinds} is lost, and each arrives again and "
@@ -78,24 +81,24 @@ def _of_handlers(network: ir.Network, handlers: Sequence[ir.ActionDecl]) -> Iter
         )
 
 
-def _of_fair_links(network: ir.Network, handlers: Sequence[ir.ActionDecl], kinds: str) -> Iterator[str]:
-    """What the strong fairness of the handlers assumes."""
+def _fair_link_assumptions(network: ir.Network, handlers: Sequence[ir.ActionDecl], kinds: str) -> Iterator[str]:
+    """Yield sentences on what the strong fairness of these handlers assumes about fair-lossy links."""
     there = "first in its queue" if network.kind == "fifo" else "in transit"
     yield (
         f"links are fair-lossy: any {kinds} can be lost, but one that is {there} again and again while its handler "
         "is enabled is received again and again"
     )
     if limited := [str(action.message) for action in handlers if action.fairness and action.fairness.where]:
-        yield f"for {listed(dict.fromkeys(limited))}, only states in which the `fair where` is true count for this"
+        yield f"for {join_words(dict.fromkeys(limited))}, only states in which the `fair where` is true count for this"
 
 
-def _group(action: ir.ActionDecl) -> str:
+def _fair_group_text(action: ir.ActionDecl) -> str:
     if action.fairness is not None and action.fairness.choice is not None:
-        return _quoted(action.fairness.span)
+        return _quoted_source(action.fairness.span)
     names = ", ".join(binder.name for binder in action.parameters)
     return f"{action.qualified}({names})" if names else action.qualified
 
 
-def listed(items: Iterable[str], word: str = "and") -> str:
+def join_words(items: Iterable[str], word: str = "and") -> str:
     *others, last = items
     return f"{', '.join(others)} {word} {last}" if others else last

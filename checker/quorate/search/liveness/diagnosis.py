@@ -18,24 +18,32 @@ from quorate.language.passes.limits import ACTION_KINDS_BY_LIMIT
 from quorate.language.passes.recurrences import is_recurrence_action, without_violation_tick
 from quorate.language.passes.slow_steps import is_slow
 from quorate.language.traverse import walk_with_callees
-from quorate.search.liveness.disproving.confirmation import Confirmation
+from quorate.search.liveness.disproving.confirmation import RunClassifier
 from quorate.search.liveness.fair_steps import FairSteps
 from quorate.search.liveness.graphs import smallest_graphs
-from quorate.search.liveness.labelling import labelled
-from quorate.search.liveness.obstacles import NO_LIMIT, LargeConstant, Stop, Unproved, UsedUp, Vacuous, name_of
+from quorate.search.liveness.labelling import label_fair_run
+from quorate.search.liveness.obstacles import (
+    NO_LIMIT,
+    BlockingBound,
+    BoundsUsedUp,
+    LargeConstant,
+    UnprovedBeyondBounds,
+    VacuousWithinBounds,
+    bound_name,
+)
 from quorate.search.liveness.proving import scope
 from quorate.search.liveness.proving.abstraction.check import Failure
-from quorate.search.liveness.proving.wider import WiderSystem
+from quorate.search.liveness.proving.wider import OverApproximation
 from quorate.search.liveness.questions import FairRuns, FoundRun
-from quorate.search.liveness.replay import loop_from_state, unserved
-from quorate.search.liveness.vacuity import has_no_element, vacuity
+from quorate.search.liveness.replay import loop_from_state, unserved_groups
+from quorate.search.liveness.vacuity import quantifies_over_nothing, vacuity_reason
 from quorate.support.budget import Stopped
 from quorate.support.frozen import frozen
 from quorate.support.work import PER_SECOND, Meter
 
 _SAMPLES, _MAX_STEPS = 8, 300  # the searches for disabled steps, and the steps that each may evaluate
 _SAMPLING_WORK = PER_SECOND // 4  # for all of these searches
-_LARGE = 200  # the least constant that may be the reason why a search beyond the bounds is too large
+_MIN_LARGE_CONSTANT = 200  # the least constant that may be the reason why a search beyond the bounds is too large
 
 
 @contextmanager
@@ -52,53 +60,57 @@ def _dispensable() -> Iterator[None]:
 
 @frozen
 class Diagnosis:
-    """Finds them for one graph of the instance of `wider`."""
+    """Finds the obstacles for one graph of an instance."""
 
-    confirmation: Confirmation
-    wider: WiderSystem
+    confirmation: RunClassifier
+    wider: OverApproximation
 
-    def find_used_up(self, property_: ir.Liveness, found: FoundRun) -> UsedUp:
+    def find_used_up(self, property_: ir.Liveness, found: FoundRun) -> BoundsUsedUp:
         """Return the fair steps that are due at the end of a run, which is fair only because bounds disable them."""
         steps = self.confirmation.steps
         actions = steps.interpreter.spec.actions
         excluded = {number for number, action in enumerate(actions) if action.qualified in property_.excluded}
         with _dispensable():
-            loop = loop_from_state(steps, labelled(steps, found.states, found.loop_from, excluded), found.loop_from)
-            due = unserved(steps, loop)
-            cuts = [cut for state in loop.states for cut in self._cuts(state) if steps.is_in(state, cut, due)]
-            return UsedUp(self._stops(cuts), any(is_slow(actions[cut.action]) for cut in cuts))
-        return UsedUp((), has_slow_step=False)
+            loop = loop_from_state(
+                steps, label_fair_run(steps, found.states, found.loop_from, excluded), found.loop_from
+            )
+            due = unserved_groups(steps, loop)
+            cuts = [
+                cut for state in loop.states for cut in self._cut_steps_at(state) if steps.is_in_groups(state, cut, due)
+            ]
+            return BoundsUsedUp(self._blocking_bounds(cuts), any(is_slow(actions[cut.action]) for cut in cuts))
+        return BoundsUsedUp((), has_slow_step=False)
 
-    def find_vacuous(self, property_: ir.Liveness, runs: FairRuns) -> Vacuous | None:
+    def find_vacuous(self, property_: ir.Liveness, runs: FairRuns) -> VacuousWithinBounds | None:
         """Return the bounds that may be the reason why a property says nothing about these runs."""
-        stops: tuple[Stop, ...] = ()
+        stops: tuple[BlockingBound, ...] = ()
         with _dispensable():
-            stops = () if has_no_element(runs, property_) else self._sample_stops()
+            stops = () if quantifies_over_nothing(runs, property_) else self._sample_blocking_bounds()
             for stop in stops:
-                is_cause = self._is_cause(stop, property_, runs.states)
+                is_cause = self._causes_vacuity(stop, property_, runs.states)
                 if is_cause is not None:
-                    return Vacuous((stop,), is_cause=True) if is_cause else None
-        return Vacuous(stops, is_cause=False) if stops else None
+                    return VacuousWithinBounds((stop,), is_cause=True) if is_cause else None
+        return VacuousWithinBounds(stops, is_cause=False) if stops else None
 
-    def find_unproved(self, property_: ir.Liveness, failure: Failure) -> LargeConstant | Unproved | None:
+    def find_unproved(self, property_: ir.Liveness, failure: Failure) -> LargeConstant | UnprovedBeyondBounds | None:
         """Return the obstacle of a property that holds in the instance, and that no abstraction has shown."""
         with _dispensable():
             return self._unproved(property_, failure)
         return None
 
-    def _unproved(self, property_: ir.Liveness, failure: Failure) -> LargeConstant | Unproved | None:
+    def _unproved(self, property_: ir.Liveness, failure: Failure) -> LargeConstant | UnprovedBeyondBounds | None:
         bounds = self.confirmation.bounds
-        constant = max(self._constants(property_), key=lambda each: (each.value, each.is_open), default=None)
+        constant = max(self._numeric_constants(property_), key=lambda each: (each.value, each.is_open), default=None)
         was_cut = bounds.has_distant_constant or self.wider.was_too_large(property_.name)
-        if was_cut and constant is not None and constant.value >= _LARGE:
+        if was_cut and constant is not None and constant.value >= _MIN_LARGE_CONSTANT:
             return constant
-        stops = self._sample_stops()
-        whole = scope.seen_whole(bounds.spec, self.wider.decl).difference(stop.name for stop in stops)
+        stops = self._sample_blocking_bounds()
+        whole = scope.observed_bounds(bounds.spec, self.wider.decl).difference(stop.name for stop in stops)
         if not (stops or whole or bounds.counters):
             return None
-        return Unproved(stops, tuple(sorted(whole)), failure if bounds.counters else None)
+        return UnprovedBeyondBounds(stops, tuple(sorted(whole)), failure if bounds.counters else None)
 
-    def _is_cause(self, stop: Stop, property_: ir.Liveness, states: int) -> bool | None:
+    def _causes_vacuity(self, stop: BlockingBound, property_: ir.Liveness, states: int) -> bool | None:
         """Search with the larger value of one bound, beyond an instance with so many `states`.
 
         Returns True if the clauses of this graph are not vacuous there, and False if no bound matters there.
@@ -113,24 +125,24 @@ class Diagnosis:
         with wider.optional_search(states, decl, is_brief=True) as runs_of:
             graphs = smallest_graphs(wider.spec, decl)[1]
             for graph in (each for each in graphs if each.spec.liveness[0].clauses[0].span in spans):
-                steps = FairSteps.of(graph.spec, decl)
+                steps = FairSteps.for_instance(graph.spec, decl)
                 spec = steps.interpreter.spec
                 with closing(graph.fair_runs(steps, runs_of)) as runs:
-                    if not vacuity(runs, without_violation_tick(spec.liveness[0])):
+                    if not vacuity_reason(runs, without_violation_tick(spec.liveness[0])):
                         return True
                     if runs.meets_bound(None) or not scope.bounds_only_stop_steps(spec, decl):
                         return None
                 return False
         return None
 
-    def _sample_stops(self) -> tuple[Stop, ...]:
+    def _sample_blocking_bounds(self) -> tuple[BlockingBound, ...]:
         """Return the bounds that the instance meets, with the steps that a few short searches see disabled."""
         cuts: list[CutStep] = []
         with _dispensable():
             interpreter = MeteredInterpreter(self.confirmation.steps.interpreter, Meter(_SAMPLING_WORK))
             for seed in range(_SAMPLES):
                 cuts.extend(self._sample_cuts(interpreter, Random(seed)))
-        return self._stops(cuts, self.wider.met)
+        return self._blocking_bounds(cuts, self.wider.met)
 
     def _sample_cuts(self, interpreter: Interpreter, chance: Random) -> Iterator[CutStep]:
         """Yield the cut steps of a depth-first search, which tries the steps in random order."""
@@ -139,22 +151,22 @@ class Diagnosis:
             if (state := todo.pop()) not in seen:
                 seen.add(state)
                 outcomes = [*interpreter.steps(state)]
-                yield from self._own_cuts(outcomes)
+                yield from self._primary_cuts(outcomes)
                 work += len(outcomes) + 1
                 chance.shuffle(outcomes)
                 todo += (step.state for step in outcomes if isinstance(step, EnabledStep))
 
-    def _cuts(self, state: State) -> list[CutStep]:
-        return self._own_cuts(self.confirmation.steps.interpreter.steps(state))
+    def _cut_steps_at(self, state: State) -> list[CutStep]:
+        return self._primary_cuts(self.confirmation.steps.interpreter.steps(state))
 
-    def _own_cuts(self, outcomes: Iterable[object]) -> list[CutStep]:
+    def _primary_cuts(self, outcomes: Iterable[object]) -> list[CutStep]:
         """Return the cut steps of a state, without the slow ones that only wait for another cut step."""
         actions = self.confirmation.steps.interpreter.spec.actions
         cuts = [step for step in outcomes if isinstance(step, CutStep)]
         of_fast = {cut.bound for cut in cuts if actions[cut.action].fairness and not is_slow(actions[cut.action])}
         return [cut for cut in cuts if cut.bound not in of_fast or not is_slow(actions[cut.action])]
 
-    def _stops(self, cuts: Iterable[CutStep], met: Iterable[Bound] = ()) -> tuple[Stop, ...]:
+    def _blocking_bounds(self, cuts: Iterable[CutStep], met: Iterable[Bound] = ()) -> tuple[BlockingBound, ...]:
         spec = self.confirmation.steps.interpreter.spec
         first, real_ends = original_action_numbers(spec), {EndOf(name) for name in node_orders(spec)}
         steps: dict[Bound, dict[str, None]] = {bound: {} for bound in met}
@@ -163,11 +175,11 @@ class Diagnosis:
             if not is_recurrence_action(spec.actions[first[action.qualified]]):  # a tick is not a step of the spec
                 names[action.family_name] = None
         bounds = sorted(steps.keys() - real_ends, key=str)
-        return tuple(Stop(bound, (*steps[bound],), self._larger(bound)) for bound in bounds)
+        return tuple(BlockingBound(bound, (*steps[bound],), self._larger_value(bound)) for bound in bounds)
 
-    def _larger(self, bound: Bound) -> int | str | None:
+    def _larger_value(self, bound: Bound) -> int | str | None:
         """Return a value for `--set`. More nodes that stop for good would be another assumption about faults."""
-        spec, name = self.wider.spec, name_of(bound)
+        spec, name = self.wider.spec, bound_name(bound)
         if isinstance(bound, Constraint) or bound == EQUAL_LIES:
             return None
         if isinstance(bound, Limit):
@@ -178,15 +190,15 @@ class Diagnosis:
             return None  # it may need an entry for each element
         return 2 * self.confirmation.steps.interpreter.instance.valuations[0].domains.sizes[name]
 
-    def _constants(self, property_: ir.Liveness) -> Iterator[LargeConstant]:
+    def _numeric_constants(self, property_: ir.Liveness) -> Iterator[LargeConstant]:
         """Yield the numbers in the steps, the types of variables, and the property."""
-        spec, worlds = self.confirmation.bounds.spec, self.confirmation.steps.interpreter.instance.valuations
+        spec, valuations = self.confirmation.bounds.spec, self.confirmation.steps.interpreter.instance.valuations
         for part in walk_with_callees(spec, (spec.actions, spec.variables, property_)):
             match part:
                 case ir.Read(origin=ir.Origin.BOUND):
                     pass
-                case ir.Read(name, type=ty.Int() | ty.Range()) if name in worlds[0].constants:
-                    yield LargeConstant(name, max(world.constants[name] for world in worlds), is_open=True)
+                case ir.Read(name, type=ty.Int() | ty.Range()) if name in valuations[0].constants:
+                    yield LargeConstant(name, max(valuation.constants[name] for valuation in valuations), is_open=True)
                 case ir.Const(value, type=ty.Int() | ty.Range()):
                     yield LargeConstant(span_text(part.span), value, is_open=False)
                 case _:

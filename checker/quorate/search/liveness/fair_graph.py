@@ -32,19 +32,19 @@ class FairGraph:
     enabled: Sequence[frozenset[int]]
     strong: frozenset[int]
 
-    def without(self, actions: Collection[int]) -> FairGraph:
-        """The graph without the steps of these actions. They remain enabled."""
+    def without_actions(self, actions: Collection[int]) -> FairGraph:
+        """Return the graph without the steps of these actions. They remain enabled."""
         if not actions:
             return self
         return replace(self, steps=[[step for step in out if step.action not in actions] for out in self.steps])
 
-    def within_bounds(self) -> FairGraph:
-        """The graph in which a step that a bound disables does not count as enabled."""
+    def without_cut_groups(self) -> FairGraph:
+        """Return the graph in which a step that a bound disables does not count as enabled."""
         taken = [frozenset(step.group for step in out if step.group is not None) for out in self.steps]
         return replace(self, enabled=taken)
 
-    def reached(self, start: Iterable[int], inside: Callable[[int], bool]) -> set[int]:
-        """The states on paths that begin in one of the states `start`, and on which `inside` is always true."""
+    def reachable_states(self, start: Iterable[int], inside: Callable[[int], bool]) -> set[int]:
+        """Return the states on paths that begin in one of the states `start`, and on which `inside` is always true."""
         seen = set(filter(inside, start))
         todo = list(seen)
         while todo:
@@ -54,24 +54,29 @@ class FairGraph:
                     todo.append(step.target)
         return seen
 
-    def unserved(self, states: Collection[int], taken: Collection[int]) -> frozenset[int]:
-        """The groups to which a run is unfair that visits exactly these states infinitely often, if it takes exactly
-        the groups `taken` infinitely often."""
+    def unserved_groups(self, states: Collection[int], taken: Collection[int]) -> frozenset[int]:
+        """Return the groups to which a run is unfair.
+
+        The run visits exactly these states infinitely often, and takes exactly the groups `taken` infinitely often.
+        """
         always = frozenset.intersection(*(self.enabled[state] for state in states))
         sometimes = frozenset().union(*(self.enabled[state] for state in states))
         return (always | (sometimes & self.strong)).difference(taken)
 
 
 def fair_components(graph: FairGraph, inside: Iterable[int]) -> Iterator[set[int]]:
-    """Disjoint sets of states within `inside`. In each, some fair run visits all states infinitely often. Every fair
-    run that stays within `inside` ends up in one of them."""
+    """Yield disjoint sets of states within `inside`.
+
+    In each, some fair run visits all states infinitely often. Every fair run that stays within `inside` ends up in one
+    of them.
+    """
     todo = [set(inside)]
     while todo:
         part = todo.pop()
         targets = {state: [step.target for step in graph.steps[state] if step.target in part] for state in part}
         for component in map(set, components(targets)):
             steps = (step for state in component for step in graph.steps[state] if step.target in component)
-            unserved = graph.unserved(component, {step.group for step in steps if step.group is not None})
+            unserved = graph.unserved_groups(component, {step.group for step in steps if step.group is not None})
             if not unserved:
                 yield component
             elif unserved <= graph.strong:

@@ -10,7 +10,7 @@ from quorate.support.frozen import frozen
 
 
 @frozen
-class Wanted:
+class RunPattern:
     """The runs to look for: from some state on that satisfies `begin`, `during` is always true. From some point on,
     `finally_` is true too, and no action in `excluded` is taken. `again` is true infinitely often."""
 
@@ -32,33 +32,37 @@ class Lasso:
     loop_from: int
 
 
-def fair_run(graph: FairGraph, initial: Collection[int], states: Iterable[int], wanted: Wanted) -> Lasso | None:
-    """A fair run of this kind, or None if there is none. `states` are all states that a run can reach.
+def find_fair_run(
+    graph: FairGraph, initial: Collection[int], states: Iterable[int], wanted: RunPattern
+) -> Lasso | None:
+    """Return a fair run that matches `wanted`, or None. `states` are all states that a run can reach.
 
     The run stops if possible, and then it is a shortest one. Otherwise its path to the loop is a shortest one.
     """
-    region = graph.reached(filter(wanted.begin, states), wanted.during)
+    region = graph.reachable_states(filter(wanted.begin, states), wanted.during)
     lasting = {state for state in region if wanted.finally_(state)}
-    rest = graph.without(wanted.excluded)
+    rest = graph.without_actions(wanted.excluded)
     components = list(fair_components(rest, lasting))
     # This comes first, so that a run that stops does not hide a loop on which `again` is undefined.
     starts = {state for component in components for state in component if wanted.again(state)}
     if stops := {state for state in lasting if not graph.enabled[state] and wanted.again(state)}:
-        path = shortest(graph, initial, wanted, stops)
+        path = shortest_path(graph, initial, wanted, stops)
         return Lasso(path, len(path) - 1)
     if not starts:
         return None
-    path = shortest(graph, initial, wanted, starts)
-    loop = fair_loop(rest, path[-1], next(each for each in components if path[-1] in each))
+    path = shortest_path(graph, initial, wanted, starts)
+    loop = fair_loop(rest, path[-1], next(component for component in components if path[-1] in component))
     return Lasso((*path, *loop), len(path) - 1)
 
 
-def dead_end(
-    graph: FairGraph, initial: Collection[int], states: Collection[int], wanted: Wanted, open_: Iterable[int]
+def path_to_dead_end(
+    graph: FairGraph, initial: Collection[int], states: Collection[int], wanted: RunPattern, open_: Iterable[int]
 ) -> tuple[int, ...] | None:
-    """A shortest path of this kind to a state from which no fair run satisfies `finally_` and `excluded`, and that
-    does not lead to one of the states `open_`."""
-    ends = set(open_).union(*fair_components(graph.without(wanted.excluded), filter(wanted.finally_, states)))
+    """Return a shortest path that matches `wanted` and leads to a dead end, or None.
+
+    From a dead end, no fair run satisfies `finally_` and `excluded`, and no path leads to one of the states `open_`.
+    """
+    ends = set(open_).union(*fair_components(graph.without_actions(wanted.excluded), filter(wanted.finally_, states)))
     sources: dict[int, list[int]] = {state: [] for state in states}
     for state in states:
         for step in graph.steps[state]:
@@ -68,13 +72,17 @@ def dead_end(
         new = set(sources[todo.pop()]) - ends
         ends |= new
         todo += new
-    dead = set(filter(wanted.again, graph.reached(filter(wanted.begin, states), wanted.during) - ends))
-    return shortest(graph, initial, wanted, dead) if dead else None
+    dead = set(filter(wanted.again, graph.reachable_states(filter(wanted.begin, states), wanted.during) - ends))
+    return shortest_path(graph, initial, wanted, dead) if dead else None
 
 
-def shortest(graph: FairGraph, initial: Collection[int], wanted: Wanted, goals: Collection[int]) -> tuple[int, ...]:
-    """A shortest path from an initial state to one of the goals, on which `during` is true from some state on that
-    satisfies `begin`."""
+def shortest_path(
+    graph: FairGraph, initial: Collection[int], wanted: RunPattern, goals: Collection[int]
+) -> tuple[int, ...]:
+    """Return a shortest path from an initial state to one of the goals.
+
+    On it, `during` is true from some state on that satisfies `begin`.
+    """
     before: dict[tuple[int, bool], tuple[int, bool] | None] = {}  # the flag: the path has passed such a state
     todo: deque[tuple[int, bool]] = deque()
 
@@ -99,11 +107,11 @@ def shortest(graph: FairGraph, initial: Collection[int], wanted: Wanted, goals: 
 
 
 def fair_loop(graph: FairGraph, start: int, component: set[int]) -> list[int]:
-    """The states after `start` on a short fair path through the component and back to `start`."""
+    """Return the states after `start` on a short fair path through the component and back to `start`."""
     loop = [start]
     taken: set[int] = set()
     while True:
-        unserved = graph.unserved(loop, taken)
+        unserved = graph.unserved_groups(loop, taken)
         weak = unserved - graph.strong
 
         def serves(step: GraphStep, unserved: frozenset[int] = unserved, weak: frozenset[int] = weak) -> bool:
@@ -113,13 +121,15 @@ def fair_loop(graph: FairGraph, start: int, component: set[int]) -> list[int]:
 
         if not unserved and loop[-1] == start:
             return loop[1:]
-        for state in _path(graph, loop[-1], component, serves):
+        for state in _path_in_component(graph, loop[-1], component, serves):
             taken.update(s.group for s in graph.steps[loop[-1]] if s.target == state and s.group is not None)
             loop.append(state)
 
 
-def _path(graph: FairGraph, start: int, component: set[int], last: Callable[[GraphStep], bool]) -> list[int]:
-    """The states after `start` on a shortest path within the component whose last step satisfies `last`."""
+def _path_in_component(
+    graph: FairGraph, start: int, component: set[int], last: Callable[[GraphStep], bool]
+) -> list[int]:
+    """Return the states after `start` on a shortest path within the component whose last step satisfies `last`."""
     before: dict[int, int] = {}
     todo = deque([start])
     while todo:

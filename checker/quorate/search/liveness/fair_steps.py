@@ -58,22 +58,25 @@ class FairSteps:
         self._ignored = [i for i, v in enumerate(interpreter.spec.variables) if v.kind in ("ghost", "limit")]
 
     @staticmethod
-    def of(unlimited: ir.Spec, decl: ir.InstanceDecl) -> FairSteps:
-        """The steps of a spec from `split_liveness`, within the limits of an instance."""
+    def for_instance(unlimited: ir.Spec, decl: ir.InstanceDecl) -> FairSteps:
+        """Return the steps of a spec from `split_liveness`, within the limits of an instance."""
         return FairSteps(Interpreter(instantiate(with_limits(unlimited, decl, changes_only=True), decl)))
 
-    def strong(self, group: Group) -> bool:
-        """Whether the fairness of the group is strong."""
+    def is_strong(self, group: Group) -> bool:
+        """Return whether the fairness of the group is strong."""
         fairness = self._fairness[group[0]]
         return fairness is not None and fairness.strength == "strong"
 
     def enabled(self, state: State) -> Enabled:
-        """All steps from a state that change it. Raises EvaluationError if a step or its fairness is undefined."""
+        """Return all steps from a state that change it.
+
+        Raises EvaluationError if a step or its fairness is undefined.
+        """
         return self._with_groups(state, self.interpreter.steps(state))
 
-    def is_in(self, state: State, step: CutStep, groups: Container[Group]) -> bool:
+    def is_in_groups(self, state: State, step: CutStep, groups: Container[Group]) -> bool:
         """Whether a step that a bound disables belongs to one of these groups."""
-        return self._group(state, step) in groups
+        return self._group_of_step(state, step) in groups
 
     def _with_groups(self, state: State, outcomes: Iterable[EnabledStep | CutStep | FailedStep]) -> Enabled:
         steps, cut, bounded = [], set(), False
@@ -81,24 +84,24 @@ class FairSteps:
             match step:
                 case EnabledStep():
                     if step.state != state:
-                        group = self._group(state, step) if self._is_change(state, step.state) else None
+                        group = self._group_of_step(state, step) if self._is_change(state, step.state) else None
                         steps.append(FairStep(step, group))
                 case CutStep():
                     bounded = True
-                    if step.bound not in self._real_ends and (group := self._group(state, step)) is not None:
+                    if step.bound not in self._real_ends and (group := self._group_of_step(state, step)) is not None:
                         cut.add(group)
                 case FailedStep():
                     raise step.error
         return Enabled(tuple(steps), frozenset(cut), bounded)
 
     def _is_change(self, before: State, after: State) -> bool:
-        """Whether more changes than ghost state and counters of limits, which other instances do not have."""
+        """Return whether a step changes more than ghost state and counters of limits, which other instances lack."""
         if not self._ignored:
             return True
         return any(a != b for i, (a, b) in enumerate(zip(before, after, strict=True)) if i not in self._ignored)
 
-    def _group(self, state: State, step: EnabledStep | CutStep) -> Group | None:
-        """The fairness group of a step, or None if it need not be taken."""
+    def _group_of_step(self, state: State, step: EnabledStep | CutStep) -> Group | None:
+        """Return the fairness group of a step, or None if it need not be taken."""
         action = self.interpreter.spec.actions[step.action]
         if action.fairness is None:
             return None
@@ -110,15 +113,20 @@ class FairSteps:
             except (EvaluationError, KeyError):
                 if isinstance(step, EnabledStep):
                     raise
-        known = takewhile(lambda binder: binder.uid in chosen, action.fair_parameters)
-        return self._leaders[step.action], tuple(chosen[binder.uid] for binder in known)
+        chosen_parameters = takewhile(lambda binder: binder.uid in chosen, action.fair_parameters)
+        return self._leaders[step.action], tuple(chosen[binder.uid] for binder in chosen_parameters)
 
     def with_all_groups(self, enabled: Sequence[frozenset[Group]]) -> Sequence[frozenset[Group]]:
-        """The groups enabled in several states. Groups with only the first values are replaced by all groups that begin
-        with these values and occur in any of the states."""
-        known = frozenset[Group]().union(*enabled)
-        short = {g for g in known if len(g[1]) < len(self.interpreter.spec.actions[g[0]].fair_parameters)}
+        """Return the groups enabled in each of several states, with incomplete groups expanded.
+
+        A group with only the first values also gives all groups that begin with these values and occur in any of the
+        states.
+        """
+        all_groups = frozenset[Group]().union(*enabled)
+        short = {g for g in all_groups if len(g[1]) < len(self.interpreter.spec.actions[g[0]].fair_parameters)}
         if not short:
             return enabled
-        meant = {start: {g for g in known if g[0] == start[0] and g[1][: len(start[1])] == start[1]} for start in short}
+        meant = {
+            start: {g for g in all_groups if g[0] == start[0] and g[1][: len(start[1])] == start[1]} for start in short
+        }
         return [groups.union(*(meant[start] for start in groups & short)) for groups in enabled]

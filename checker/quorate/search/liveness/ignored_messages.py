@@ -17,7 +17,7 @@ from quorate.interpret.runs import Run
 from quorate.interpret.witness import bindings
 from quorate.language import ir
 from quorate.language.analyses.liveness import original_action_numbers
-from quorate.search.liveness.assumptions import listed
+from quorate.search.liveness.assumptions import join_words
 
 _MAX_KINDS = 3  # that a text names
 
@@ -55,7 +55,7 @@ def describe_ignored(interpreter: Interpreter, run: Run) -> str:
 def _describe_kinds(kinds: list[tuple[str, str]]) -> Iterator[str]:
     for role in dict.fromkeys(role for role, _ in kinds):
         names = [f"`{kind}`" for receiver, kind in kinds if receiver == role]
-        yield f"`{role}` receives {listed(names)} and ignores {'it' if len(names) == 1 else 'them'}"
+        yield f"`{role}` receives {join_words(names)} and ignores {'it' if len(names) == 1 else 'them'}"
 
 
 def _refusing_handlers(
@@ -83,12 +83,14 @@ def _refusing_handlers(
 def _has_no_effect(interpreter: Interpreter, start: State, before: State, step: EnabledStep) -> bool:
     """Whether a handler changes no variable of the spec, and sends nothing, not even a message that was sent before."""
     variables, kind = interpreter.spec.variables, interpreter.spec.actions[step.action].message
-    own = (
-        n for n, each in enumerate(variables) if not each.is_network_state and each.kind not in ("limit", "observer")
+    spec_variables = (
+        n
+        for n, variable in enumerate(variables)
+        if not variable.is_network_state and variable.kind not in ("limit", "observer")
     )
-    if any(before[number] != step.state[number] for number in own):
+    if any(before[number] != step.state[number] for number in spec_variables):
         return False
-    others = {number for number, each in enumerate(variables) if each.message not in (None, kind)}
+    others = {number for number, variable in enumerate(variables) if variable.message not in (None, kind)}
     unsent = tuple(start[number] if number in others else value for number, value in enumerate(before))
     again = repeat_step(interpreter, unsent, step)
     return again is not None and not any(TraceWriter(interpreter, unsent).messages_sent_by(unsent, again))

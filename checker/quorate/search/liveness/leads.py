@@ -1,4 +1,7 @@
-"""Leads in a graph of numbers: where fair walks that avoid the goal meet a bound. See also `leads.h`."""
+"""Truncated runs in a graph of numbers: where fair walks that avoid the goal meet a bound.
+
+See also `native/runtime/liveness/leads.h`.
+"""
 
 from __future__ import annotations
 
@@ -6,28 +9,31 @@ from collections.abc import Collection, Container, Iterator
 from heapq import nlargest
 
 from quorate.search.liveness.fair_graph import FairGraph
-from quorate.search.liveness.fair_runs import Wanted, shortest
+from quorate.search.liveness.fair_runs import RunPattern, shortest_path
 
-_MOST = 16
+_MAX_RUNS = 16
 
 
-def leads(
-    graph: FairGraph, initial: Collection[int], states: Collection[int], wanted: Wanted, bounded: Container[int]
+def truncated_runs(
+    graph: FairGraph, initial: Collection[int], states: Collection[int], wanted: RunPattern, bounded: Container[int]
 ) -> Iterator[tuple[int, tuple[int, ...]]]:
-    """The ends of the longest walks, each with its passes and a shortest path to it."""
-    region = graph.reached(filter(wanted.begin, states), wanted.during)
+    """Yield the number of passes of each of the longest walks that a bound stops, with a shortest path to its end."""
+    region = graph.reachable_states(filter(wanted.begin, states), wanted.during)
     lasting, ends = set(filter(wanted.finally_, region)), dict[int, int]()
-    rest = graph.without(wanted.excluded)
+    rest = graph.without_actions(wanted.excluded)
     for start in sorted(lasting):
-        passes, end = _walk(rest, start, lasting)
+        passes, end = _fair_walk(rest, start, lasting)
         if passes and end in bounded:
             ends[end] = max(passes, ends.get(end, 0))
-    for end in nlargest(_MOST, ends, key=ends.__getitem__):
-        yield ends[end], shortest(graph, initial, wanted, {end})
+    for end in nlargest(_MAX_RUNS, ends, key=ends.__getitem__):
+        yield ends[end], shortest_path(graph, initial, wanted, {end})
 
 
-def _walk(graph: FairGraph, state: int, inside: Container[int]) -> tuple[int, int]:
-    """The passes and the last state of a walk. In each pass, all groups that are enabled are taken or disabled."""
+def _fair_walk(graph: FairGraph, state: int, inside: Container[int]) -> tuple[int, int]:
+    """Walk fairly from a state, and return the number of passes and the last state.
+
+    In each pass, all groups that are enabled are taken or disabled.
+    """
     passes, seen, due = 0, {state}, frozenset[int]()
     while True:
         if not (due := due & graph.enabled[state]):

@@ -9,7 +9,7 @@ from collections.abc import Iterable, Sequence
 from typing import TypeAlias, assert_never
 
 from quorate.bounds import Bound, Constraint, EndOf, Limit
-from quorate.search.liveness.assumptions import listed
+from quorate.search.liveness.assumptions import join_words
 from quorate.search.liveness.proving.abstraction.check import Failure
 from quorate.search.reporting.forecast import with_settings
 from quorate.support.frozen import frozen
@@ -19,11 +19,11 @@ NO_LIMIT = "none"
 """The value for `--set` that removes a limit on steps."""
 
 _MAX_STEPS = 3  # that a text names for one bound
-_SMALL = 10  # the value to try for a large constant
+_SMALL_VALUE = 10  # the value to try for a large constant
 
 
 @frozen
-class Stop:
+class BlockingBound:
     """A `bound` that disables steps in the instance, and some of these `steps`.
 
     `larger` is a value for `--set` that allows more, unless there is none that keeps the system the same.
@@ -36,25 +36,25 @@ class Stop:
     @property
     def name(self) -> str:
         """The name for `--set`, or the formula of a constraint."""
-        return name_of(self.bound)
+        return bound_name(self.bound)
 
 
 @frozen
-class UsedUp:
+class BoundsUsedUp:
     """No run within the bounds is fair. In one that misses the goal, the `stops` disable fair steps for good.
 
     `has_slow_step`: one of these steps is slow.
     """
 
-    stops: tuple[Stop, ...]
+    stops: tuple[BlockingBound, ...]
     has_slow_step: bool
 
 
 @frozen
-class Vacuous:
+class VacuousWithinBounds:
     """A property is vacuous in an instance with `stops`. `is_cause`: it is not vacuous with a larger bound."""
 
-    stops: tuple[Stop, ...]
+    stops: tuple[BlockingBound, ...]
     is_cause: bool
 
 
@@ -68,26 +68,26 @@ class LargeConstant:
 
 
 @frozen
-class Unproved:
+class UnprovedBeyondBounds:
     """No run is known to violate a property, but the `stops` or the `whole` orders and numbers may hide one.
 
     `failure` is that of the abstraction of counters, if it could help.
     """
 
-    stops: tuple[Stop, ...]
+    stops: tuple[BlockingBound, ...]
     whole: tuple[str, ...]
     failure: Failure | None
 
 
-Obstacle: TypeAlias = Vacuous | LargeConstant | Unproved
+Obstacle: TypeAlias = VacuousWithinBounds | LargeConstant | UnprovedBeyondBounds
 """The reason why a property holds only within the bounds."""
 
 
-def name_of(bound: Bound) -> str:
+def bound_name(bound: Bound) -> str:
     return bound.order if isinstance(bound, EndOf) else bound.name if isinstance(bound, Limit) else bound.text
 
 
-def describe_used_up(obstacle: UsedUp, command: str) -> Note:
+def describe_used_up(obstacle: BoundsUsedUp, command: str) -> Note:
     """Return the reason for an undecided property. `command` repeats the check of the instance."""
     fact = "each fair run goes beyond the bounds of the instance"
     if not obstacle.stops:
@@ -95,53 +95,53 @@ def describe_used_up(obstacle: UsedUp, command: str) -> Note:
     guard = "`assuming slow … requiring`" if obstacle.has_slow_step else "`require` or `fair where`"
     advice = (
         f"no bound is enough for a fair step that never ends, so say with {guard} when it does; "
-        f"if it only needs more room, {_fix(obstacle.stops, command)}"
+        f"if it only needs more room, {_suggest_larger_bounds(obstacle.stops, command)}"
     )
-    return Note(NoteKind.BOUNDS, f"{fact}: {_facts(obstacle.stops, 'fair step')}", advice)
+    return Note(NoteKind.BOUNDS, f"{fact}: {_describe_disabled_steps(obstacle.stops, 'fair step')}", advice)
 
 
 def describe_obstacle(names: Sequence[str], obstacle: Obstacle, command: str) -> Note:
     """Return the note for some properties that have the same obstacle. `command` repeats the check of the instance."""
-    subject, verb = listed(names), "is" if len(names) == 1 else "are"
+    subject, verb = join_words(names), "is" if len(names) == 1 else "are"
     unproved = f"{subject} {verb} not shown beyond the bounds"
     match obstacle:
-        case Vacuous(stops, is_cause):
-            fact = f"{subject} {verb if is_cause else 'may be'} vacuous only because {_facts(stops)}"
-            return Note(NoteKind.BOUNDS, fact, f"to check more, {_fix(stops, command)}")
+        case VacuousWithinBounds(stops, is_cause):
+            fact = f"{subject} {verb if is_cause else 'may be'} vacuous only because {_describe_disabled_steps(stops)}"
+            return Note(NoteKind.BOUNDS, fact, f"to check more, {_suggest_larger_bounds(stops, command)}")
         case LargeConstant(text, value, is_open):
             number = f"the number {value:,}" if text == str(value) else f"`{text}`, which is {value:,}"
-            fix = f"run: {with_settings(command, {text: _SMALL})}" if is_open else "change it in the spec"
+            fix = f"run: {with_settings(command, {text: _SMALL_VALUE})}" if is_open else "change it in the spec"
             fact = f"{unproved}: the searches there may have ended before a run reaches {number}"
             return Note(NoteKind.BOUNDS, fact, f"to check a small value, {fix}")
-        case Unproved(stops, whole, failure):
-            facts = [_facts(stops)] if stops else []
+        case UnprovedBeyondBounds(stops, whole, failure):
+            facts = [_describe_disabled_steps(stops)] if stops else []
             if whole:
-                facts.append(f"the spec may depend on the bound of {listed(whole)}, as it ranges over all values")
+                facts.append(f"the spec may depend on the bound of {join_words(whole)}, as it ranges over all values")
             if failure is not None:
                 facts.append(f"the abstraction of counters {failure.value} (`quorate explain liveness-limits`)")
-            advice = f"to check more, {_fix(stops, command)}" if stops else ""
+            advice = f"to check more, {_suggest_larger_bounds(stops, command)}" if stops else ""
             return Note(NoteKind.BOUNDS, f"{unproved}: {'; '.join(facts)}", advice)
         case _:
             assert_never(obstacle)
 
 
-def _facts(stops: Iterable[Stop], noun: str = "") -> str:
+def _describe_disabled_steps(stops: Iterable[BlockingBound], noun: str = "") -> str:
     """Return words such as "the end of Term disables the fair step `campaign`"."""
     facts = []
     for stop in stops:
         steps = [f"`{step}`" for step in stop.steps[:_MAX_STEPS]]
         article = f"the {noun}{'s' if len(steps) > 1 else ''} " if noun else ""
-        facts.append(f"{_words(stop.bound)} disables {article + listed(steps) if steps else 'steps'}")
+        facts.append(f"{_describe_bound(stop.bound)} disables {article + join_words(steps) if steps else 'steps'}")
     return ", and ".join(facts)
 
 
-def _words(bound: Bound) -> str:
+def _describe_bound(bound: Bound) -> str:
     if isinstance(bound, Constraint):
         return f"the constraint `{bound.text}`"
     return f"the limit {bound}" if isinstance(bound, Limit) else f"the {bound}"
 
 
-def _fix(stops: Sequence[Stop], command: str) -> str:
+def _suggest_larger_bounds(stops: Sequence[BlockingBound], command: str) -> str:
     """Return the way to allow more. A limit that can be removed comes first: longer orders cost many more states."""
     stops = [stop for stop in stops if stop.larger == NO_LIMIT] or stops
     fixes = dict.fromkeys(
@@ -150,5 +150,5 @@ def _fix(stops: Sequence[Stop], command: str) -> str:
         if stop.larger is None
     )
     if settings := {stop.name: stop.larger for stop in stops if stop.larger is not None}:
-        return listed([*fixes, f"run: {with_settings(command, settings)}"], "or")
-    return listed(fixes, "or")
+        return join_words([*fixes, f"run: {with_settings(command, settings)}"], "or")
+    return join_words(fixes, "or")

@@ -18,8 +18,8 @@ from quorate.support.frozen import frozen
 
 
 @frozen
-class Question:
-    """Fair runs that satisfy the assumptions of a property. With a `clause`, only those that violate it.
+class RunQuery:
+    """A query for fair runs that satisfy the assumptions of a property. With a `clause`, they must violate it.
 
     With `within_bounds`, a step that a bound of the instance disables does not count as enabled.
     """
@@ -39,11 +39,11 @@ class FoundRun:
 
 
 @frozen
-class Lead:
+class TruncatedRun:
     """A run that keeps the goal of a clause pending until a bound stops it. It may go on like this without the bound.
 
-    `passes` says how often all fair steps had their turn on some way to its last state. Most leads are never followed,
-    so the `states` are unpacked when they are read.
+    `passes` says how often all fair steps had their turn on some way to its last state. Most of them are never
+    followed, so the `states` are unpacked when they are read.
     """
 
     clause: ir.LeadsTo
@@ -53,8 +53,8 @@ class Lead:
 
 
 @frozen
-class WiderRun:
-    """A fair run of the `instance` of a wider system, which violates a clause there. It need not be real."""
+class ApproximateRun:
+    """A fair run of the `instance` of an over-approximation, which violates a clause there. It need not be real."""
 
     instance: Instance
     clause: ir.LeadsTo
@@ -63,7 +63,7 @@ class WiderRun:
     loop_from: int
 
 
-class Undefined(Exception):
+class UndefinedFormula(Exception):
     """A formula is undefined in the last state of a run."""
 
     def __init__(self, run: tuple[State, ...], error: EvaluationError) -> None:
@@ -71,7 +71,7 @@ class Undefined(Exception):
         self.run, self.error = run, error
 
 
-class Unfinished(Stopped):
+class GraphUnfinished(Stopped):
     """A limit is reached while the graph is built, which has so many `states`."""
 
     def __init__(self, limit: Limit, states: int, budget: Budget | None = None) -> None:
@@ -80,16 +80,16 @@ class Unfinished(Stopped):
 
 
 @contextmanager
-def counting(states: Callable[[], int]) -> Iterator[None]:
-    """A block that builds a graph, and raises Unfinished in place of Stopped."""
+def counting_states_on_stop(states: Callable[[], int]) -> Iterator[None]:
+    """Run a block that builds a graph, and raise GraphUnfinished in place of Stopped."""
     try:
         yield
     except Stopped as stop:
-        raise Unfinished(stop.limit, states(), stop.budget) from None
+        raise GraphUnfinished(stop.limit, states(), stop.budget) from None
 
 
 class FairRuns(Protocol):
-    """The fair runs of an instance. Its methods may raise Stopped and Undefined.
+    """The fair runs of an instance. Its methods may raise Stopped and UndefinedFormula.
 
     `notes` are sentences to show with the results. `states` is the size of the graph.
     """
@@ -97,30 +97,33 @@ class FairRuns(Protocol):
     notes: tuple[str, ...]
     states: int
 
-    def find(self, question: Question) -> FoundRun | None:
-        """A run that the question describes: one that stops if there is any. None if there is no run."""
+    def find(self, query: RunQuery) -> FoundRun | None:
+        """Return a run that the query describes: one that stops if there is any. None if there is no run."""
 
-    def dead_end(self, question: Question) -> Sequence[State] | None:
-        """A shortest run to a state from which no fair run satisfies the assumptions, nor might beyond a bound.
+    def dead_end(self, query: RunQuery) -> Sequence[State] | None:
+        """Return a shortest run to a state from which no fair run satisfies the assumptions, nor might beyond a bound.
 
         With a clause, its goal is pending in this state.
         """
 
-    def leads(self, property_: ir.Liveness) -> Iterator[Lead]:
-        """Some leads for the search beyond the bounds, or none."""
+    def truncated_runs(self, property_: ir.Liveness) -> Iterator[TruncatedRun]:
+        """Yield some truncated runs for the search beyond the bounds, or none."""
 
-    def begins(self, clause: ir.LeadsTo) -> bool:
-        """Whether the premise of a clause is true in some state."""
+    def has_true_premise(self, clause: ir.LeadsTo) -> bool:
+        """Return whether the premise of a clause is true in some state."""
 
-    def limited(self) -> bool:
-        """Whether a bound of the instance disables a fair step."""
+    def bound_disables_fair_step(self) -> bool:
+        """Return whether a bound of the instance disables a fair step."""
 
     def meets_bound(self, clause: ir.LeadsTo | None) -> bool:
-        """Whether a bound of the instance disables any step. With a clause: in a state in which its goal is pending."""
+        """Return whether a bound of the instance disables any step.
+
+        With a clause: in a state in which its goal is pending.
+        """
 
     def close(self) -> None:
         """Free the memory that it uses outside of Python."""
 
 
 RunsOf: TypeAlias = Callable[[FairSteps, int | None], FairRuns]
-"""Searches an instance, or at most so many of its states. Raises Stopped, TooManyStates and Undefined."""
+"""Searches an instance, or at most so many of its states. Raises Stopped, TooManyStates and UndefinedFormula."""

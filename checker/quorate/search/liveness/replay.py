@@ -42,28 +42,30 @@ class Loop:
     enabled: Sequence[Enabled]
 
     @property
-    def taken(self) -> set[Group]:
+    def taken_groups(self) -> set[Group]:
         """The groups that the loop takes."""
         pairs = zip(self.steps, self.enabled, strict=False)
-        return {group for taken, found in pairs for step, group in found.steps if step == taken and group is not None}
+        return {
+            group for taken, enabled in pairs for step, group in enabled.steps if step == taken and group is not None
+        }
 
 
 def violation_of(interpreter: Interpreter, property_: ir.Liveness, clause: ir.LeadsTo, names: Env) -> Violation:
-    """The runs that violate a clause for these values of its names."""
+    """Return the conditions under which a run violates a clause for these values of its names."""
     actions = enumerate(interpreter.spec.actions)
-    found = Violation(
+    violation = Violation(
         None if clause.premise is None else interpreter.predicate((clause.premise,), names),
         interpreter.predicate((clause.goal,), names),
         interpreter.predicate(property_.assumed),
         frozenset(number for number, action in actions if action.qualified in property_.excluded),
     )
     if clause.form == "eventually always":
-        return replace(found, goal=lambda _: False, again=lambda state: not found.goal(state))
-    return found
+        return replace(violation, goal=lambda _: False, again=lambda state: not violation.goal(state))
+    return violation
 
 
 def check_steps(interpreter: Interpreter, run: Run) -> None:
-    """Raises NotARun unless the run begins in an initial state, and each step is enabled."""
+    """Raise NotARun unless the run begins in an initial state, and each step is enabled."""
     if not interpreter.is_initial(run.start):
         raise NotARun("the first state is not an initial state")
     for number, (before, step) in enumerate(zip(run.states, run.steps, strict=False), start=1):
@@ -74,7 +76,10 @@ def check_steps(interpreter: Interpreter, run: Run) -> None:
 
 
 def _takes_lost_message(spec: ir.Spec, before: State, step: EnabledStep) -> bool:
-    """Whether the message is not in transit. This reads the state, as guards of fair-lossy links are generated."""
+    """Return whether a step takes a message that is not in transit.
+
+    This reads the state, because the guards of fair-lossy links are generated.
+    """
     action = spec.actions[step.action]
     if (
         (taken := consumed_message(action, step)) is None
@@ -91,15 +96,18 @@ def _takes_lost_message(spec: ir.Spec, before: State, step: EnabledStep) -> bool
     return message not in values[transit_variable_name(kind, action.role)][step.choices[0][1]]
 
 
-def loop_of(
+def checked_loop(
     fair_steps: FairSteps,
     run: Run,
     loop_from: int,
     violation: Violation,
     is_due: Callable[[Group], bool] = lambda _: True,
 ) -> Loop:
-    """The loop of a run. Raises NotARun unless the run violates the property, and its own steps are fair to all groups
-    that are due. `loop_from` is as in `Trace`."""
+    """Return the loop of a run.
+
+    Raises NotARun unless the run violates the property, and its own steps are fair to all groups that are due.
+    `loop_from` is as in `Trace`.
+    """
     states = run.states
     since = len(states)
     while since > 0 and not violation.goal(states[since - 1]):
@@ -110,24 +118,24 @@ def loop_of(
     loop = loop_from_state(fair_steps, run, loop_from)
     if not all(map(violation.assumed, loop.states)) or any(step.action in violation.excluded for step in loop.steps):
         raise NotARun("the loop does not satisfy the assumptions")
-    if any(map(is_due, unserved(fair_steps, loop))):
+    if any(map(is_due, unserved_groups(fair_steps, loop))):
         raise NotARun("the loop is not fair")
     return loop
 
 
 def loop_from_state(fair_steps: FairSteps, run: Run, start: int) -> Loop:
-    """The part of a run from the state with this number on."""
+    """Return the part of a run from the state with this number on, as a loop."""
     states = run.states[start:]
     return Loop(run.steps[start:], states, [fair_steps.enabled(state) for state in states])
 
 
-def unserved(fair_steps: FairSteps, loop: Loop) -> set[Group]:
-    """The groups to which the loop is unfair."""
-    return due(fair_steps, loop.enabled) - loop.taken
+def unserved_groups(fair_steps: FairSteps, loop: Loop) -> set[Group]:
+    """Return the groups to which the loop is unfair."""
+    return due_groups(fair_steps, loop.enabled) - loop.taken_groups
 
 
-def due(fair_steps: FairSteps, loop: Sequence[Enabled]) -> set[Group]:
-    """The groups that a fair loop through states with these steps must take."""
-    enabled = fair_steps.with_all_groups([found.groups for found in loop])
-    known = frozenset[Group]().union(*enabled)
-    return {group for group in known if fair_steps.strong(group) or all(group in groups for groups in enabled)}
+def due_groups(fair_steps: FairSteps, loop: Sequence[Enabled]) -> set[Group]:
+    """Return the groups that a fair loop through states with these steps must take."""
+    enabled = fair_steps.with_all_groups([in_state.groups for in_state in loop])
+    all_groups = frozenset[Group]().union(*enabled)
+    return {group for group in all_groups if fair_steps.is_strong(group) or all(group in groups for groups in enabled)}

@@ -22,7 +22,7 @@ from quorate.support.frozen import frozen
 from quorate.verdict import Clause, Cut, PropertyResult, Status
 from quorate.verdict.check import ERROR_NAMES
 
-_MOST_EXPLAINED = 20  # states of a loop
+_MAX_EXPLAINED = 20  # states of a loop
 
 
 @frozen
@@ -42,27 +42,27 @@ class LivenessResults:
     undecided: frozenset[str] = frozenset()
 
     @property
-    def is_whole(self) -> bool:
+    def is_fully_evaluated(self) -> bool:
         """Whether all formulas were evaluated, so that none can hide an undefined operation."""
         return not self.undecided and all(result.status is not Status.UNKNOWN for result in self.properties)
 
 
-def known(property_: ir.Liveness, status: Status, message: str = "") -> PropertyResult:
+def liveness_result(property_: ir.Liveness, status: Status, message: str = "") -> PropertyResult:
     return PropertyResult(property_.name, property_.kind, status, span_place(property_.span), message=message)
 
 
-def unknown(property_: ir.Liveness, why: str) -> PropertyResult:
-    """The result for a property that was not decided."""
-    return known(property_, Status.UNKNOWN, why)
+def undecided_result(property_: ir.Liveness, why: str) -> PropertyResult:
+    """Return the result for a property that was not decided."""
+    return liveness_result(property_, Status.UNKNOWN, why)
 
 
-def doubt_reason(names: Sequence[str]) -> str:
-    """Why a search has ended that has a run for each of these properties, but no violation."""
+def suspected_run_reason(names: Sequence[str]) -> str:
+    """Return the reason to report if a search ends with suspected runs for these properties, but no violation."""
     return f"the search ended with a run that may violate {', '.join(names)} (`--continue` searches on)"
 
 
-def of_error(interpreter: Interpreter, run: Sequence[State], error: EvaluationError) -> PropertyResult:
-    """The result for a run that ends with an undefined operation or a value outside its range."""
+def result_of_error(interpreter: Interpreter, run: Sequence[State], error: EvaluationError) -> PropertyResult:
+    """Return the result for a run that ends with an undefined operation or a value outside its range."""
     name, trace = ERROR_NAMES[error.kind], trace_from_states(interpreter, run, may_leave=True)
     result = PropertyResult(
         name, error.kind, Status.VIOLATED, span_place(error.span), trace, (), error.message, error.code
@@ -70,7 +70,7 @@ def of_error(interpreter: Interpreter, run: Sequence[State], error: EvaluationEr
     return add_key_steps(result, interpreter, run)
 
 
-def violated(
+def violation_result(
     interpreter: Interpreter,
     property_: ir.Liveness,
     clause: ir.LeadsTo,
@@ -78,7 +78,7 @@ def violated(
     run: Run,
     loop_from: int | None,
 ) -> PropertyResult:
-    """The result with the trace of a run. Raises NotARun if the interpreter does not confirm its steps."""
+    """Return the result with the trace of a run. Raises NotARun if the interpreter does not confirm its steps."""
     check_steps(interpreter, run)
     if loop_from is not None and run.states[loop_from] != run.states[-1]:
         raise NotARun("the loop does not return to its first state")
@@ -93,21 +93,21 @@ def violated(
     if all(v.origin is not ir.Origin.TOGGLE for v, _ in observers):  # with it, the clause binds no name of the user
         chosen += [(b.name, b.type, names[b.uid]) for b in clause.binders]
     witnesses = tuple((name, to_value(domains, type_, value)) for name, type_, value in chosen)
-    last = run.states[-1 if loop_from is None else loop_from :][-_MOST_EXPLAINED:]
+    last = run.states[-1 if loop_from is None else loop_from :][-_MAX_EXPLAINED:]
     reads = dict.fromkeys(part for state in last for part in deciding_parts(interpreter, clause.goal, state, names))
     failed = Clause(span_text(clause.span), witnesses, span_place(clause.span), reads=tuple(reads))
-    result = replace(known(property_, Status.VIOLATED), trace=trace, clauses=(failed,))
+    result = replace(liveness_result(property_, Status.VIOLATED), trace=trace, clauses=(failed,))
     return add_key_steps(result, interpreter, Run(run.start, tuple(declared_steps(interpreter.spec, run.steps))))
 
 
 def declared_steps(spec: ir.Spec, steps: Sequence[EnabledStep]) -> list[EnabledStep]:
-    """The steps without the ticks of `language.passes.recurrences`, and without the parameters that it adds."""
-    first, found = original_action_numbers(spec), []
+    """Return the steps without the ticks of `language.passes.recurrences`, and without the parameters that it adds."""
+    first, declared = original_action_numbers(spec), []
     for step in steps:
         action = spec.actions[step.action]
         if not is_recurrence_action(action):
-            found.append(step)
+            declared.append(step)
         elif (original := first[action.qualified]) != step.action:
-            choices = tuple(each for each in step.choices if each[0] not in action.fair_parameters)
-            found.append(EnabledStep(original, choices, step.state))
-    return found
+            choices = tuple(choice for choice in step.choices if choice[0] not in action.fair_parameters)
+            declared.append(EnabledStep(original, choices, step.state))
+    return declared

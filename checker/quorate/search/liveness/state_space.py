@@ -9,36 +9,38 @@ from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import State
 from quorate.search.answer import TooManyStates
 from quorate.search.liveness.fair_graph import FairGraph, GraphStep
-from quorate.search.liveness.fair_runs import Wanted, shortest
+from quorate.search.liveness.fair_runs import RunPattern, shortest_path
 from quorate.search.liveness.fair_steps import FairSteps, Group
-from quorate.search.liveness.questions import Undefined, counting
+from quorate.search.liveness.questions import UndefinedFormula, counting_states_on_stop
 from quorate.search.progress import OnProgress, Progress
 from quorate.support.budget import Budget, Stopwatch
 from quorate.support.frozen import frozen
 
-_EVERY = 256  # states between two checks of the limits
+_STATES_PER_CHECK = 256  # states between two checks of the limits
 
 
 @frozen
 class StateSpace:
     """All reachable states, in breadth-first order.
 
-    `initial` has the indices of the initial states. `worlds` groups the indices of all states by the values of the
-    constants. `bounded` has those of the states in which a bound disables a step, each with the actions of the
-    fairness groups among these steps.
+    `initial` has the indices of the initial states. `states_by_valuation` groups the indices of all states by the
+    values of the constants. `bounded` has those of the states in which a bound disables a step, each with the actions
+    of the fairness groups among these steps.
     """
 
     states: Sequence[State]
     graph: FairGraph
     initial: frozenset[int]
-    worlds: Sequence[Sequence[int]]
+    states_by_valuation: Sequence[Sequence[int]]
     bounded: Mapping[int, frozenset[int]]
 
 
-def state_space(fair_steps: FairSteps, budget: Budget, progress: OnProgress = None, most: float = inf) -> StateSpace:
+def build_state_space(
+    fair_steps: FairSteps, budget: Budget, progress: OnProgress = None, most: float = inf
+) -> StateSpace:
     """Explore all states, or raise TooManyStates if there are more than `most`.
 
-    Raises Stopped, and Undefined if a step or its fairness is undefined.
+    Raises Stopped, and UndefinedFormula if a step or its fairness is undefined.
     """
     interpreter = fair_steps.interpreter
     numbers: dict[State, int] = {}
@@ -54,42 +56,42 @@ def state_space(fair_steps: FairSteps, budget: Budget, progress: OnProgress = No
     for at, state in enumerate(states):  # grows during the loop
         if len(states) > most:
             raise TooManyStates(len(states))
-        if at % _EVERY == 0:
-            with counting(lambda: len(states)):
+        if at % _STATES_PER_CHECK == 0:
+            with counting_states_on_stop(lambda: len(states)):
                 budget.check()
             if progress is not None:
                 progress(Progress(len(states), 0, 0, len(states) - at, clock.seconds))
         try:
-            found = fair_steps.enabled(state)
+            enabled_here = fair_steps.enabled(state)
         except EvaluationError as error:
-            known = FairGraph([*steps, *([] for _ in states[at:])], enabled=(), strong=frozenset())
-            path = shortest(known, initial, Wanted(initial.__contains__, lambda _: True), {at})
-            raise Undefined(tuple(states[number] for number in path), error) from None
+            explored = FairGraph([*steps, *([] for _ in states[at:])], enabled=(), strong=frozenset())
+            path = shortest_path(explored, initial, RunPattern(initial.__contains__, lambda _: True), {at})
+            raise UndefinedFormula(tuple(states[number] for number in path), error) from None
         out: dict[GraphStep, None] = {}
-        for taken, group in found.steps:
+        for taken, group in enabled_here.steps:
             if taken.state not in numbers:
                 numbers[taken.state] = len(states)
                 states.append(taken.state)
             number = None if group is None else groups.setdefault(group, len(groups))
             out[GraphStep(numbers[taken.state], taken.action, number)] = None
         steps.append(list(out))
-        if found.bounded:
-            bounded[at] = frozenset(action for action, _ in found.cut)
-        enabled.append(sets.setdefault(found.groups, found.groups))
-    graph = _graph(fair_steps, steps, enabled, groups)
-    worlds: list[list[int]] = [[] for _ in interpreter.instance.valuations]
+        if enabled_here.bounded:
+            bounded[at] = frozenset(action for action, _ in enabled_here.cut)
+        enabled.append(sets.setdefault(enabled_here.groups, enabled_here.groups))
+    graph = _number_groups(fair_steps, steps, enabled, groups)
+    by_valuation: list[list[int]] = [[] for _ in interpreter.instance.valuations]
     for number, state in enumerate(states):
-        worlds[interpreter.valuation_index(state)].append(number)
-    return StateSpace(states, graph, initial, worlds, bounded)
+        by_valuation[interpreter.valuation_index(state)].append(number)
+    return StateSpace(states, graph, initial, by_valuation, bounded)
 
 
-def _graph(
+def _number_groups(
     fair_steps: FairSteps, steps: list[list[GraphStep]], enabled: list[frozenset[Group]], groups: dict[Group, int]
 ) -> FairGraph:
-    """The graph with numbers for the enabled groups."""
+    """Return the graph with numbers for the enabled groups."""
     numbered: dict[frozenset[Group], frozenset[int]] = {}
-    for each in (complete := fair_steps.with_all_groups(enabled)):
-        if each not in numbered:
-            numbered[each] = frozenset(groups.setdefault(group, len(groups)) for group in each)
-    strong = frozenset(number for group, number in groups.items() if fair_steps.strong(group))
-    return FairGraph(steps, [numbered[each] for each in complete], strong)
+    for enabled_groups in (complete := fair_steps.with_all_groups(enabled)):
+        if enabled_groups not in numbered:
+            numbered[enabled_groups] = frozenset(groups.setdefault(group, len(groups)) for group in enabled_groups)
+    strong = frozenset(number for group, number in groups.items() if fair_steps.is_strong(group))
+    return FairGraph(steps, [numbered[enabled_groups] for enabled_groups in complete], strong)

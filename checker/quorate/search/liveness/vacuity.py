@@ -9,16 +9,16 @@ from quorate.interpret.runs import Run
 from quorate.language import ir
 from quorate.language.passes.recurrences import is_recurrence_action
 from quorate.search.liveness.advice import step_name
-from quorate.search.liveness.questions import FairRuns, Question
+from quorate.search.liveness.questions import FairRuns, RunQuery
 from quorate.verdict.notes import Note, NoteKind, note_text
 
-_MOST_STEPS = 12  # that a note names
+_MAX_STEPS = 12  # that a note names
 
 
-def vacuity(runs: FairRuns, property_: ir.Liveness) -> str:
-    """Why the property says nothing about these runs, or an empty text."""
-    if all(clause.premise is not None and not runs.begins(clause) for clause in property_.clauses):
-        if has_no_element(runs, property_):
+def vacuity_reason(runs: FairRuns, property_: ir.Liveness) -> str:
+    """Return why the property says nothing about these runs, or an empty text."""
+    if all(clause.premise is not None and not runs.has_true_premise(clause) for clause in property_.clauses):
+        if quantifies_over_nothing(runs, property_):
             return "vacuous: its `forall` has no element"
         return "vacuous: the left side of `leads to` is never true"
     restricted = property_.assumed or property_.excluded
@@ -27,20 +27,26 @@ def vacuity(runs: FairRuns, property_: ir.Liveness) -> str:
     return ""
 
 
-def has_no_element(runs: FairRuns, property_: ir.Liveness) -> bool:
+def quantifies_over_nothing(runs: FairRuns, property_: ir.Liveness) -> bool:
     """Whether each clause has a `forall` over nothing."""
     return all(
-        clause.binders and isinstance(clause.premise, ir.Const) and clause.premise.value and not runs.begins(clause)
+        clause.binders
+        and isinstance(clause.premise, ir.Const)
+        and clause.premise.value
+        and not runs.has_true_premise(clause)
         for clause in property_.clauses
     )
 
 
 def _has_fair_run(runs: FairRuns, property_: ir.Liveness) -> bool:
-    return any(runs.find(Question(property_, None, within)) is not None for within in (False, True))
+    return any(runs.find(RunQuery(property_, None, within)) is not None for within in (False, True))
 
 
-def contradiction(runs: FairRuns, spec: ir.Spec, property_: ir.Liveness) -> str:
-    """The reason why there is no result, if all fair runs repeat a fair step that is assumed to stop. Or else empty."""
+def contradiction_reason(runs: FairRuns, spec: ir.Spec, property_: ir.Liveness) -> str:
+    """Return why there is no result if all fair runs repeat a fair step that is assumed to stop.
+
+    Otherwise return an empty text.
+    """
     fair = {action.qualified for action in spec.actions if action.fairness and not is_recurrence_action(action)}
     both = [name for name in property_.excluded if name in fair]
     if not both or _has_fair_run(runs, property_):
@@ -53,22 +59,22 @@ def contradiction(runs: FairRuns, spec: ir.Spec, property_: ir.Liveness) -> str:
 
 
 def dead_end_note(runs: FairRuns, interpreter: Interpreter, property_: ir.Liveness) -> str:
-    """A sentence about a state with a pending goal that the assumptions exclude for good, or an empty text."""
+    """Return a sentence about a state with a pending goal that the assumptions exclude for good, or an empty text."""
     actions = interpreter.spec.actions
     if not property_.assumed and not any(a.fairness and a.qualified in property_.excluded for a in actions):
         return ""  # a fair run goes on from each state
-    if any(map(is_recurrence_action, actions)) and runs.limited():
+    if any(map(is_recurrence_action, actions)) and runs.bound_disables_fair_step():
         return ""  # a step that is assumed to recur cannot do so within the bounds
-    if runs.dead_end(Question(property_, None)) is None:
+    if runs.dead_end(RunQuery(property_, None)) is None:
         return ""
-    paths = (runs.dead_end(Question(property_, clause)) for clause in property_.clauses)
+    paths = (runs.dead_end(RunQuery(property_, clause)) for clause in property_.clauses)
     if (path := next(filter(None, paths), None)) is None:
         return ""
     run = Run.from_states(interpreter, path)
     names = [
         step_name(interpreter, run.start, step) for step in run.steps if not is_recurrence_action(actions[step.action])
     ]
-    shown = names if len(names) <= _MOST_STEPS else [f"{len(names) - _MOST_STEPS} steps", *names[-_MOST_STEPS:]]
+    shown = names if len(names) <= _MAX_STEPS else [f"{len(names) - _MAX_STEPS} steps", *names[-_MAX_STEPS:]]
     where = f"after {', '.join(shown)}" if shown else "in an initial state"
     return (
         f"warning: {property_.name} says nothing about a reachable state in which its goal is pending, so a bug there "

@@ -1,1 +1,1 @@
-"""The parts of a verdict besides the results of its properties: expectations, remarks and advice."""
+"""The parts of a verdict besides the results of its properties: expectations, notes and advice."""

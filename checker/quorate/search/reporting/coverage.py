@@ -33,7 +33,7 @@ class BranchRecorder:
 
 
 def coverage_of(spec: ir.Spec, searched: SpecWithBranchFlags, answer: Answer) -> Coverage:
-    """The coverage of all branches of the spec. Those without an exact flag in the search are not measured."""
+    """Return the coverage of all branches of the spec. Those without an exact flag in the search are not measured."""
     taken = {searched.branches[number] for number in answer.branches}
     measured = (set(searched.branches) - searched.inexact) | taken
 
@@ -43,6 +43,6 @@ def coverage_of(spec: ir.Spec, searched: SpecWithBranchFlags, answer: Answer) ->
 
     written = dict.fromkeys((*WrittenBranches(spec).in_steps, *searched.branches))
     branches = sorted(map(result, written), key=lambda b: (b.place.file, b.place.line, b.place.column))
-    is_whole = answer.end is End.COMPLETE and all(each.subject != ERROR for each in answer.found)
+    is_whole = answer.end is End.COMPLETE and all(finding.subject != ERROR for finding in answer.found)
     # Even a view that hides no behaviour can hide a branch that assigns only hidden variables.
     return Coverage(is_whole and answer.view is None, tuple(branches), answer.spread)

@@ -22,15 +22,18 @@ PEAK, SLOWING, MARGIN = 10, 3, 10
 """The peak is assumed within `PEAK` levels, or earlier if the growth slows down `SLOWING` times as fast as it does now.
 The resulting states are divided by `MARGIN`. This keeps the estimate too low in the gallery's largest instances."""
 
-WARM_UP = 3.0
+WARM_UP_SECONDS = 3.0
 """The seconds of a search before the first forecast. Small levels often grow much faster than later ones."""
 
-SENSIBLE = 3600.0
+MAX_EXPECTED_SECONDS = 3600.0
 """The seconds that a search without a time limit is expected to take at most."""
 
 
 def states_ahead(levels: Sequence[int], depth: int, options: Options) -> float:
-    """A low estimate of the states after these levels, which end at `depth`. It is 0 unless the levels grow."""
+    """Return a low estimate of the number of states after these levels, which end at `depth`.
+
+    It is 0 unless the levels grow.
+    """
     rates = [math.log(after / before) for before, after in pairwise(levels)]
     if len(rates) < 2 or (rate := min(rates[-2:])) <= 0:
         return 0.0
@@ -44,20 +47,20 @@ def states_ahead(levels: Sequence[int], depth: int, options: Options) -> float:
     return total / MARGIN
 
 
-def shortage(now: Progress, growth: Growth, options: Options) -> str:
-    """The limit that the search will exceed, as in `within the time limit`. Empty if that is not clear."""
+def limit_at_risk(now: Progress, growth: Growth, options: Options) -> str:
+    """Return the limit that the search will exceed, as in `within the time limit`. Empty if that is not clear."""
     factor = states_ahead(growth.levels, now.depth, options) / max(1, now.states)
-    if growth.seconds < WARM_UP or factor < 1:
+    if growth.seconds < WARM_UP_SECONDS or factor < 1:
         return ""
     if factor * growth.bytes > (options.budget.memory or machine.memory()):
         return "within the memory"
     if options.budget.seconds is None:
-        return "within an hour" if factor * growth.seconds > SENSIBLE else ""
+        return "within an hour" if factor * growth.seconds > MAX_EXPECTED_SECONDS else ""
     return "within the time limit" if factor * growth.seconds > options.budget.seconds else ""
 
 
 def command_line(command: str, spec: ir.Spec, instance: str | None, arguments: Sequence[str] = ()) -> str:
-    """A command for an instance, if the spec declares it, with more arguments."""
+    """Return the command line that runs a command on a spec. It selects the instance if the spec declares it."""
     selected = ["-i", instance] if instance and instance in [decl.name for decl in spec.instances] else []
     return shlex.join(["quorate", command, spec.source.name, *selected, *arguments])
 
@@ -79,7 +82,7 @@ def with_forecast(
     options: Options,
     progress: OnProgress,
 ) -> Answer:
-    """The answer of `solve`. If its search will not finish, its progress and its notes recommend the command."""
+    """Run `solve` and return its answer. If it will not finish, its progress and notes recommend the `command`."""
     forecast = Forecast(options, command)
 
     def report(now: Progress) -> None:
@@ -88,7 +91,7 @@ def with_forecast(
             progress(replace(now, warning=warning or now.warning))
 
     answer = solve(problem, options, report)
-    return replace(answer, notes=(*answer.notes, *filter(None, [forecast.note(answer)])))
+    return replace(answer, notes=(*answer.notes, *filter(None, [forecast.final_note(answer)])))
 
 
 @dataclass
@@ -102,15 +105,15 @@ class Forecast:
     depth: int = 0
 
     def warning_after(self, now: Progress) -> str:
-        """The advice for a search that has come this far. It is empty at first, and stays once it is given."""
+        """Return the advice for a search that has come this far. It is empty at first, and stays once it is given."""
         if now.growth is not None:
             self.levels, self.depth = now.growth.levels, now.depth
-            if not self.warning and (limit := shortage(now, now.growth, self.options)):
+            if not self.warning and (limit := limit_at_risk(now, now.growth, self.options)):
                 self.warning = self._advice(f"this search will probably not finish {limit}")
         return self.warning
 
-    def note(self, answer: Answer) -> str:
-        """The advice for a search that was stopped far from its end, or else nothing."""
+    def final_note(self, answer: Answer) -> str:
+        """Return the advice for a search that was stopped far from its end, or else nothing."""
         stopped = answer.end in (End.TIME, End.MEMORY) or (answer.end is End.INTERRUPTED and self.warning)
         if stopped and states_ahead(self.levels, self.depth, self.options) > answer.states / 4:
             return self._advice("the search was far from its end")

@@ -14,11 +14,11 @@ from quorate.verdict.notes import Note, NoteKind, note_text
 
 
 def terminal_advice(interpreter: Interpreter, answer: Answer, verdict: Verdict) -> Iterator[str]:
-    """A note if the verdict has an unexpected deadlock."""
-    found = next((each for each in answer.found if each.subject == DEADLOCK), None)
-    if found is None or all(result.kind != "deadlock" for result in verdict.failures):
+    """Yield advice on how to declare a deadlock `terminal`, if the verdict has an unexpected one."""
+    deadlock = next((finding for finding in answer.found if finding.subject == DEADLOCK), None)
+    if deadlock is None or all(result.kind != "deadlock" for result in verdict.failures):
         return
-    if (goal := _last_reached(interpreter, found.run)) is None:
+    if (goal := _last_reached(interpreter, deadlock.run)) is None:
         fact = ""
         advice = (
             "if the deadlock is an intended end, add a line `terminal`, and indent a formula for such states below it; "
@@ -32,7 +32,7 @@ def terminal_advice(interpreter: Interpreter, answer: Answer, verdict: Verdict) 
 
 
 def _last_reached(interpreter: Interpreter, run: Sequence[State]) -> ir.Property | None:
-    """The `reachable` that becomes true latest in the run, among those that are true at its end but not at first."""
+    """Return the `reachable` that becomes true latest, of those that are true at the end but not at first."""
     by_step: dict[int, ir.Property] = {}
     for goal in interpreter.spec.properties:
         has_comment = any("#" in clause.span.text for clause in goal.clauses)  # it would hide the rest of the line

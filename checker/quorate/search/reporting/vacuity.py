@@ -32,55 +32,60 @@ class Probe:
 
 
 # Puts a condition into the context of an implication: the quantifiers and premises around it.
-_Around: TypeAlias = Callable[[ir.Expr], ir.Expr]
+_InContext: TypeAlias = Callable[[ir.Expr], ir.Expr]
 
 
 def probes(spec: ir.Spec) -> tuple[Probe, ...]:
-    """The probes of all invariants and lemmas, in source order."""
+    """Return the probes of all invariants and lemmas, in source order."""
     analysis = Analysis(spec)
     return tuple(
         probe
         for property_ in spec.properties
         if property_.kind in ("invariant", "lemma")
-        for probe in _of_items(property_.name, property_.clauses, lambda e: e, analysis)
+        for probe in _conjunction_probes(property_.name, property_.clauses, lambda e: e, analysis)
     )
 
 
-def _of_items(name: str, items: Sequence[ir.Expr], around: _Around, analysis: Analysis) -> Iterator[Probe]:
-    """The probes of a conjunction. An item that is only defined if those before it hold has these in its probes."""
+def _conjunction_probes(name: str, items: Sequence[ir.Expr], around: _InContext, analysis: Analysis) -> Iterator[Probe]:
+    """Yield the probes of a conjunction.
+
+    If an item may be undefined, its probes include the items before it, on which it may rely.
+    """
     for i, item in enumerate(items):
         if i == 0 or analysis.is_total(item):
-            yield from _probes(name, item, around, analysis)
+            yield from _formula_probes(name, item, around, analysis)
         else:
-            yield from _probes(name, item, lambda e, before=items[:i]: around(all_of((*before, e))), analysis)  # type: ignore[misc]
+            yield from _formula_probes(name, item, lambda e, before=items[:i]: around(all_of((*before, e))), analysis)  # type: ignore[misc]
 
 
-def _probes(name: str, expr: ir.Expr, around: _Around, analysis: Analysis) -> Iterator[Probe]:
+def _formula_probes(name: str, expr: ir.Expr, around: _InContext, analysis: Analysis) -> Iterator[Probe]:
     match expr:
         case ir.And(items=items):
-            yield from _of_items(name, items, around, analysis)
+            yield from _conjunction_probes(name, items, around, analysis)
         case ir.Binary(operator="=>", left=left, right=right):
             yield Probe(name, around(left), expr.span)
-            yield from _probes(name, right, lambda e: around(all_of((left, e))), analysis)
+            yield from _formula_probes(name, right, lambda e: around(all_of((left, e))), analysis)
         case ir.Quantified(kind="forall", where=where, body=body):
             if where is not None:
-                yield Probe(name, around(_exists(expr, where)), expr.span)
-            yield from _probes(
-                name, body, lambda e: around(_exists(expr, e if where is None else all_of((where, e)))), analysis
+                yield Probe(name, around(_as_exists(expr, where)), expr.span)
+            yield from _formula_probes(
+                name, body, lambda e: around(_as_exists(expr, e if where is None else all_of((where, e)))), analysis
             )
         case ir.Call(name=called, arguments=arguments):
             definition = analysis.definitions[called]
-            yield from _probes(name, definition.body, lambda e: around(_bound(definition, arguments, e)), analysis)
+            yield from _formula_probes(
+                name, definition.body, lambda e: around(_bind_arguments(definition, arguments, e)), analysis
+            )
         case _:
             pass
 
 
-def _exists(forall: ir.Quantified, body: ir.Expr) -> ir.Expr:
+def _as_exists(forall: ir.Quantified, body: ir.Expr) -> ir.Expr:
     return replace(forall, kind="exists", where=None, body=body)
 
 
-def _bound(definition: ir.DefinitionDecl, arguments: tuple[ir.Expr, ...], body: ir.Expr) -> ir.Expr:
-    """The body with each parameter of the definition bound by a quantifier over one value, its argument."""
+def _bind_arguments(definition: ir.DefinitionDecl, arguments: tuple[ir.Expr, ...], body: ir.Expr) -> ir.Expr:
+    """Return the body with each parameter of the definition bound by a quantifier over one value, its argument."""
     if not arguments:
         return body
     pairs = zip(definition.parameters, arguments, strict=True)

@@ -14,45 +14,47 @@ from itertools import islice
 
 from quorate.interpret.interpreter import State
 from quorate.interpret.metered import MeteredInterpreter
-from quorate.search.answer import DEADLOCK, ERROR, Answer, End, Found
-from quorate.search.interpreted.sample import LEAST_WORK_UNITS
+from quorate.search.answer import DEADLOCK, ERROR, Answer, End, SearchFinding
+from quorate.search.interpreted.sample import MIN_WORK_UNITS
 from quorate.search.problem import Problem
 from quorate.source import SpecError
 from quorate.support.plurals import count
 from quorate.support.work import Meter, TooCostly
 from quorate.verdict import Assurance, Status, Verdict
 
-_STARTS = 200  # initial states
-_STEP = 20  # the work to record a step
+_MAX_STARTS = 200  # initial states
+_STEP_WORK = 20  # the work to record a step
 
 
 def with_hidden_findings(problem: Problem, answer: Answer) -> Answer:
-    """The answer with notes about its view, and with the findings that the view is seen to hide."""
+    """Return the answer with notes about its view, and with the findings that the view is seen to hide."""
     if answer.view is None or answer.view.unsoundness_reason is None or answer.end not in (End.COMPLETE, End.DEPTH):
         return answer
-    if ERROR in (known := {each.subject for each in answer.found}):
+    if ERROR in (found_subjects := {finding.subject for finding in answer.found}):
         return answer
-    first, meter = _FirstStates(known), Meter(LEAST_WORK_UNITS)
+    search, meter = _SearchWithoutView(found_subjects), Meter(MIN_WORK_UNITS)
     with suppress(TooCostly, SpecError, RecursionError):
         metered = replace(problem, interpreter=MeteredInterpreter(problem.interpreter, meter))
-        first.explore(metered, meter, answer.depth if answer.end is End.DEPTH else None)
-    found, seen = [*answer.found], []
-    for subject, run in first.missed.items():
+        search.explore(metered, meter, answer.depth if answer.end is End.DEPTH else None)
+    findings, notes = [*answer.found], []
+    for subject, run in search.missed.items():
         when = f"after {count(len(run) - 1, 'step')}"
         error = problem.error_after(run) if subject == ERROR else None
-        found.append(Found(subject, run))
-        what = error.message if error else _finding(problem, subject)
-        seen.append(f"the view hides behaviour: without it, {when}, {what}")
+        findings.append(SearchFinding(subject, run))
+        what = error.message if error else _finding_text(problem, subject)
+        notes.append(f"the view hides behaviour: without it, {when}, {what}")
         if error is not None and error.kind == "range":
-            seen.append("if the view hides a counter without a bound, give it a wide range, such as `0..1000000`")
-    if first.differing is not None:
-        action = problem.interpreter.spec.actions[first.differing].qualified
-        seen.append(f"the view merges states that behave differently: `{action}` takes them to different views")
-    doubt = f"the view is an assumption: {answer.view.unsoundness_reason}"
-    return replace(answer, found=tuple(found), notes=(*answer.notes, doubt, *seen), view_hides=bool(seen))
+            notes.append("if the view hides a counter without a bound, give it a wide range, such as `0..1000000`")
+    if search.differing_action is not None:
+        action = problem.interpreter.spec.actions[search.differing_action].qualified
+        notes.append(f"the view merges states that behave differently: `{action}` takes them to different views")
+    assumption_note = f"the view is an assumption: {answer.view.unsoundness_reason}"
+    return replace(
+        answer, found=tuple(findings), notes=(*answer.notes, assumption_note, *notes), view_hides=bool(notes)
+    )
 
 
-def _finding(problem: Problem, subject: int) -> str:
+def _finding_text(problem: Problem, subject: int) -> str:
     if subject == DEADLOCK:
         return "there is a deadlock"
     goal = problem.goals[subject]
@@ -62,52 +64,59 @@ def _finding(problem: Problem, subject: int) -> str:
 
 
 @dataclass
-class _FirstStates:
-    """A breadth-first search without the view. `missed` has a run to each subject that is not `known`.
+class _SearchWithoutView:
+    """A breadth-first search without the view. `missed` has a run to each subject that is not `found_subjects`.
 
-    `differing` is an action that leads from some state to a view to which the first state with its view has no step.
+    `differing_action` is an action that leads from some state to a view to which the first state with its view has no
+    step.
     """
 
-    known: set[int]
+    found_subjects: set[int]
     missed: dict[int, tuple[State, ...]] = field(default_factory=dict)
-    differing: int | None = None
+    differing_action: int | None = None
 
     def explore(self, problem: Problem, meter: Meter, depth: int | None) -> None:
         of_steps = [i for i, goal in enumerate(problem.goals) if goal.kind == "step"]
         of_states = [i for i, goal in enumerate(problem.goals) if goal.kind != "step"]
-        runs = deque[tuple[State, ...]]((state,) for state in islice(problem.initial(), _STARTS))
+        runs = deque[tuple[State, ...]]((state,) for state in islice(problem.initial(), _MAX_STARTS))
         reached = {run[0] for run in runs}
         next_views: dict[Hashable, set[Hashable]] = {}
         while runs:
             run = runs.popleft()
-            self._note(problem, problem.findings(run, of_states), run)
+            self._record_missed(problem, problem.findings(run, of_states), run)
             if len(run) - 1 == depth:
                 continue
             expansion = problem.interpreter.expand(state := run[-1])
-            meter.spend((1 + len(expansion.steps)) * (_STEP + len(state) + len(run) // 8))
-            self._note(
+            meter.spend((1 + len(expansion.steps)) * (_STEP_WORK + len(state) + len(run) // 8))
+            self._record_missed(
                 problem, [ERROR] * expansion.has_error + [DEADLOCK] * (problem.deadlock and expansion.stuck), run
             )
             for after in expansion.beyond:
-                self._note(problem, problem.cut_findings(state, after), (*run, after))
-            own, views = problem.view_of(state), {problem.view_of(after): action for action, after in expansion.steps}
-            usual = next_views.setdefault(own, {own, *views})
-            if self.differing is None:
-                self.differing = next((action for view, action in views.items() if view not in usual), None)
+                self._record_missed(problem, problem.cut_findings(state, after), (*run, after))
+            current_view, views = (
+                problem.view_of(state),
+                {problem.view_of(after): action for action, after in expansion.steps},
+            )
+            usual = next_views.setdefault(current_view, {current_view, *views})
+            if self.differing_action is None:
+                self.differing_action = next((action for view, action in views.items() if view not in usual), None)
             for _, after in expansion.steps:
-                self._note(problem, problem.findings(longer := (*run, after), of_steps), longer)
+                self._record_missed(problem, problem.findings(longer := (*run, after), of_steps), longer)
                 if after not in reached:
                     reached.add(after)
                     runs.append(longer)
 
-    def _note(self, problem: Problem, subjects: Iterable[int], run: tuple[State, ...]) -> None:
+    def _record_missed(self, problem: Problem, subjects: Iterable[int], run: tuple[State, ...]) -> None:
         for subject in subjects:
-            if subject not in self.known and subject not in self.missed and problem.shows(subject, run):
+            if subject not in self.found_subjects and subject not in self.missed and problem.run_shows(subject, run):
                 self.missed[subject] = run
 
 
-def under_view(verdict: Verdict, answer: Answer) -> Verdict:
-    """The verdict with the view of its search. If that is an assumption, each claim about all states names it."""
+def with_view_assumption(verdict: Verdict, answer: Answer) -> Verdict:
+    """Return the verdict with the view of its search.
+
+    If the view is an assumption, each claim about all states names it.
+    """
     if answer.view is None:
         return verdict
     verdict = replace(verdict, view=answer.view.text, assumes_view=answer.view.unsoundness_reason is not None)
@@ -122,7 +131,7 @@ def under_view(verdict: Verdict, answer: Answer) -> Verdict:
 
 
 def with_refuted_view(verdict: Verdict) -> Verdict:
-    """The verdict without its claims about all states, which assume that the view hides nothing."""
+    """Return the verdict without its claims about all states, which assume that the view hides nothing."""
     assumed = {p.name for p in verdict.properties if p.status in (Status.HOLDS, Status.UNREACHED)}
     verdict = replace(
         verdict,

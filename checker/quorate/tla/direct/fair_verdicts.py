@@ -9,7 +9,7 @@ from typing import NamedTuple
 
 from quorate.native.library import Search
 from quorate.search.problem import Options
-from quorate.search.progress import OnProgress, in_stage
+from quorate.search.progress import OnProgress, stage_progress
 from quorate.support.budget import STOPS, cause_of
 from quorate.support.plurals import count
 from quorate.tla.direct.liveness import FairRuns
@@ -43,7 +43,7 @@ class LivenessCheck(NamedTuple):
         """
         system, claims, ignored = self.system, self.open_claims(verdict), self._ignored(verdict)
         results = {each: open_result(each) for each in claims}
-        progress = in_stage(self.progress, f"fair runs without {ignored}" if ignored else "fair runs")
+        progress = stage_progress(self.progress, f"fair runs without {ignored}" if ignored else "fair runs")
         try:
             with opened as runtime:
                 runs = FairRuns(system, runtime, claims, stored)

@@ -12,7 +12,7 @@ from typing import NamedTuple
 
 from quorate.bounds import Constraint
 from quorate.search.answer import Answer, End
-from quorate.search.check import extent
+from quorate.search.check import search_extent
 from quorate.search.problem import Options
 from quorate.search.progress import OnProgress, Progress
 from quorate.support.budget import STOPS, Stopwatch
@@ -65,14 +65,14 @@ class OrderedSearch:
             with self._host.printing():
                 end = self._search(progress, has_deadlock=DEADLOCK_RESULT in verdict.properties)
         except STOPS as stop:
-            end = End.by(stop)
+            end = End.from_exception(stop)
         except Undefined as error:
             if self._current is None:
                 raise
             end, errors = End.FOUND, [error_result(error, self._trace(self._current))]
         results, answer = [*self._results.values(), *errors], self._answer(end)
         has_exited = end is End.DEPTH and self._host.has_exited
-        reach = up_to_error(extent(answer, replace(self._options, depth=None)), results)
+        reach = up_to_error(search_extent(answer, replace(self._options, depth=None)), results)
         verdict = with_view(with_reach(verdict, results, reach, self._census(answer)), self._system)
         verdict = replace(verdict, notes=(*verdict.notes, _NOTE))
         if self._visits and (has_exited or (end is End.COMPLETE and not self._host.has_exited)):

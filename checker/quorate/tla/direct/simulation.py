@@ -40,7 +40,7 @@ class Simulation:
                 self.walks += 1
             end = End.FOUND if self._has_ended() else End.COMPLETE
         except STOPS as stop:
-            end = End.by(stop)
+            end = End.from_exception(stop)
         sizes = len(self._seen), sum(self._taken), self._depth, 0
         return Answer(end, *sizes, (*self._taken,), (*self._discovered,), {}, (), self._clock.seconds)
 

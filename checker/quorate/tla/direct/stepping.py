@@ -8,7 +8,7 @@ from typing import NamedTuple
 from quorate.bounds import Bound, Constraint
 from quorate.native.library import Stop
 from quorate.search.answer import ERROR as ERROR_SUBJECT
-from quorate.search.answer import Answer, Found
+from quorate.search.answer import Answer, SearchFinding
 from quorate.search.problem import Options
 from quorate.search.progress import OnProgress
 from quorate.tla.direct.graph import Node
@@ -96,7 +96,9 @@ class Stepper:
                 cuts = zip(system.constraints, search.action_counts()[2], strict=False)
                 bounds: dict[Bound, int] = {Constraint(each.name): count for each, count in cuts if count}
                 sizes = counts.states, counts.transitions, counts.depth, 0
-                return Answer(end, *sizes, (), (), bounds, tuple(Found(n, ()) for n in subjects if subjects[n])), run
+                return Answer(
+                    end, *sizes, (), (), bounds, tuple(SearchFinding(n, ()) for n in subjects if subjects[n])
+                ), run
         finally:
             self._load()
 

@@ -40,7 +40,11 @@ def with_reach(verdict: Verdict, results: Sequence[PropertyResult], reach: Exten
 
 
 def _unseen(result: PropertyResult, reach: Extent) -> PropertyResult:
-    return replace(result, status=Status.HOLDS) if reach.assurance in COVERED else replace(result, message=reach.unseen)
+    return (
+        replace(result, status=Status.HOLDS)
+        if reach.assurance in COVERED
+        else replace(result, message=reach.open_message)
+    )
 
 
 def with_results(verdict: Verdict, results: Sequence[PropertyResult]) -> Verdict:

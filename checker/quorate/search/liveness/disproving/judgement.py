@@ -16,19 +16,21 @@ BEYOND_INSTANCE = "the run was found beyond the bounds of this instance"
 
 
 @frozen
-class Confirmed:
-    """The system without bounds has the run, which is fair and is this `violation`."""
+class ConfirmedRun:
+    """A run that the system without bounds has. It is fair, and is this `violation`."""
 
     violation: PropertyResult
 
 
 @frozen
-class Refuted:
-    """With larger bounds, the run is shown to be impossible, unfair or no violation, or it has faults that the
-    instance rules out. Other runs may still be real."""
+class RefutedRun:
+    """A run that is shown with larger bounds to be impossible, unfair or no violation.
+
+    A run with faults that the instance rules out is refuted too. Other runs may still be real.
+    """
 
 
-class Suspicion(IntEnum):
+class Evidence(IntEnum):
     """The evidence for an open run. Correct specs can have the first two kinds, so those are warnings."""
 
     REMOTE = 0
@@ -40,19 +42,26 @@ class Suspicion(IntEnum):
 
 
 @frozen
-class Open:
-    """Neither is shown, for a `reason`. `run` has its real steps. A check with the `larger` bounds sees more of it."""
+class OpenRun:
+    """A run that is neither confirmed nor refuted, for a `reason`.
+
+    `run` has its real steps. A check with the `larger_bounds` sees more of it.
+    """
 
     run: PropertyResult
     reason: str
-    larger: Mapping[str, int]
-    suspicion: Suspicion = Suspicion.POSSIBLE
+    larger_bounds: Mapping[str, int]
+    evidence: Evidence = Evidence.POSSIBLE
 
-    def result(self, command: str) -> PropertyResult:
+    def undecided_result(self, command: str) -> PropertyResult:
         """Return the undecided result that shows the run. `command` repeats the check of the instance."""
-        advice = f"to test it with larger bounds, run: {with_settings(command, self.larger)}" if self.larger else ""
+        advice = (
+            f"to test it with larger bounds, run: {with_settings(command, self.larger_bounds)}"
+            if self.larger_bounds
+            else ""
+        )
         message = note_text(self.reason, Note(NoteKind.BOUNDS, "", advice))
         return replace(self.run, status=Status.UNKNOWN, message=message)
 
 
-Judgement: TypeAlias = Confirmed | Refuted | Open
+Classification: TypeAlias = ConfirmedRun | RefutedRun | OpenRun

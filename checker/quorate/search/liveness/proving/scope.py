@@ -30,24 +30,30 @@ ALLOWED = Allowlist(
     "the test for bounds that do not matter",
     groups.CORE | groups.SENT | groups.IN_TRANSIT | groups.ROUNDS | groups.FAULTS | groups.DISKS | groups.LIVENESS,
 )
-"""Of these, only `seen_whole` has constructs that depend on the size of an order and do not stop a step."""
+"""Of these, only `observed_bounds` has constructs that depend on the size of an order and do not stop a step."""
 
 
 def bound_names(spec: ir.Spec, decl: ir.InstanceDecl, met: Collection[Bound] = ()) -> list[str]:
-    """The orders, limits and constraints of an instance that can exclude runs. `met` has all that stop a step."""
+    """Return the orders, limits and constraints of an instance that can exclude runs.
+
+    `met` has all bounds that stop a step.
+    """
     nodes, stepped = node_types(spec), stepped_orders(spec)
     orders = (o.name for o in spec.orders if o.name in stepped or ty.Order(o.name) not in nodes)
     named = [*orders, *unbounded_types(spec), *(name for name, _ in decl.limits)]
     stopping = {
-        each.order if isinstance(each, EndOf) else each.name for each in met if not isinstance(each, Constraint)
+        bound.order if isinstance(bound, EndOf) else bound.name for bound in met if not isinstance(bound, Constraint)
     }
     others = [EQUAL_LIES.name] * has_equal_lies_bound(spec) + ["constraints"] * bool(decl.constraints)
-    effective = stopping | seen_whole(spec, decl)
+    effective = stopping | observed_bounds(spec, decl)
     return [*(name for name in named if name in effective), *others] or named
 
 
-def seen_whole(spec: ir.Spec, decl: ir.InstanceDecl, but: Collection[int] = ()) -> set[str]:
-    """The orders and unbounded types whose bounds matter even if they stop no step. An order of nodes is finite."""
+def observed_bounds(spec: ir.Spec, decl: ir.InstanceDecl, but: Collection[int] = ()) -> set[str]:
+    """Return the orders and unbounded types whose bounds matter even if they stop no step.
+
+    An order of nodes is not among them, since it is finite.
+    """
     arguments = [step.where for p in spec.liveness for step in monitored_steps(p)]  # past the end, they match no step
     whole = (
         *enumerated_types(spec, (without_unused_parts(spec), decl.constants, decl.quorums), but),
@@ -61,7 +67,10 @@ def seen_whole(spec: ir.Spec, decl: ir.InstanceDecl, but: Collection[int] = ()) 
 
 
 def _limiting_constants(spec: ir.Spec, decl: ir.InstanceDecl) -> Iterator[str]:
-    """The unbounded types whose bounds may exclude the values of open constants that give a large initial value."""
+    """Yield the unbounded types whose bounds may exclude some values of open constants.
+
+    These are the values that give a variable a large initial value.
+    """
     constants = {c.name for c in spec.constants if c.origin is not ir.Origin.BOUND}
     if constants.difference(name for name, value in decl.constants if isinstance(value, ir.Expr | ir.Entries)):
         for clause in (c for p in spec.properties if p.origin is ir.Origin.BOUND for c in p.clauses):
@@ -72,11 +81,16 @@ def _limiting_constants(spec: ir.Spec, decl: ir.InstanceDecl) -> Iterator[str]:
 
 
 def bounds_only_stop_steps(spec: ir.Spec, decl: ir.InstanceDecl, but: Collection[int] = ()) -> bool:
-    """Whether each effect of a bound is a stopped step, apart from the values of the names with the uids `but`."""
-    return not (decl.constraints or ALLOWED.obstacle(spec, decl) or seen_whole(spec, decl, but))
+    """Return whether the only effect of each bound is to stop steps.
+
+    The values of the names with the uids `but` do not count.
+    """
+    return not (decl.constraints or ALLOWED.obstacle(spec, decl) or observed_bounds(spec, decl, but))
 
 
-def is_stopped(runs: FairRuns, clause: ir.LeadsTo) -> bool:
-    """Whether a bound stops a run that can still violate the clause. Only `eventually` is satisfied once and for all:
-    a premise can also become true beyond the bound."""
+def is_stopped_by_bound(runs: FairRuns, clause: ir.LeadsTo) -> bool:
+    """Return whether a bound stops a run that can still violate the clause.
+
+    Only `eventually` is satisfied once and for all: a premise can also become true beyond the bound.
+    """
     return runs.meets_bound(clause if clause.premise is None and clause.form == "eventually" else None)

@@ -27,14 +27,14 @@ from quorate.language.traverse import binders, children, computed_binders, subte
 from quorate.search.liveness.disproving.endless.unrolling import RepeatedRun
 from quorate.search.liveness.disproving.endless.view import ClauseView
 from quorate.search.liveness.disproving.longer.counterparts import Counterparts
-from quorate.search.liveness.disproving.longer.resizing import begun, label_of
+from quorate.search.liveness.disproving.longer.resizing import label_of, replay_prefix
 
-_ROUNDS = 3  # for which the short order has room
-_MOST_STATES = 2_000  # that fair steps reach at the end of the short order
+_ROUNDS = 3  # for which the short order has headroom
+_MAX_STATES = 2_000  # that fair steps reach at the end of the short order
 
 
 class EndsWith(Exception):
-    """A loop uses up the order in the argument, and the spec goes on differently at its end."""
+    """Raised if a loop uses up the order in the argument, and the spec goes on differently at its end."""
 
 
 class OpenTerms:
@@ -43,7 +43,7 @@ class OpenTerms:
     def __init__(self, spec: ir.Spec, formulas: Iterable[ir.Expr], orders: Collection[str]) -> None:
         self._finiteness = Finiteness(spec, frozenset(orders))
         actions = (replace(action, body=(*action.body, *action.ghost_updates)) for action in spec.actions)
-        roots = [each for action in actions for each in step_formulas_with_polarity(spec, action)]
+        roots = [signed_formula for action in actions for signed_formula in step_formulas_with_polarity(spec, action)]
         roots += ((formula, True) for formula in formulas)
         inlined = self._finiteness.analysis.inline_calls
         self._terms = [part for root, wanted in roots for part in subterms_with_polarity(inlined(root), wanted)]
@@ -51,11 +51,11 @@ class OpenTerms:
         self._collects = not all(map(self._finiteness.has_finite_parts, built))
 
     @property
-    def exist(self) -> bool:
+    def has_any(self) -> bool:
         return any(self._is_open(x, wanted) for x, wanted in self._terms)
 
-    def are_in(self, formula: ir.Expr) -> bool:
-        """Whether one of the further formulas has such a term."""
+    def occur_in(self, formula: ir.Expr) -> bool:
+        """Return whether a formula, which is one of the further ones, has an open term."""
         return any(
             self._is_open(*part)
             for part in subterms_with_polarity(self._finiteness.analysis.inline_calls(formula), True)
@@ -70,7 +70,10 @@ class OpenTerms:
         return any(map(self._is_open, (*inner, *computing)))
 
     def _is_open(self, x: ir.Expr, wanted: Polarity = None) -> bool:
-        """Unless a collection is built from all elements, each set has only the few that steps have put there."""
+        """Return whether a term can depend on the end of an order.
+
+        Unless a collection is built from all elements, each set has only the few that steps have put there.
+        """
         can_be = self._collects or self._tries_all(x) or self._compares_maps(x)
         return can_be and bool(open_orders(self._finiteness, x, wanted))
 
@@ -79,76 +82,84 @@ class OpenTerms:
         return any(isinstance(part, ty.Map) and self._finiteness.unbounded_orders_in(part.key) for part in parts)
 
     def _may_try_all(self, x: ir.Expr) -> bool:
-        """Whether a name ranges over a whole order, or over a set that may reach its end."""
-        names = [each for each in binders(x) if each not in computed_binders(x)]
+        """Return whether a name of the expression ranges over a whole order, or over a set that may reach its end."""
+        names = [binder for binder in binders(x) if binder not in computed_binders(x)]
         return self._tries_all(x) or (self._collects and bool(self._finiteness.unbounded_binders(names, None)))
 
     def _tries_all(self, x: ir.Expr) -> bool:
-        whole = (each for each in binders(x) if each.domain is None and each not in computed_binders(x))
-        return any(self._finiteness.unbounded_orders_in(each.type) for each in whole)
+        """Return whether a name of the expression ranges over a whole order."""
+        whole = (binder for binder in binders(x) if binder.domain is None and binder not in computed_binders(x))
+        return any(self._finiteness.unbounded_orders_in(binder.type) for binder in whole)
 
 
-def may_observe(run: RepeatedRun, order: str) -> bool:
-    """Whether the steps or the goal have an open term for an order."""
-    return OpenTerms(run.spec, [run.view.target.clause.goal], [order]).exist
+def may_observe_end(run: RepeatedRun, order: str) -> bool:
+    """Return whether the steps or the goal have an open term for an order."""
+    return OpenTerms(run.spec, [run.view.target.clause.goal], [order]).has_any
 
 
 def ignores_the_end(run: RepeatedRun, order: str, rounds: int = _ROUNDS) -> bool:
-    """Whether the spec is shown to do nothing else if an order ends after these rounds. Raises EndsWith if it does.
+    """Return whether the spec is shown to behave the same if an order ends after these rounds.
 
-    A position that lags behind reaches the end only after the run has stopped. So if there are open terms, this also
-    tries all schedules of the fair steps, from each state of the run that has the last element.
+    Raises EndsWith if it behaves differently. A position that lags behind reaches the end only after the run has
+    stopped. So if there are open terms, this also tries all schedules of the fair steps, from each state of the run
+    that has the last element.
     """
-    return _ignores(run, order, _tops(run, order)[run.rounds[rounds]], run.rounds[rounds - _ROUNDS])
+    return _ignores_end_at(run, order, _greatest_elements(run, order)[run.rounds[rounds]], run.rounds[rounds - _ROUNDS])
 
 
 def ignores_earlier_ends(run: RepeatedRun, order: str, rounds: int) -> bool:
-    """Whether the same is shown for each shorter length that has room for the instance and the stem."""
-    tops, start = _tops(run, order), run.rounds[0]
+    """Return whether the spec also ignores the end of each shorter order that fits the instance and the stem."""
+    tops, start = _greatest_elements(run, order), run.rounds[0]
     lasts = range(max(run.system.bounds.orders[order] - 1, tops[start]), tops[run.rounds[rounds]])
     try:
-        return all(_ignores(run, order, last, start) for last in lasts)
+        return all(_ignores_end_at(run, order, last, start) for last in lasts)
     except EndsWith:  # the longer order ignores its end, so the loop may still be real
         return False
 
 
-def _tops(run: RepeatedRun, order: str) -> list[int]:
+def _greatest_elements(run: RepeatedRun, order: str) -> list[int]:
+    """Return the greatest element of an order in each state of a run."""
     number = run.system.facts.orders.index(order)
-    return [run.view.outline(state).tops[number] for state in run.states]
+    return [run.view.abstract_state(state).tops[number] for state in run.states]
 
 
-def _ignores(run: RepeatedRun, order: str, last: int, start: int) -> bool:
-    """The test for an order with this last element, from the state `start` on. Raises EndsWith."""
+def _ignores_end_at(run: RepeatedRun, order: str, last: int, start: int) -> bool:
+    """Return whether the spec ignores the end of an order with this last element, from the state `start` on.
+
+    Raises EndsWith.
+    """
     system = run.system
     sizes = (last + 1 if name == order else size for name, size in zip(system.facts.orders, system.sizes, strict=True))
     short = ClauseView(system.with_sizes(sizes), run.view.target)
-    is_open = may_observe(run, order)
-    if (part := begun(Run(run.states[0], tuple(run.steps[:-1])), short.system.interpreter)) is None:
+    is_open = may_observe_end(run, order)
+    if (part := replay_prefix(Run(run.states[0], tuple(run.steps[:-1])), short.system.interpreter)) is None:
         return not is_open
-    both, pairs = _Comparison(short, run, order), list(zip(part.states, run.states, strict=False))
+    both, pairs = _ShortLongComparison(short, run, order), list(zip(part.states, run.states, strict=False))
     for pair in pairs[start:]:
         both.successors(*pair)
     if not is_open:
         return True
-    first = next(at for at, top in enumerate(_tops(run, order)) if at >= run.rounds[0] and top >= last)
-    at_the_end = both.reached([*pairs[first:], pairs[-1]])
-    if len(at_the_end) >= _MOST_STATES:
+    first = next(at for at, top in enumerate(_greatest_elements(run, order)) if at >= run.rounds[0] and top >= last)
+    at_the_end = both.reachable_pairs([*pairs[first:], pairs[-1]])
+    if len(at_the_end) >= _MAX_STATES:
         return False
     # Other steps may make the goal of `eventually always` false again, so the run need not be harmless.
-    return not any(run.view.violation.again(b) and not short.violation.again(a) for a, b in both.reached(pairs[-1:]))
+    return not any(
+        run.view.violation.again(b) and not short.violation.again(a) for a, b in both.reachable_pairs(pairs[-1:])
+    )
 
 
-class _Comparison:
+class _ShortLongComparison:
     """Pairs of a state with a short order and its counterpart in the system of a run."""
 
     def __init__(self, short: ClauseView, run: RepeatedRun, order: str) -> None:
         self._short, self._long, self._order, self._attempt = short, run.view, order, run.attempt
         self._counterparts = Counterparts(short.system.interpreter, run.system)
 
-    def reached(self, starts: Collection[tuple[State, State]]) -> set[tuple[State, State]]:
-        """The pairs that fair steps reach, up to a limit. Raises EndsWith."""
+    def reachable_pairs(self, starts: Collection[tuple[State, State]]) -> set[tuple[State, State]]:
+        """Return the pairs that fair steps reach, up to a limit. Raises EndsWith."""
         seen, todo = set(starts), deque(starts)
-        while todo and len(seen) < _MOST_STATES:
+        while todo and len(seen) < _MAX_STATES:
             self._attempt.count_state()
             new = [pair for pair in self.successors(*todo.popleft()) if pair not in seen]
             seen.update(new)
@@ -156,7 +167,7 @@ class _Comparison:
         return seen
 
     def successors(self, state: State, counterpart: State) -> list[tuple[State, State]]:
-        """The states of both after each fair step, unless the long system has the goal there.
+        """Return the pair of states after each fair step, unless the long system has the goal there.
 
         Raises EndsWith if only the short one has the goal, or a fair step that the long one lacks or does not force.
         """
@@ -164,12 +175,16 @@ class _Comparison:
             return []
         if self._short.violation.goal(state):
             raise EndsWith(self._order)
-        fair = [each.taken for each in self._short.system.enabled(state).steps if each.group is not None]
-        unfair = {label_of(each.taken) for each in self._long.system.enabled(counterpart).steps if each.group is None}
-        found = []
-        for step, other in zip(fair, self._counterparts.of_steps(fair, counterpart), strict=True):
+        fair = [fair_step.taken for fair_step in self._short.system.enabled(state).steps if fair_step.group is not None]
+        unfair = {
+            label_of(fair_step.taken)
+            for fair_step in self._long.system.enabled(counterpart).steps
+            if fair_step.group is None
+        }
+        pairs = []
+        for step, other in zip(fair, self._counterparts.step_counterparts(fair, counterpart), strict=True):
             if other is None or label_of(step) in unfair or not self._counterparts.agree(step.state, other):
                 raise EndsWith(self._order)
             if not self._long.violation.goal(other):
-                found.append((step.state, other))
-        return found
+                pairs.append((step.state, other))
+        return pairs

@@ -17,7 +17,7 @@ Element: TypeAlias = tuple[int, int]
 """The number of an order, and a position in it. An unbounded type counts as an order here."""
 
 
-class Kept(Enum):
+class Placement(Enum):
     """Where the state keeps a fact."""
 
     HELD = "in a variable or field"
@@ -33,16 +33,16 @@ class StatePart(NamedTuple):
 
     shape: Hashable
     elements: tuple[Element, ...] = ()
-    kept: Kept = Kept.HELD
+    placement: Placement = Placement.HELD
     number: int = 0
 
 
 Reader: TypeAlias = Callable[[Value], Sequence[StatePart]]
 
-_CACHED = 4096  # members or entries of each type
+_CACHE_SIZE = 4096  # members or entries of each type
 
 
-class Facts:
+class FactReader:
     """Reads the facts of values for some `orders`. They do not depend on the sizes of these, unless a value mentions
     the last element. Different states have different facts. `variables` has a reader for each variable."""
 
@@ -51,34 +51,37 @@ class Facts:
         self._readers: dict[ty.Type, Reader] = {}
         self.variables = [self.reader(variable.type) for variable in domains.spec.variables]
 
-    def changed(self, before: State, after: State) -> tuple[frozenset[StatePart], frozenset[StatePart]]:
-        """The facts that a step removes, and those that it adds."""
+    def changed_facts(self, before: State, after: State) -> tuple[frozenset[StatePart], frozenset[StatePart]]:
+        """Return the facts that a step removes, and those that it adds."""
         removed, added = set[StatePart](), set[StatePart]()
         for number, read in enumerate(self.variables):
             if before[number] != after[number]:
                 old, new = set(read(before[number])), set(read(after[number]))
-                removed.update(_placed(number, old - new))
-                added.update(_placed(number, new - old))
+                removed.update(_with_place(number, old - new))
+                added.update(_with_place(number, new - old))
         return frozenset(removed), frozenset(added)
 
-    def of_values(self, binders: Iterable[ir.Binder], values: Iterable[Value]) -> StatePart:
-        """One fact for the values of some names, or of the first of them."""
-        return _joined(fact for b, value in zip(binders, values, strict=False) for fact in self.reader(b.type)(value))
+    def fact_of_values(self, binders: Iterable[ir.Binder], values: Iterable[Value]) -> StatePart:
+        """Return one fact for the values of some names, or of the first of them."""
+        return _join_facts(
+            fact for b, value in zip(binders, values, strict=False) for fact in self.reader(b.type)(value)
+        )
 
-    def of_choices(self, step: EnabledStep) -> StatePart:
-        return self.of_values((binder for binder, _ in step.choices), (value for _, value in step.choices))
+    def fact_of_choices(self, step: EnabledStep) -> StatePart:
+        return self.fact_of_values((binder for binder, _ in step.choices), (value for _, value in step.choices))
 
     def mentions(self, type_: ty.Type) -> bool:
-        """Whether values of the type can contain elements of the orders."""
+        """Return whether values of the type can contain elements of the orders."""
         return any(counter_type_name(part) in self.orders for part in ty.types_in(type_, self.domains.spec))
 
     def reader(self, type_: ty.Type) -> Reader:
-        found = self._readers.get(type_)
-        if found is None:
-            found = self._readers[type_] = self._reader(type_)
-        return found
+        """Return the function that lists the facts of a value of this type."""
+        read = self._readers.get(type_)
+        if read is None:
+            read = self._readers[type_] = self._build_reader(type_)
+        return read
 
-    def _reader(self, type_: ty.Type) -> Reader:
+    def _build_reader(self, type_: ty.Type) -> Reader:
         waiting = any(isinstance(part, ty.Bag | ty.Queue) for part in ty.types_in(type_, self.domains.spec))
         match type_ if waiting or self.mentions(type_) else None:
             case ty.Order() | ty.Range():
@@ -88,70 +91,80 @@ class Facts:
                 some = self.reader(item)
                 return lambda value: (StatePart(None),) if value is None else some(value)
             case ty.Record() | ty.Message() as record:
-                fields = [_at(name, self.reader(field)) for name, field in self.domains.fields(record)]
-                return lambda value: [fact for read, each in zip(fields, value, strict=True) for fact in read(each)]
+                fields = [_reader_at(name, self.reader(field)) for name, field in self.domains.fields(record)]
+                return lambda value: [
+                    fact for read, field_value in zip(fields, value, strict=True) for fact in read(field_value)
+                ]
             case ty.Map(key, item) if self.mentions(key):
-                return self._map(key, item)
+                return self._map_reader(key, item)
             case ty.Seq(index, item) if self.mentions(index):
-                length, entry = self.reader(index), self._entry(index, item)
-                return lambda value: [*length(len(value)), *(entry(*each) for each in enumerate(value, start=1))]
+                length, entry = self.reader(index), self._entry_reader(index, item)
+                return lambda value: [
+                    *length(len(value)),
+                    *(entry(*numbered_item) for numbered_item in enumerate(value, start=1)),
+                ]
             case ty.Map(_, item) | ty.Seq(_, item):
                 read = self.reader(item)
-                return lambda value: [fact for number, each in enumerate(value) for fact in _placed(number, read(each))]
+                return lambda value: [
+                    fact for number, item_value in enumerate(value) for fact in _with_place(number, read(item_value))
+                ]
             case ty.Set(item):
-                return self._set(item)
+                return self._set_reader(item)
             case ty.Bag(item):
-                message = self._whole(item, Kept.WAITING)
-                return lambda value: [message(each)._replace(number=copies) for each, copies in value]
+                message = self._single_fact_reader(item, Placement.WAITING)
+                return lambda value: [message(message_value)._replace(number=copies) for message_value, copies in value]
             case ty.Queue(kinds):
-                messages = {kind: self._whole(ty.Message(kind), Kept.WAITING) for kind in kinds}
-                return lambda value: list(_queued(value, messages))
+                messages = {kind: self._single_fact_reader(ty.Message(kind), Placement.WAITING) for kind in kinds}
+                return lambda value: list(_queue_facts(value, messages))
             case _:
                 return lambda value: (StatePart(value),)
 
-    def _whole(self, type_: ty.Type, kept: Kept) -> Callable[[Value], StatePart]:
+    def _single_fact_reader(self, type_: ty.Type, placement: Placement) -> Callable[[Value], StatePart]:
         read = self.reader(type_)
-        return lru_cache(_CACHED)(lambda value: _joined(read(value), kept))
+        return lru_cache(_CACHE_SIZE)(lambda value: _join_facts(read(value), placement))
 
-    def _entry(self, key: ty.Type, item: ty.Type) -> Callable[[Value, Value], StatePart]:
+    def _entry_reader(self, key: ty.Type, item: ty.Type) -> Callable[[Value, Value], StatePart]:
         read_key, read_item = self.reader(key), self.reader(item)
-        return lru_cache(_CACHED)(lambda k, value: _joined((*read_key(k), *read_item(value)), Kept.STORED))
+        return lru_cache(_CACHE_SIZE)(lambda k, value: _join_facts((*read_key(k), *read_item(value)), Placement.STORED))
 
-    def _map(self, key: ty.Type, item: ty.Type) -> Reader:
-        """The value at the last key, and the entries that differ from it."""
-        keys, entry = self.domains.values(key, self.domains.spec.span), self._entry(key, item)
+    def _map_reader(self, key: ty.Type, item: ty.Type) -> Reader:
+        """Return a reader for the value at the last key, and the entries that differ from it."""
+        keys, entry = self.domains.values(key, self.domains.spec.span), self._entry_reader(key, item)
         usual = self.reader(item)
         return lambda value: [
             *usual(value[-1]),
-            *(entry(k, each) for k, each in zip(keys, value, strict=True) if each != value[-1]),
+            *(entry(k, entry_value) for k, entry_value in zip(keys, value, strict=True) if entry_value != value[-1]),
         ]
 
-    def _set(self, item: ty.Type) -> Reader:
-        """The members. If a set of elements has the last one, the elements that it lacks."""
-        member, ordered = self._whole(item, Kept.STORED), self.domains.set_sorter(item)
+    def _set_reader(self, item: ty.Type) -> Reader:
+        """Return a reader for the members of a set.
+
+        If a set of elements has the last one, the reader gives the elements that it lacks instead.
+        """
+        member, ordered = self._single_fact_reader(item, Placement.STORED), self.domains.set_sorter(item)
         if not isinstance(item, ty.Order):
-            return lambda value: [member(each) for each in ordered(value)]
+            return lambda value: [member(member_value) for member_value in ordered(value)]
         every = range(self.domains.size(item))
         return lambda value: [
             StatePart(every[-1] in value),
-            *(member(each) for each in every if (each in value) != (every[-1] in value)),
+            *(member(element) for element in every if (element in value) != (every[-1] in value)),
         ]
 
 
-def _at(place: Hashable, read: Reader) -> Reader:
-    return lambda value: _placed(place, read(value))
+def _reader_at(place: Hashable, read: Reader) -> Reader:
+    return lambda value: _with_place(place, read(value))
 
 
-def _placed(place: Hashable, facts: Iterable[StatePart]) -> list[StatePart]:
-    return [StatePart((place, f.shape), f.elements, f.kept, f.number) for f in facts]
+def _with_place(place: Hashable, facts: Iterable[StatePart]) -> list[StatePart]:
+    return [StatePart((place, f.shape), f.elements, f.placement, f.number) for f in facts]
 
 
-def _joined(facts: Iterable[StatePart], kept: Kept = Kept.HELD) -> StatePart:
-    found = list(facts)
-    return StatePart(tuple(fact.shape for fact in found), tuple(e for fact in found for e in fact.elements), kept)
+def _join_facts(facts: Iterable[StatePart], placement: Placement = Placement.HELD) -> StatePart:
+    parts = list(facts)
+    return StatePart(tuple(fact.shape for fact in parts), tuple(e for fact in parts for e in fact.elements), placement)
 
 
-def _queued(queue: Value, messages: dict[str, Callable[[Value], StatePart]]) -> Iterator[StatePart]:
+def _queue_facts(queue: Value, messages: dict[str, Callable[[Value], StatePart]]) -> Iterator[StatePart]:
     for position, (kind, message) in enumerate(queue, start=1):
         fact = messages[kind](message)
         yield fact._replace(shape=(kind, fact.shape), number=position)

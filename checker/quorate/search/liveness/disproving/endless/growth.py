@@ -31,11 +31,17 @@ from quorate.interpret.runs import Run
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.unbounded import counter_type_name
-from quorate.search.liveness.disproving.endless.polynomials import Integer, Polynomial, Unknowns, Varies, leaves
+from quorate.search.liveness.disproving.endless.polynomials import (
+    DependsOnUnknowns,
+    Integer,
+    Polynomial,
+    Unknowns,
+    leaves,
+)
 from quorate.search.liveness.disproving.endless.unrolling import RepeatedRun
-from quorate.search.liveness.disproving.longer.resizing import Resizing
+from quorate.search.liveness.disproving.longer.resizing import ValueResizer
 from quorate.search.liveness.fair_steps import FairSteps, Group
-from quorate.search.liveness.replay import loop_from_state, loop_of, unserved, violation_of
+from quorate.search.liveness.replay import checked_loop, loop_from_state, unserved_groups, violation_of
 
 
 class NeverFair(NotARun):
@@ -52,9 +58,12 @@ def recurrent_start(run: RepeatedRun) -> int | None:
     The spec must not depend on the end of an order in which the run moves on. Raises SpecError, TooCostly and
     NeverFair.
     """
-    system, moving = run.system, run.moving
+    system, moving = run.system, run.moving_orders
     sizes = (cast(int, inf) if name in moving else n for name, n in zip(system.facts.orders, system.sizes, strict=True))
-    endless, counters = system.bounds.lifted(sizes).instance, _Counters(system.facts.domains, moving)
+    unbounded_instance, counters = (
+        system.bounds.interpreter_without_limits(sizes).instance,
+        _Counters(system.facts.domains, moving),
+    )
     actions = [step.action for step in run.steps]
     for start in reversed(run.rounds[(len(run.rounds) - 1) // 2 : -1]):
         if actions[max(0, 2 * start - len(actions)) : start] != actions[start:] and start != run.rounds[-2]:
@@ -64,22 +73,31 @@ def recurrent_start(run: RepeatedRun) -> int | None:
         if growth is None or not any(growth) or min(growth) < 0:
             continue
         for stride in dict.fromkeys((gcd(*growth), 1)):  # the first keeps the remainders, but a quotient does not
-            with suppress(Varies, EvaluationError):
-                if _is_recurrent(run, start, endless, counters, [stride if each else 0 for each in growth]):
+            with suppress(DependsOnUnknowns, EvaluationError):
+                if _is_recurrent(
+                    run, start, unbounded_instance, counters, [stride if gap_growth else 0 for gap_growth in growth]
+                ):
                     return start
     return None
 
 
-def _is_recurrent(run: RepeatedRun, start: int, endless: Instance, counters: _Counters, strides: Sequence[int]) -> bool:
-    """Whether this is shown for the state `start`, in which each gap is wider by any multiple of its stride."""
+def _is_recurrent(
+    run: RepeatedRun, start: int, unbounded_instance: Instance, counters: _Counters, strides: Sequence[int]
+) -> bool:
+    """Return whether the set of states around the state `start` is shown to be recurrent.
+
+    The set has that state with each gap wider by any multiple of its stride.
+    """
     unknowns, target = Unknowns(run.attempt.meter), run.view.target
-    gaps = zip(_gaps(counters.values(run.states[start])), strides, strict=True)
-    wider = (gap + unknowns.unknown(number) * stride for number, (gap, stride) in enumerate(gaps))
-    first = state = unknowns.note(counters.with_values(run.states[start], [*accumulate(wider)]))
-    symbolic, steps = FairSteps(_NotingInterpreter(endless, unknowns)), list[EnabledStep]()
+    gaps = zip(_value_gaps(counters.values(run.states[start])), strides, strict=True)
+    widened_gaps = (gap + unknowns.polynomial_for(number) * stride for number, (gap, stride) in enumerate(gaps))
+    first = state = unknowns.record_value(counters.with_values(run.states[start], [*accumulate(widened_gaps)]))
+    symbolic, steps = FairSteps(_RecordingInterpreter(unbounded_instance, unknowns)), list[EnabledStep]()
     for before, step in zip(run.states[start:], run.steps[start:], strict=False):
-        place = [each.taken for each in run.system.steps_of_action(before, step.action)].index(step)
-        choices = [each.taken for each in symbolic.enabled(state).steps if each.taken.action == step.action]
+        place = [fair_step.taken for fair_step in run.system.steps_of_action(before, step.action)].index(step)
+        choices = [
+            fair_step.taken for fair_step in symbolic.enabled(state).steps if fair_step.taken.action == step.action
+        ]
         if place >= len(choices):
             return False
         steps.append(choices[place])
@@ -92,9 +110,9 @@ def _is_recurrent(run: RepeatedRun, start: int, endless: Instance, counters: _Co
         return False
     violation = violation_of(symbolic.interpreter, target.property_, target.clause, target.names)
     try:
-        loop_of(symbolic, Run(first, tuple(steps)), 0, replace(violation, premise=None), _is_constant)
+        checked_loop(symbolic, Run(first, tuple(steps)), 0, replace(violation, premise=None), _is_constant)
     except NotARun:
-        neglected = unserved(symbolic, loop_from_state(symbolic, Run(first, tuple(steps)), 0))
+        neglected = unserved_groups(symbolic, loop_from_state(symbolic, Run(first, tuple(steps)), 0))
         if unknowns.keeps_apart and any(map(_is_constant, neglected)):
             raise NeverFair(start) from None
         return False
@@ -106,10 +124,10 @@ def _divides(stride: int, number: Integer) -> bool:
 
 
 def _is_constant(group: Group) -> bool:
-    return not any(isinstance(each, Polynomial) for each in leaves(group))
+    return not any(isinstance(leaf, Polynomial) for leaf in leaves(group))
 
 
-def _gaps(values: Sequence[Value]) -> list[Value]:
+def _value_gaps(values: Sequence[Value]) -> list[Value]:
     return [b - a for a, b in pairwise([0, *values])]
 
 
@@ -120,28 +138,28 @@ class _Counters:
         self._variables, self._names, self._by_parts = (
             domains.spec.variables,
             names,
-            Resizing(domains, domains).by_parts,
+            ValueResizer(domains, domains).map_parts,
         )
 
     def values(self, state: State) -> list[Value]:
         """Return the distinct values, in ascending order."""
-        found: list[Value] = []
-        self._mapped(state, found.append)
-        return [value for value, _ in groupby(sorted(found))]
+        numbers: list[Value] = []
+        self._map_counters(state, numbers.append)
+        return [value for value, _ in groupby(sorted(numbers))]
 
     def with_values(self, state: State, new: Sequence[Value]) -> State:
         """Return the state with others in place of its `values`."""
         old = self.values(state)
-        return self._mapped(state, lambda value: new[old.index(value)])
+        return self._map_counters(state, lambda value: new[old.index(value)])
 
     def growth(self, before: State, after: State) -> list[Value] | None:
         """Return how much wider the gap below each value is. None if the states differ in anything else."""
         old, new = self.values(before), self.values(after)
         if len(old) != len(new) or self.with_values(before, new) != after:
             return None
-        return [b - a for a, b in zip(_gaps(old), _gaps(new), strict=True)]
+        return [b - a for a, b in zip(_value_gaps(old), _value_gaps(new), strict=True)]
 
-    def _mapped(self, state: State, change: Callable[[Value], Value]) -> State:
+    def _map_counters(self, state: State, change: Callable[[Value], Value]) -> State:
         def changed(type_: ty.Type, value: Value) -> Value:
             if value is None:
                 return None
@@ -150,7 +168,7 @@ class _Counters:
         return (*(changed(v.type, value) for v, value in zip(self._variables, state, strict=False)), state[-1])
 
 
-class _NotingInterpreter(Interpreter):
+class _RecordingInterpreter(Interpreter):
     """An interpreter that shows the value of each expression to the `unknowns`."""
 
     def __init__(self, instance: Instance, unknowns: Unknowns) -> None:
@@ -158,14 +176,14 @@ class _NotingInterpreter(Interpreter):
         super().__init__(instance)
 
     def _compile_spec(self, domains: Domains) -> CompiledSpec:
-        evaluator = _NotingEvaluator(domains, self)
+        evaluator = _RecordingEvaluator(domains, self)
         return CompiledSpec(self.spec, evaluator, Executor(evaluator, self.spec, evaluator.compile_lazily))
 
 
-class _NotingEvaluator(MeteredEvaluator):
-    def __init__(self, domains: Domains, interpreter: _NotingInterpreter) -> None:
+class _RecordingEvaluator(MeteredEvaluator):
+    def __init__(self, domains: Domains, interpreter: _RecordingInterpreter) -> None:
         super().__init__(domains, state_readers(interpreter.instance), interpreter.unknowns.meter)
-        self._note = interpreter.unknowns.note
+        self._note = interpreter.unknowns.record_value
 
     def _compile(self, expr: ir.Expr) -> Eval:
         value = super()._compile(expr)

@@ -1,4 +1,4 @@
-"""The search for a run that continues a lead."""
+"""The search for a run that continues a truncated run."""
 
 from __future__ import annotations
 
@@ -6,64 +6,75 @@ from collections.abc import Callable
 from itertools import chain
 
 from quorate.interpret.runs import Run
-from quorate.search.liveness.disproving.endless.attempt import Attempt
-from quorate.search.liveness.disproving.endless.graph import SPARE, OutlineGraph
-from quorate.search.liveness.disproving.endless.loops import candidates
-from quorate.search.liveness.disproving.endless.system import System
-from quorate.search.liveness.disproving.endless.trials import Trials
+from quorate.search.liveness.disproving.endless.attempt import PropertySearch
+from quorate.search.liveness.disproving.endless.graph import SPARE, AbstractGraph
+from quorate.search.liveness.disproving.endless.loops import loop_candidates
+from quorate.search.liveness.disproving.endless.system import UnboundedSystem
+from quorate.search.liveness.disproving.endless.trials import LoopTrials
 from quorate.search.liveness.disproving.endless.view import ClauseChoice, ClauseView
-from quorate.search.liveness.disproving.endless.walks import onwards
-from quorate.search.liveness.disproving.judgement import Confirmed, Open
+from quorate.search.liveness.disproving.endless.walks import walk_onwards
+from quorate.search.liveness.disproving.judgement import ConfirmedRun, OpenRun
 from quorate.search.liveness.disproving.longer.bounds import Bounds
-from quorate.search.liveness.disproving.longer.resizing import retaken
+from quorate.search.liveness.disproving.longer.resizing import replay_whole_run
 
-_REFUTED = 100  # work that a loop counts as if no real run follows it
-_PARTS = 5  # of a lead; the run that is shown has as few of them as possible
-_LONGER = 2  # times that the orders are doubled for a lead
+_REFUTED_LOOP_WORK = 100  # work that a loop counts as if no real run follows it
+_STEM_PARTS = 5  # of a truncated run; the run that is shown has as few of them as possible
+_MAX_DOUBLINGS = 2  # times that the orders are doubled for a truncated run
 
 
-class Follower:
-    """Continues leads with orders of at least these `sizes`. `on_loop` is called before a loop is confirmed."""
+class RunContinuer:
+    """Continues truncated runs with orders of at least these `sizes`.
 
-    def __init__(self, bounds: Bounds, sizes: tuple[int, ...], attempt: Attempt, on_loop: Callable[[], None]) -> None:
+    `on_loop` is called before a loop is confirmed.
+    """
+
+    def __init__(
+        self, bounds: Bounds, sizes: tuple[int, ...], attempt: PropertySearch, on_loop: Callable[[], None]
+    ) -> None:
         self._bounds, self._sizes, self._attempt, self._on_loop = bounds, sizes, attempt, on_loop
-        self._systems: dict[tuple[int, ...], System] = {}
+        self._systems: dict[tuple[int, ...], UnboundedSystem] = {}
         self._spent = 0
 
     @property
     def work(self) -> int:
         return self._spent + sum(system.work for system in self._systems.values())
 
-    def follow(self, target: ClauseChoice, lead: Run) -> Confirmed | Open | None:
-        """Raises SpecError, EvaluationError, TooCostly and Stopped."""
-        self._spent += len(lead.states)
-        if whole := self._continued(target, lead):
+    def continue_run(self, target: ClauseChoice, truncated_run: Run) -> ConfirmedRun | OpenRun | None:
+        """Search for a fair loop after a truncated run. Raises SpecError, EvaluationError, TooCostly and Stopped."""
+        self._spent += len(truncated_run.states)
+        if whole := self._graph_after(target, truncated_run):
             self._on_loop()
-            stems = (Run(lead.start, lead.steps[: len(lead.steps) * n // _PARTS]) for n in range(_PARTS))
-            for graph in filter(None, chain((self._continued_if_possible(target, stem) for stem in stems), [whole])):
-                if found := Trials(graph, self._attempt).run(last=True):
-                    return found
-                self._spent += _REFUTED
+            stems = (
+                Run(truncated_run.start, truncated_run.steps[: len(truncated_run.steps) * n // _STEM_PARTS])
+                for n in range(_STEM_PARTS)
+            )
+            for graph in filter(None, chain((self._try_graph_after(target, stem) for stem in stems), [whole])):
+                if classification := LoopTrials(graph, self._attempt).try_loops(last=True):
+                    return classification
+                self._spent += _REFUTED_LOOP_WORK
         return None
 
-    def _continued_if_possible(self, target: ClauseChoice, run: Run) -> OutlineGraph | None:
-        with self._attempt.of_a_search():
-            return self._continued(target, run)
+    def _try_graph_after(self, target: ClauseChoice, run: Run) -> AbstractGraph | None:
+        with self._attempt.noting_obstacles():
+            return self._graph_after(target, run)
         return None
 
-    def _continued(self, target: ClauseChoice, run: Run) -> OutlineGraph | None:
-        """The graph after a run, if it has a fair loop. An order grows if the walk uses it up."""
+    def _graph_after(self, target: ClauseChoice, run: Run) -> AbstractGraph | None:
+        """Explore a graph from the end of a run, and return it if it has a fair loop.
+
+        An order grows if the walk uses it up.
+        """
         sizes = self._sizes
-        for _ in range(1 + _LONGER):
-            system = self._systems[sizes] = self._systems.get(sizes) or System(self._bounds, sizes)
-            if (stem := retaken(run, system.interpreter)) is None:
+        for _ in range(1 + _MAX_DOUBLINGS):
+            system = self._systems[sizes] = self._systems.get(sizes) or UnboundedSystem(self._bounds, sizes)
+            if (stem := replay_whole_run(run, system.interpreter)) is None:
                 return None
-            graph = OutlineGraph(ClauseView(system, target))
-            for node in onwards(graph, graph.begin_after(stem)):
+            graph = AbstractGraph(ClauseView(system, target))
+            for node in walk_onwards(graph, graph.begin_after(stem)):
                 self._attempt.count_state()
-                tops = zip(graph.view.outline(node.state).tops, system.sizes, strict=True)
+                tops = zip(graph.view.abstract_state(node.state).tops, system.sizes, strict=True)
                 sizes = tuple(size * (1 + (top + 1 + SPARE >= size)) for top, size in tops)
-            if any(candidates(graph, lambda *_: True)):
+            if any(loop_candidates(graph, lambda *_: True)):
                 return graph
             if sizes == system.sizes:
                 break

@@ -1,11 +1,11 @@
-"""The fair loops in a graph of outlines. They are candidates: only a real run can confirm one."""
+"""The fair loops in a graph of abstract states. They are candidates: only a real run can confirm one."""
 
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 
 from quorate.interpret.interpreter import EnabledStep
-from quorate.search.liveness.disproving.endless.graph import Node, OutlineGraph, ShiftEdge
+from quorate.search.liveness.disproving.endless.graph import AbstractGraph, Node, ShiftEdge
 from quorate.search.liveness.fair_graph import FairGraph, GraphStep, fair_components
 from quorate.search.liveness.fair_runs import fair_loop
 from quorate.support.frozen import frozen
@@ -27,23 +27,25 @@ class LoopCandidate:
         return [edge.step.taken for edge in (*self.start.stem()[1], *self.loop)]
 
 
-def candidates(graph: OutlineGraph, usable: Callable[[Node, ShiftEdge], bool]) -> Iterator[LoopCandidate]:
-    """Runs that stop or loop within the bounds, then those that grow, and then those that stop or loop beyond the
-    bounds. Loops have only `usable` edges."""
+def loop_candidates(graph: AbstractGraph, usable: Callable[[Node, ShiftEdge], bool]) -> Iterator[LoopCandidate]:
+    """Yield the candidates: runs that stop or loop within the bounds, then growing ones, then those beyond them.
+
+    Loops have only `usable` edges.
+    """
     waiting = [node for node in graph.nodes if node.key.assumed and node.edges is not None]
-    inside, outside = ([node for node in waiting if node.inside is each] for each in (True, False))
+    inside, outside = ([node for node in waiting if node.inside is is_inside] for is_inside in (True, False))
     for stops, nodes, growing in ((inside, inside, False), ([], waiting, True), (outside, outside and waiting, False)):
         for node in stops:
             if node.key.again and not node.failed and not graph.system.enabled(node.state).groups:
                 yield LoopCandidate(node, ())
         for component in _components(nodes, usable, growing):
-            yield from _loops(graph, component, growing)
+            yield from _fair_loops(graph, component, growing)
 
 
 def _components(
     nodes: list[Node], usable: Callable[[Node, ShiftEdge], bool], growing: bool
 ) -> Iterator[dict[Node, list[ShiftEdge]]]:
-    """The strongly connected components, with their edges. With `growing`, those in which a step grows."""
+    """Yield the strongly connected components, with their edges. With `growing`, those in which a step grows."""
     number = {node: n for n, node in enumerate(nodes)}
     edges = [
         [
@@ -60,30 +62,36 @@ def _components(
             yield inner
 
 
-def _loops(graph: OutlineGraph, component: dict[Node, list[ShiftEdge]], growing: bool) -> Iterator[LoopCandidate]:
-    """A fair loop in each fair part of a component.
+def _fair_loops(graph: AbstractGraph, component: dict[Node, list[ShiftEdge]], growing: bool) -> Iterator[LoopCandidate]:
+    """Yield a fair loop in each fair part of a component.
 
     Each edge becomes a state of a `FairGraph`, since steps between the same nodes can lead to different real states.
     """
     view, nodes = graph.view, list(component)
     place, edges = {node: n for n, node in enumerate(nodes)}, list[ShiftEdge]()
-    names = [{g: view.name(g, view.outline(n.state)) for g in graph.system.enabled(n.state).groups} for n in nodes]
-    number = {name: n for n, name in enumerate({name for each in names for name in each.values()}, start=1)}
-    strong = {number[name] for each in names for group, name in each.items() if graph.system.strong(group)}
-    enabled = [frozenset([*map(number.__getitem__, each.values()), *[_GROWTH] * growing]) for each in names]
+    names = [
+        {g: view.name(g, view.abstract_state(n.state)) for g in graph.system.enabled(n.state).groups} for n in nodes
+    ]
+    number = {name: n for n, name in enumerate({name for node_names in names for name in node_names.values()}, start=1)}
+    strong = {
+        number[name] for node_names in names for group, name in node_names.items() if graph.system.is_strong(group)
+    }
+    enabled = [frozenset([*map(number.__getitem__, node_names.values()), *[_GROWTH] * growing]) for node_names in names]
     steps: list[list[GraphStep]] = [[] for _ in nodes]
     for at, (node, out) in enumerate(component.items()):
         for edge in out:
-            here, there = view.outline(node.state), view.outline(edge.step.taken.state)
+            here, there = view.abstract_state(node.state), view.abstract_state(edge.step.taken.state)
             served = {number[names[at][edge.step.group]] if edge.step.group else None, _GROWTH if edge.grows else None}
             if there.marks != here.marks:  # a name may stand for another group afterwards
-                served.update(n for (_, ranks), n in number.items() if any(here.moves(*r, there) for r in ranks))
+                served.update(
+                    n for (_, ranks), n in number.items() if any(here.has_mark_moved(*r, there) for r in ranks)
+                )
             steps[at].append(GraphStep(len(steps), 0, None))
             steps.append([GraphStep(place[edge.target], 0, group) for group in served])
             enabled.append(enabled[at])
             edges.append(edge)
     numbered = FairGraph(steps, enabled, frozenset(strong))
-    for fair in sorted((each for each in fair_components(numbered, range(len(steps))) if len(each) > 1), key=min):
+    for fair in sorted((part for part in fair_components(numbered, range(len(steps))) if len(part) > 1), key=min):
         if starts := [nodes[n] for n in sorted(fair) if n < len(nodes) and nodes[n].key.again]:
             start = min(starts, key=lambda node: len(node.stem()[1]))
             loop = fair_loop(numbered, place[start], fair)

@@ -13,29 +13,29 @@ from quorate.interpret.interpreter import CutStep, EnabledStep, State
 from quorate.interpret.replay import NotARun, consumed_message
 from quorate.interpret.runs import Run
 from quorate.language import ir
-from quorate.search.liveness.disproving.endless.attempt import Attempt, LooseEnd
+from quorate.search.liveness.disproving.endless.attempt import BreakOffPoint, PropertySearch
 from quorate.search.liveness.disproving.endless.graph import SPARE, Node, ShiftEdge
-from quorate.search.liveness.disproving.endless.view import ClauseView, Key, clause_choices
+from quorate.search.liveness.disproving.endless.view import ClauseView, MergeKey, clause_choices
 from quorate.search.liveness.disproving.longer.bounds import HUGE_NUMBER
 from quorate.search.liveness.disproving.longer.resizing import initial_states, is_assumed, label_of
 from quorate.search.liveness.fair_steps import FairStep, Group
-from quorate.search.liveness.replay import loop_from_state, loop_of, unserved, violation_of
+from quorate.search.liveness.replay import checked_loop, loop_from_state, unserved_groups, violation_of
 
-_MOST_AFTER_END = 200  # states
+_MAX_AFTER_END = 200  # states
 
 
-class Stuck(Exception):
+class CannotFollow(Exception):
     """The real run cannot follow the candidate."""
 
 
-class NoRoom(Exception):
+class OrderTooShort(Exception):
     """The run needs more elements of the order with this number."""
 
     def __init__(self, order: int) -> None:
         self.order = order
 
 
-class Blocked(Exception):
+class BlockedByBound(Exception):
     """A fair step is due, but a constraint or a bound that cannot be lifted stops it."""
 
 
@@ -46,29 +46,32 @@ class RepeatedRun:
     a step of the loop has had several counterparts.
     """
 
-    def __init__(self, view: ClauseView, start: Node, source: ClauseView, attempt: Attempt) -> None:
-        """Follows the stem of a node, which belongs to the view `source`. Raises Stuck, NoRoom and `OBSTACLES`."""
+    def __init__(self, view: ClauseView, start: Node, source: ClauseView, attempt: PropertySearch) -> None:
+        """Follow the stem of a node, which belongs to the view `source`.
+
+        Raises CannotFollow, OrderTooShort and `OBSTACLES`.
+        """
         self.view, self.system, self._source, self.attempt = view, view.system, source, attempt
         self.steps: list[EnabledStep] = []
         self.obstacle, self.has_guessed = "", False
         self._node, stem = start.stem()
         interpreter, recorded = self.system.interpreter, self._node.state
         is_kept = interpreter.is_initial(recorded) and is_assumed(interpreter, recorded)
-        starts = chain([recorded] * is_kept, initial_states(interpreter, view.target.world))
-        first = next((state for state in starts if self._is_like(state, None, self._node)), None)
+        starts = chain([recorded] * is_kept, initial_states(interpreter, view.target.valuation))
+        first = next((state for state in starts if self._matches_node(state, None, self._node)), None)
         if first is None:
-            raise Stuck
+            raise CannotFollow
         self.states: list[State] = [first]
-        for edge in stem:  # its steps are real, and another choice with the same outline may lead elsewhere
+        for edge in stem:  # its steps are real, and another choice with the same abstract state may lead elsewhere
             steps = sorted(self._steps_for(edge), key=lambda step: label_of(step.taken) != label_of(edge.step.taken))
-            self._take(self._like(edge, steps))
+            self._take_step(self._matching_step(edge, steps))
             self._node = edge.target
         self.rounds = [len(self.steps)]
 
-    def repeat(self, loop: Sequence[ShiftEdge]) -> None:
+    def repeat_round(self, loop: Sequence[ShiftEdge]) -> None:
         """Take one more round, through states like those of the loop."""
         for edge in loop:
-            self._take(self._like(edge, self._steps_for(edge)))
+            self._take_step(self._matching_step(edge, self._steps_for(edge)))
             self._node = edge.target
         self.rounds.append(len(self.steps))
 
@@ -77,11 +80,11 @@ class RepeatedRun:
         self.obstacle = obstacle
         del self.steps[self.rounds[-1] :], self.states[self.rounds[-1] + 1 :]
 
-    def loose_end(self) -> LooseEnd | None:
-        """The run up to its last whole round that leaves its numbers room to grow, if there is one."""
+    def break_off_point(self) -> BreakOffPoint | None:
+        """Return the run up to its last whole round that leaves its numbers headroom to grow, if there is one."""
         for end in reversed(self.rounds[1:]):
-            if max(tops := self.view.outline(self.states[end]).tops, default=0) ** 2 < HUGE_NUMBER:
-                return LooseEnd(self.view.target, Run(self.states[0], tuple(self.steps[:end])), tops)
+            if max(tops := self.view.abstract_state(self.states[end]).tops, default=0) ** 2 < HUGE_NUMBER:
+                return BreakOffPoint(self.view.target, Run(self.states[0], tuple(self.steps[:end])), tops)
         return None
 
     @property
@@ -91,7 +94,7 @@ class RepeatedRun:
     @property
     def tops(self) -> list[int]:
         """The greatest element of each order in any state."""
-        return [*map(max, zip(*(self.view.outline(state).tops for state in self.states), strict=True))]
+        return [*map(max, zip(*(self.view.abstract_state(state).tops for state in self.states), strict=True))]
 
     @property
     def is_closed(self) -> bool:
@@ -99,9 +102,11 @@ class RepeatedRun:
         return self.states[-1] in (self.states[number] for number in self.rounds[:-1])
 
     @property
-    def moving(self) -> list[str]:
+    def moving_orders(self) -> list[str]:
         """The orders in which the second half of the rounds moves on."""
-        first, last = (self.view.outline(self.states[self.rounds[at]]).tops for at in (len(self.rounds) // 2, -1))
+        first, last = (
+            self.view.abstract_state(self.states[self.rounds[at]]).tops for at in (len(self.rounds) // 2, -1)
+        )
         return [name for name, a, b in zip(self.system.facts.orders, first, last, strict=True) if a < b]
 
     @property
@@ -110,44 +115,50 @@ class RepeatedRun:
         spec, taken = self.system.bounds.spec, {step.action for step in self.steps}
         return replace(spec, actions=tuple(a for number, a in enumerate(spec.actions) if a.fairness or number in taken))
 
-    def _is_like(self, state: State, before: Key | None, node: Node) -> bool:
+    def _matches_node(self, state: State, before: MergeKey | None, node: Node) -> bool:
         self.attempt.count_state()
-        return self.view.key(state, before) == node.key and all(map(ge, self.view.outline(state).extent, node.extent))
+        return self.view.key(state, before) == node.key and all(
+            map(ge, self.view.abstract_state(state).extent, node.extent)
+        )
 
     def _steps_for(self, edge: ShiftEdge) -> list[FairStep]:
-        """The steps of the action of an edge, and first those in the same fairness group."""
-        wanted, here = edge.step.group, self.view.outline(self.states[-1])
-        name = wanted and self._source.name(wanted, self._source.outline(self._node.state))
+        """Return the steps of the action of an edge, with those of the same fairness group first."""
+        wanted, here = edge.step.group, self.view.abstract_state(self.states[-1])
+        name = wanted and self._source.name(wanted, self._source.abstract_state(self._node.state))
         steps = self.system.steps_of_action(self.states[-1], edge.step.taken.action)
         return sorted(steps, key=lambda step: (step.group and self.view.name(step.group, here)) != name)
 
-    def _like(self, edge: ShiftEdge, steps: Iterable[FairStep]) -> FairStep | None:
-        return next((s for s in steps if self._is_like(s.taken.state, self._node.key, edge.target)), None)
+    def _matching_step(self, edge: ShiftEdge, steps: Iterable[FairStep]) -> FairStep | None:
+        """Return the first of these steps that leads to a state like the target of an edge, or None."""
+        return next((s for s in steps if self._matches_node(s.taken.state, self._node.key, edge.target)), None)
 
-    def _take(self, step: FairStep | None) -> None:
-        """Raises NoRoom near the end of an order, and otherwise Stuck if there is no step."""
+    def _take_step(self, step: FairStep | None) -> None:
+        """Append a step. Raises OrderTooShort near the end of an order, and otherwise CannotFollow if there is none."""
         self.attempt.count_state(self.system.elements_in(self.states[-1]))
         if step is None:
-            self._require_room_to_skip()
-            raise Stuck
-        self._require_room(step.taken.state, [SPARE] * len(self.system.sizes))
+            self._require_jump_headroom()
+            raise CannotFollow
+        self._require_headroom(step.taken.state, [SPARE] * len(self.system.sizes))
         self.steps.append(step.taken)
         self.states.append(step.taken.state)
 
-    def _require_room_to_skip(self) -> None:
-        """A step may skip elements, as far as the search has gone. One that a bound stops may jump any distance."""
+    def _require_jump_headroom(self) -> None:
+        """Raise OrderTooShort if a missing step may only need a longer order.
+
+        A step may skip elements, as far as the search has gone. One that a bound stops may jump any distance.
+        """
         state = self.states[-1]
-        self._require_room(state, [size if size < HUGE_NUMBER else 0 for size in self._source.system.sizes])
+        self._require_headroom(state, [size if size < HUGE_NUMBER else 0 for size in self._source.system.sizes])
         cuts = {step.bound for step in self.system.interpreter.steps(state) if isinstance(step, CutStep)}
         passed = {bound.name for bound in cuts if isinstance(bound, Limit)}
         for order, name in enumerate(self.system.facts.orders) if self._source.system.bounds.has_jumps else ():
             if name in passed:
-                raise NoRoom(order)
+                raise OrderTooShort(order)
 
-    def _require_room(self, state: State, spare: Sequence[int]) -> None:
-        for order, top in enumerate(self.view.outline(state).tops):
+    def _require_headroom(self, state: State, spare: Sequence[int]) -> None:
+        for order, top in enumerate(self.view.abstract_state(state).tops):
             if top + spare[order] >= self.system.sizes[order]:
-                raise NoRoom(order)
+                raise OrderTooShort(order)
 
     # --- rounds that differ from the loop -----------------------------------------------------------
 
@@ -156,107 +167,121 @@ class RepeatedRun:
         stops before one that is not possible, if it is fair to stop there."""
         for edge in loop:
             if steps := self._counterparts(edge):
-                self.has_guessed |= len({each.taken.state for each in steps}) > 1
-                self._take(steps[0])
+                self.has_guessed |= len({step.taken.state for step in steps}) > 1
+                self._take_step(steps[0])
             elif None in self._successors(self.states[-1], [edge.step.taken.action]):
-                self._require_room_to_skip()
-                raise Blocked
-            elif not self._groups(self.states[-1]):
+                self._require_jump_headroom()
+                raise BlockedByBound
+            elif not self._enabled_groups(self.states[-1]):
                 self.rounds.append(len(self.steps))
                 break
             self._node = edge.target
         self.rounds.append(len(self.steps))
 
     def _counterparts(self, edge: ShiftEdge) -> list[FairStep]:
-        """The steps that may stand for that of an edge. They have its choices, apart from elements, which may shift."""
-        wanted, label = self._source.system.facts.of_choices(edge.step.taken), label_of(edge.step.taken)
-        steps = [s for s in self._steps_for(edge) if self.system.facts.of_choices(s.taken).shape == wanted.shape]
-        like = [each for each in steps if self._is_like(each.taken.state, self._node.key, edge.target)]
-        same = [each for each in steps if label_of(each.taken) == label]
+        """Return the steps that may stand for that of an edge.
+
+        They have its choices, apart from elements, which may shift.
+        """
+        wanted, label = self._source.system.facts.fact_of_choices(edge.step.taken), label_of(edge.step.taken)
+        steps = [s for s in self._steps_for(edge) if self.system.facts.fact_of_choices(s.taken).shape == wanted.shape]
+        like = [step for step in steps if self._matches_node(step.taken.state, self._node.key, edge.target)]
+        same = [step for step in steps if label_of(step.taken) == label]
         return [*like, *same] if like or (same and not wanted.elements) else steps
 
-    def adapt(self, loop: Sequence[ShiftEdge]) -> None:
+    def adapt_round(self, loop: Sequence[ShiftEdge]) -> None:
         """Take one more round that avoids the goal: those steps of the loop that are possible, and then whatever the
-        fair steps need that have waited all this time. Raises Stuck if one of them can only reach the goal."""
-        waiting = self._groups(self.states[-1])
+        fair steps need that have waited all this time. Raises CannotFollow if one of them can only reach the goal."""
+        waiting = self._enabled_groups(self.states[-1])
         for edge in loop:
-            if steps := self._avoiding_goal(self._steps_for(edge)):
-                waiting = self._still_waiting(waiting, self._closest(edge, steps))
+            if steps := self._steps_avoiding_goal(self._steps_for(edge)):
+                waiting = self._take_and_update_waiting(waiting, self._closest_step(edge, steps))
             self._node = edge.target
         while waiting:
-            if (step := self._relief(waiting)) is None:
-                self._require_room_to_skip()
-                raise Blocked if waiting <= self.system.enabled(self.states[-1]).cut else Stuck
-            waiting = self._still_waiting(waiting, step)
+            if (step := self._step_for_waiting(waiting)) is None:
+                self._require_jump_headroom()
+                raise BlockedByBound if waiting <= self.system.enabled(self.states[-1]).cut else CannotFollow
+            waiting = self._take_and_update_waiting(waiting, step)
         self.rounds.append(len(self.steps))
 
     def neglects_step_to_goal(self, start: int) -> bool:
-        """Whether the steps from a state on are unfair to a group of steps that all reach the goal."""
+        """Return whether the steps from a state on are unfair to a group of steps that all reach the goal."""
         loop = loop_from_state(self.system, self.execution, start)
-        avoiding = self._avoiding_goal(step for each in loop.enabled for step in each.steps)
-        return not unserved(self.system, loop) <= {step.group for step in avoiding}
+        avoiding = self._steps_avoiding_goal(step for enabled in loop.enabled for step in enabled.steps)
+        return not unserved_groups(self.system, loop) <= {step.group for step in avoiding}
 
     def misses_some_goal(self, start: int, *, must_be_fair: bool) -> bool:
-        """Whether the run, with its loop from a state on, violates any clause of the property for any of its names."""
-        own, interpreter = self.view.target, self.system.interpreter
-        for target in (each for each in clause_choices(interpreter, own.property_) if each.world == own.world):
+        """Return whether the run, with its loop from `start` on, violates any clause for any of its names."""
+        current_target, interpreter = self.view.target, self.system.interpreter
+        for target in (
+            choice
+            for choice in clause_choices(interpreter, current_target.property_)
+            if choice.valuation == current_target.valuation
+        ):
             self.attempt.count_state(len(self.steps))
-            violation = violation_of(interpreter, own.property_, target.clause, target.names)
+            violation = violation_of(interpreter, current_target.property_, target.clause, target.names)
             with suppress(NotARun):
-                loop_of(self.system, self.execution, start, violation, lambda _: must_be_fair)
+                checked_loop(self.system, self.execution, start, violation, lambda _: must_be_fair)
                 return True
         return False
 
     def can_go_on_with(self, actions: Collection[int]) -> bool:
-        """Whether these actions may change the last state twice, or a later one in which no counter is smaller."""
-        states, tops = [self.states[-1]], self.view.outline(self.states[-1]).tops
+        """Return whether these actions may change the last state twice in a row.
+
+        A later state in which no counter is smaller counts too.
+        """
+        states, tops = [self.states[-1]], self.view.abstract_state(self.states[-1]).tops
         for state in states:  # the list grows
             self.attempt.count_state()
             if any(after is None or self._successors(after, actions) for after in self._successors(state, actions)):
                 return True
             later = dict.fromkeys(step.taken.state for step in self.system.enabled(state).steps)
             states += [
-                each for each in later if each not in states and all(map(ge, self.view.outline(each).tops, tops))
+                successor
+                for successor in later
+                if successor not in states and all(map(ge, self.view.abstract_state(successor).tops, tops))
             ]
-            if len(states) > _MOST_AFTER_END:
+            if len(states) > _MAX_AFTER_END:
                 return True
         return False
 
     def _successors(self, state: State, actions: Iterable[int]) -> list[State | None]:
-        """The other states to which these actions lead, and None for each step that is undefined or meets a bound."""
+        """Return the other states to which these actions lead, with None for a step that is undefined or cut."""
         steps = (
             step for action in actions for step in self.system.interpreter.machine(state).labelled_steps(state, action)
         )
         return [after for step in steps if (after := step.state if isinstance(step, EnabledStep) else None) != state]
 
-    def _closest(self, edge: ShiftEdge, steps: Sequence[FairStep]) -> FairStep:
-        """The step to a state like the target of an edge, or else one with its choices, apart from elements."""
-        wanted = self._source.system.facts.of_choices(edge.step.taken).shape
+    def _closest_step(self, edge: ShiftEdge, steps: Sequence[FairStep]) -> FairStep:
+        """Return the step to a state like the target of an edge, or else one with its choices, apart from elements."""
+        wanted = self._source.system.facts.fact_of_choices(edge.step.taken).shape
         if edge.step.group is None:  # no name of a group has put the right elements first
             steps = sorted(steps, key=lambda step: label_of(step.taken) != label_of(edge.step.taken))
-        steps = sorted(steps, key=lambda step: self.system.facts.of_choices(step.taken).shape != wanted)
-        return self._like(edge, steps) or steps[0]
+        steps = sorted(steps, key=lambda step: self.system.facts.fact_of_choices(step.taken).shape != wanted)
+        return self._matching_step(edge, steps) or steps[0]
 
-    def _groups(self, state: State) -> frozenset[Group]:
+    def _enabled_groups(self, state: State) -> frozenset[Group]:
         return self.system.enabled(state).groups
 
-    def _still_waiting(self, waiting: frozenset[Group], step: FairStep) -> frozenset[Group]:
+    def _take_and_update_waiting(self, waiting: frozenset[Group], step: FairStep) -> frozenset[Group]:
         """Take a step, and return the groups that it neither takes nor disables."""
-        self._take(step)
-        return waiting and (waiting & self._groups(step.taken.state)) - {step.group}
+        self._take_step(step)
+        return waiting and (waiting & self._enabled_groups(step.taken.state)) - {step.group}
 
-    def _avoiding_goal(self, steps: Iterable[FairStep]) -> list[FairStep]:
+    def _steps_avoiding_goal(self, steps: Iterable[FairStep]) -> list[FairStep]:
         violation, bounds = self.view.violation, self.system.bounds
-        allowed = (s for s in steps if s.taken.action not in violation.excluded and not bounds.excludes(s.taken.action))
+        allowed = (
+            s for s in steps if s.taken.action not in violation.excluded and not bounds.forbids_action(s.taken.action)
+        )
         return [s for s in allowed if not violation.goal(s.taken.state) and violation.assumed(s.taken.state)]
 
-    def _relief(self, waiting: frozenset[Group]) -> FairStep | None:
-        """A step that loses the message of a waiting group, or else takes such a group, or else disables one."""
+    def _step_for_waiting(self, waiting: frozenset[Group]) -> FairStep | None:
+        """Return a step that loses the message of a waiting group, or else takes such a group, or else disables one."""
         actions = self.system.bounds.spec.actions
-        steps = self._avoiding_goal(self.system.enabled(self.states[-1]).steps)
+        steps = self._steps_avoiding_goal(self.system.enabled(self.states[-1]).steps)
         messages = {(actions[action].message, *values[-1:]) for action, values in waiting if actions[action].is_handler}
         losses = (s for s in steps if actions[s.taken.action].kind == "lose")
         losing = (s for s in losses if consumed_message(actions[s.taken.action], s.taken) in messages)
         taking = (s for s in steps if s.group in waiting)
-        disabling = (s for s in steps if not waiting <= self._groups(s.taken.state))
+        disabling = (s for s in steps if not waiting <= self._enabled_groups(s.taken.state))
         return next(chain(losing, taking, disabling), None)

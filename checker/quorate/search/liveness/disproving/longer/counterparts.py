@@ -11,14 +11,14 @@ from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import EnabledStep, Interpreter, State
 from quorate.interpret.runs import Run
 from quorate.language import ir
-from quorate.search.liveness.disproving.longer.resizing import Resizing, initial_states, is_assumed, label_of
+from quorate.search.liveness.disproving.longer.resizing import ValueResizer, initial_states, is_assumed, label_of
 from quorate.search.liveness.fair_steps import FairSteps, Group
-from quorate.search.liveness.labelling import labelled
-from quorate.search.liveness.replay import loop_from_state, unserved
+from quorate.search.liveness.labelling import label_fair_run
+from quorate.search.liveness.replay import loop_from_state, unserved_groups
 from quorate.source import SpecError
 
-_STARTS = 4_096  # initial states of a world among which to look for a counterpart
-_ROUNDS = 64  # repetitions of a loop, after which its counterpart must have closed
+_MAX_STARTS = 4_096  # initial states of a valuation among which to look for a counterpart
+_MAX_ROUNDS = 64  # repetitions of a loop, after which its counterpart must have closed
 
 
 class Counterparts:
@@ -26,72 +26,82 @@ class Counterparts:
 
     def __init__(self, instance: Interpreter, longer: FairSteps) -> None:
         self.longer, self._spec = longer, longer.interpreter.spec
-        worlds = zip(instance.instance.valuations, longer.interpreter.instance.valuations, strict=True)
-        self._resizings = [Resizing(old.domains, new.domains) for old, new in worlds]
+        valuations = zip(instance.instance.valuations, longer.interpreter.instance.valuations, strict=True)
+        self._resizings = [ValueResizer(old.domains, new.domains) for old, new in valuations]
         self._starts: dict[int, dict[State, State]] = {}
 
-    def of_initial(self, state: State) -> list[State]:
-        """Some initial states that agree with this one on the variables that start with `any`."""
-        found: list[State] = []
+    def initial_counterparts(self, state: State) -> list[State]:
+        """Return some initial states that agree with this one on the variables that start with `any`."""
+        starts: list[State] = []
         for repeat_sets in (False, True):
             with suppress(SpecError, EvaluationError):
-                each = self._extended(state, repeat_sets=repeat_sets)
-                if self.longer.interpreter.is_initial(each) and is_assumed(self.longer.interpreter, each):
-                    found.append(each)
-        return [*dict.fromkeys(found)] or [*filter(None, [self._listed(state[-1]).get(self._chosen(state))])]
+                start = self._extend_initial_state(state, repeat_sets=repeat_sets)
+                if self.longer.interpreter.is_initial(start) and is_assumed(self.longer.interpreter, start):
+                    starts.append(start)
+        return [*dict.fromkeys(starts)] or [
+            *filter(None, [self._initial_states_by_choice(state[-1]).get(self._chosen_values(state))])
+        ]
 
-    def of_steps(self, steps: Sequence[EnabledStep], before: State | None) -> list[State | None]:
-        """For each step, the state to which the same choices lead from the counterpart `before`, if there is one."""
+    def step_counterparts(self, steps: Sequence[EnabledStep], before: State | None) -> list[State | None]:
+        """Return for each step the state to which its choices lead from the counterpart `before`, or None."""
         if before is None:
             return [None] * len(steps)
         resizing, actions = self._resizings[before[-1]], {step.action for step in steps}
         after: dict[tuple[int, tuple[Value, ...]], State] = {}
         with suppress(SpecError, EvaluationError):
-            for each in self.longer.interpreter.steps(before):
-                if isinstance(each, EnabledStep) and each.action in actions:
-                    label = each.action, tuple(resizing.restricted(b.type, value) for b, value in each.choices)
-                    if label not in after or label == label_of(each):
-                        after[label] = each.state
+            for taken in self.longer.interpreter.steps(before):
+                if isinstance(taken, EnabledStep) and taken.action in actions:
+                    label = taken.action, tuple(resizing.restrict_value(b.type, value) for b, value in taken.choices)
+                    if label not in after or label == label_of(taken):
+                        after[label] = taken.state
         return [after.get(label_of(step)) for step in steps]
 
     def agree(self, state: State, counterpart: State) -> bool:
-        """Whether the two differ only by entries and members for new elements."""
-        return self._restricted(counterpart)[:-1] == state[: len(self._spec.variables)]
+        """Return whether a state and its counterpart differ only by entries and members for new elements."""
+        return self._restrict_state(counterpart)[:-1] == state[: len(self._spec.variables)]
 
-    def groups(self, counterpart: State) -> frozenset[Group]:
-        """The enabled groups, but none with entries or members for new elements: the instance knows these by other
-        values."""
+    def enabled_groups(self, counterpart: State) -> frozenset[Group]:
+        """Return the enabled groups, except those with entries or members for new elements.
+
+        The instance knows these by other values.
+        """
         resizing = self._resizings[counterpart[-1]]
 
         def is_same(group: Group) -> bool:
             values = zip(self._spec.actions[group[0]].fair_parameters, group[1], strict=False)
-            return all(resizing.restricted(binder.type, value) == value for binder, value in values)
+            return all(resizing.restrict_value(binder.type, value) == value for binder, value in values)
 
         with suppress(SpecError, EvaluationError):
             return frozenset(filter(is_same, self.longer.enabled(counterpart).groups))
         return frozenset()
 
     def has_fair_run(self, run: Run, loop_from: int, excluded: frozenset[int]) -> bool | None:
-        """Whether the steps of the run are a fair run with the longer orders. None if they could not be repeated."""
+        """Return whether the steps of the run are a fair run with the longer orders.
+
+        None if they could not be repeated.
+        """
         is_fair = None
-        for first in self.of_initial(run.start):
+        for first in self.initial_counterparts(run.start):
             with suppress(SpecError, EvaluationError):
-                if (lasso := self._lasso(first, run.steps[:loop_from], run.steps[loop_from:])) is not None:
+                if (lasso := self._repeat_until_lasso(first, run.steps[:loop_from], run.steps[loop_from:])) is not None:
                     states, start = lasso
-                    fairest = labelled(self.longer, states, start, excluded)
-                    if not unserved(self.longer, loop_from_state(self.longer, fairest, start)):
+                    fairest = label_fair_run(self.longer, states, start, excluded)
+                    if not unserved_groups(self.longer, loop_from_state(self.longer, fairest, start)):
                         return True
                     is_fair = False
         return is_fair
 
-    def _lasso(
+    def _repeat_until_lasso(
         self, first: State, stem: Sequence[EnabledStep], loop: Sequence[EnabledStep]
     ) -> tuple[list[State], int] | None:
-        """The states of the stem and of as many rounds as lead back to a state, and the number of that state."""
+        """Follow the stem, and repeat the loop until it returns to a state.
+
+        Return all states, and that one's number.
+        """
         states, starts = [first], dict[State, int]()
-        for steps in (stem, *[loop] * _ROUNDS):
+        for steps in (stem, *[loop] * _MAX_ROUNDS):
             for step in steps:
-                if (after := self.of_steps([step], states[-1])[0]) is None:
+                if (after := self.step_counterparts([step], states[-1])[0]) is None:
                     return None
                 states.append(after)
             if states[-1] in starts:
@@ -99,33 +109,40 @@ class Counterparts:
             starts[states[-1]] = len(states) - 1
         return None
 
-    def _extended(self, state: State, *, repeat_sets: bool) -> State:
-        """The initial values, and those of the state for `any`. Its maps repeat their pattern on the new elements."""
+    def _extend_initial_state(self, state: State, *, repeat_sets: bool) -> State:
+        """Return the counterpart of an initial state with the longer orders.
+
+        Only variables that start with `any` take their values from the state. Their maps repeat their pattern on the
+        new elements.
+        """
         resizing = self._resizings[state[-1]]
 
         def extended(variable: ir.VariableDecl, value: Value) -> Value:
             stays = variable.holds_messages or (not repeat_sets and resizing.new.contains_value(variable.type, value))
-            return value if stays else resizing.extended(variable.type, value)
+            return value if stays else resizing.extend_value(variable.type, value)
 
         given = self.longer.interpreter.initial_values(state[-1])
         values = zip(self._values(state), given, strict=False)
-        return (*(extended(v, value) if v.initial is None else known for (v, value), known in values), state[-1])
+        return (
+            *(extended(v, value) if v.initial is None else initial_value for (v, value), initial_value in values),
+            state[-1],
+        )
 
-    def _listed(self, world: int) -> dict[State, State]:
-        """The first initial states of a world, by what they choose for the old elements."""
-        if world not in self._starts:
-            self._starts[world] = {}
+    def _initial_states_by_choice(self, valuation: int) -> dict[State, State]:
+        """Return the first initial states of a valuation, by what they choose for the old elements."""
+        if valuation not in self._starts:
+            self._starts[valuation] = {}
             with suppress(SpecError, EvaluationError):
-                for each in islice(initial_states(self.longer.interpreter, world), _STARTS):
-                    self._starts[world].setdefault(self._chosen(self._restricted(each)), each)
-        return self._starts[world]
+                for start in islice(initial_states(self.longer.interpreter, valuation), _MAX_STARTS):
+                    self._starts[valuation].setdefault(self._chosen_values(self._restrict_state(start)), start)
+        return self._starts[valuation]
 
-    def _chosen(self, state: State) -> State:
+    def _chosen_values(self, state: State) -> State:
         return tuple(value for variable, value in self._values(state) if variable.initial is None)
 
-    def _restricted(self, state: State) -> State:
+    def _restrict_state(self, state: State) -> State:
         resizing = self._resizings[state[-1]]
-        return (*(resizing.restricted(variable.type, value) for variable, value in self._values(state)), state[-1])
+        return (*(resizing.restrict_value(variable.type, value) for variable, value in self._values(state)), state[-1])
 
     def _values(self, state: Iterable[Value]) -> Iterator[tuple[ir.VariableDecl, Value]]:
         return zip(self._spec.variables, state, strict=False)

@@ -7,22 +7,24 @@ from functools import cached_property
 
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.runs import Run
-from quorate.search.liveness.assumptions import listed
+from quorate.search.liveness.assumptions import join_words
 from quorate.search.liveness.disproving.longer.bounds import Bounds
 from quorate.search.liveness.disproving.longer.counterparts import Counterparts
 from quorate.search.liveness.disproving.longer.headroom import headroom
 from quorate.search.liveness.disproving.longer.within import StepsWithin
 from quorate.search.liveness.fair_steps import FairSteps
-from quorate.search.progress import OnProgress, in_stage
+from quorate.search.progress import OnProgress, stage_progress
 from quorate.source import SpecError
 from quorate.support.budget import Budget
 
-_MORE, _LEAST = 3, 7  # elements of a longer order: beyond those of the instance, and in all
+_EXTRA_ELEMENTS, _MIN_ELEMENTS = 3, 7  # elements of a longer order: beyond those of the instance, and in all
 
 
-def doubt_about_ends(bounds: Bounds) -> str:
+def order_end_reason(bounds: Bounds) -> str:
     """Return the reason why a run is open that is not shown to be fair with longer orders."""
-    return f"a run violates it, but may be fair only because of the end of {listed([*bounds.orders, *bounds.counted])}"
+    return (
+        f"a run violates it, but may be fair only because of the end of {join_words([*bounds.orders, *bounds.counted])}"
+    )
 
 
 class LongerOrders:
@@ -30,10 +32,10 @@ class LongerOrders:
 
     def __init__(self, bounds: Bounds, budget: Budget, progress: OnProgress = None) -> None:
         self._bounds, self._budget = bounds, budget
-        self.progress = in_stage(progress, "fair runs with longer orders")
+        self.progress = stage_progress(progress, "fair runs with longer orders")
 
     def is_fair(self, run: Run, loop_from: int, excluded: frozenset[int]) -> bool | None:
-        """Whether a fair run of the instance is fair if no order ends. None if neither is shown."""
+        """Return whether a fair run of the instance stays fair if no order ends. None if that cannot be decided."""
         if not self._bounds.counted and not self._bounds.orders:
             return True
         if self._bounds.counted or self._long_enough is None:
@@ -43,7 +45,7 @@ class LongerOrders:
     @cached_property
     def steps_within(self) -> FairSteps | None:
         """The steps of the instance with the fairness of longer orders, if these can be had. Raises Stopped."""
-        counterparts = self._with(_MORE)
+        counterparts = self._counterparts_with_more(_EXTRA_ELEMENTS)
         return (
             None
             if counterparts is None
@@ -54,11 +56,15 @@ class LongerOrders:
     def _long_enough(self) -> Counterparts | None:
         """The counterparts with orders so long that longer ones would enable the same fair steps."""
         more = None if self._bounds.obstacle else headroom(self._bounds.spec, self._bounds.orders)
-        return None if more is None else self._with(max(more, _MORE))
+        return None if more is None else self._counterparts_with_more(max(more, _EXTRA_ELEMENTS))
 
-    def _with(self, more: int) -> Counterparts | None:
+    def _counterparts_with_more(self, more: int) -> Counterparts | None:
         bounds = self._bounds
-        sizes = (max(size + more, _LEAST) for size in bounds.orders.values())
+        sizes = (max(size + more, _MIN_ELEMENTS) for size in bounds.orders.values())
         with suppress(SpecError, EvaluationError):  # longer orders make a domain too large, or a constant undefined
-            return None if bounds.obstacle else Counterparts(bounds.instance, FairSteps(bounds.lifted(sizes)))
+            return (
+                None
+                if bounds.obstacle
+                else Counterparts(bounds.instance, FairSteps(bounds.interpreter_without_limits(sizes)))
+            )
         return None

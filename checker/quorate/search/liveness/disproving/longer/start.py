@@ -12,7 +12,7 @@ from quorate.support.frozen import frozen
 
 
 @frozen
-class Start:
+class InitialFacts:
     """The constants and initial states of a spec. `is_uniform`: they say the same about all but the stored elements."""
 
     spec: ir.Spec
@@ -30,7 +30,7 @@ class Start:
         return bool(self.tables) or any(map(self.is_table, chosen))
 
     def is_table(self, type_: ty.Type) -> bool:
-        """Whether a constant of this type says something about each element of an order."""
+        """Return whether a constant of this type says something about each element of an order."""
         tables = (part for part in ty.types_in(type_, self.spec) if isinstance(part, ty.Map | ty.Set))
         return any(self.has_elements(part.key if isinstance(part, ty.Map) else part.item) for part in tables)
 
@@ -48,7 +48,7 @@ class Start:
         return any(isinstance(part, ty.Order) and part.name in self.orders for part in ty.types_in(type_, self.spec))
 
     def is_about_all(self, root: object) -> bool:
-        """Whether a part of the spec counts or tries all elements of an order."""
+        """Return whether a part of the spec counts or tries all elements of an order."""
         return any(map(self.has_elements, enumerated_types(self.spec, root)))
 
     def _is_uniform(self, expr: ir.Expr) -> bool:

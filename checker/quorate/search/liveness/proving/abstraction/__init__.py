@@ -1,9 +1,9 @@
-"""A finite graph for a system whose counters and messages have no bounds. The entry point is `check.failure_of`.
+"""A finite graph for a system whose counters and messages have no bounds. The entry point is `check.try_abstractions`.
 
 A *counter* has an unbounded type, or an order that is not of nodes. An abstract state keeps only the order of its
 numbers, and their small differences (`layouts`). The interpreter takes the steps, with numbers that split into cases
 where a comparison needs it (`zones`, `evaluation`, `steps`). Some messages are part of the state, and all others are in
-its *pool*, which only says what may be in transit (`network`). Each real run has a counterpart in the `graph`, and
+its *may-set*, which only says what may be in transit (`network`). Each real run has a counterpart in the `graph`, and
 `cycles` shows that no counterpart of a fair run misses the goal. A failure proves nothing.
 
 For example, a lease ends at `expires := now + 2`. The states with (`now`, `expires`) at (5, 7) and at (90, 92) are one

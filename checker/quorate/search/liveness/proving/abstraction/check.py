@@ -19,8 +19,8 @@ from quorate.search.liveness.proving.abstraction.graph import Graph
 from quorate.search.liveness.proving.abstraction.layouts import Layouts, Lines, Precision
 from quorate.search.liveness.proving.abstraction.network import Network
 from quorate.search.liveness.proving.abstraction.shapes import Growth
-from quorate.search.liveness.proving.abstraction.system import System, systems
-from quorate.search.liveness.proving.abstraction.zones import Refined, Unsupported
+from quorate.search.liveness.proving.abstraction.system import ClauseSystem, clause_systems
+from quorate.search.liveness.proving.abstraction.zones import AbstractionChanged, Unsupported
 from quorate.search.progress import OnProgress, StageMeter
 from quorate.source import SpecError
 from quorate.support.budget import Budget
@@ -40,15 +40,18 @@ class Failure(Enum):
     REFUTED = "was given up, because a larger instance violates the property"
 
 
-def failure_of(
+def try_abstractions(
     spec: ir.Spec, decl: ir.InstanceDecl, budget: Budget, progress: OnProgress = None, work: int = WORK
 ) -> Failure | None:
-    """None if the only property of a result of `for_liveness` is shown to hold without bounds. Raises Stopped."""
+    """Try to show that a property holds without bounds. Return None on success, and otherwise the failure.
+
+    The spec is a result of `for_liveness` with one property. Raises Stopped.
+    """
     stage = f"proving {spec.liveness[0].name} beyond the bounds"
     try:
-        for system in systems(spec, decl):
-            attempts = _Attempts(system, meter := StageMeter(stage, work, budget, progress))
-            if not attempts.succeed():
+        for system in clause_systems(spec, decl):
+            attempts = _AbstractionAttempts(system, meter := StageMeter(stage, work, budget, progress))
+            if not attempts.try_all():
                 return Failure.COSTLY if meter.abandoned else attempts.failure
     except (Unsupported, SpecError, OverflowError):  # a zone adds numbers to an infinite float
         return Failure.UNSUPPORTED
@@ -57,70 +60,81 @@ def failure_of(
     return None
 
 
-class _Keeping(NamedTuple):
-    """The `most` messages of one shape that a state tracks, and whether it tracks the `latest` of more."""
+class _TrackingLimit(NamedTuple):
+    """How many messages of one shape a state tracks, and whether it tracks the `latest` if there are more."""
 
-    most: int
+    max_messages: int
     latest: bool
 
     @property
     def items(self) -> int:
         """The most items of a collection that can grow."""
-        return self.most + 2
+        return self.max_messages + 2
 
 
-_FEW, _LATEST, _MANY = _Keeping(1, latest=False), _Keeping(1, latest=True), _Keeping(4, latest=True)
+_FEW, _LATEST, _MANY = _TrackingLimit(1, latest=False), _TrackingLimit(1, latest=True), _TrackingLimit(4, latest=True)
 
 
-class _Attempts:
-    def __init__(self, system: System, meter: Meter) -> None:
+class _AbstractionAttempts:
+    """Tries the abstractions of the system for one clause."""
+
+    def __init__(self, system: ClauseSystem, meter: Meter) -> None:
         self._system, self._meter, self._lines = system, meter, Lines()
-        self._keepings = {_LATEST if system.slow else _FEW}  # those that can help; slow steps wait for the latest
+        self._tracking_limits = {
+            _LATEST if system.slow else _FEW
+        }  # those that can help; slow steps wait for the latest
         self._forgot_gaps = self._forgot_stale = False
         self.failure = Failure.COARSE
 
-    def succeed(self) -> bool:
-        meter, costs = self._meter, dict[tuple[frozenset[int], _Keeping], int]()
+    def try_all(self) -> bool:
+        """Try each useful abstraction within its share of the work, and return whether one proves the clause."""
+        meter, costs = self._meter, dict[tuple[frozenset[int], _TrackingLimit], int]()
         shared, brief = int(_SHARED * meter.limit), int(_BRIEF * meter.limit)
-        for precision, keeping in self._useful():
-            if costs.get(key := (precision.clocks, keeping), 0) < brief // 2:  # a greater gap at least doubles it
+        for precision, tracking in self._useful_abstractions():
+            if costs.get(key := (precision.clocks, tracking), 0) < brief // 2:  # a greater gap at least doubles it
                 before = meter.spent
                 with meter.at_most(min(meter.left, brief if key in costs else max(brief, shared - before))):
-                    if self._holds(precision, keeping):
+                    if self._proves_clause(precision, tracking):
                         return True
                 costs[key] = meter.spent - before
         return False
 
-    def _useful(self) -> Iterator[tuple[Precision, _Keeping]]:
-        """The abstractions that keep something which the earlier ones have forgotten."""
+    def _useful_abstractions(self) -> Iterator[tuple[Precision, _TrackingLimit]]:
+        """Yield the abstractions that keep something which the earlier ones have forgotten."""
         clocks = self._system.clocks
-        for gap, keeping in product(_GAPS, (_FEW, _LATEST, _MANY)):
-            if keeping in self._keepings and (gap == 1 or self._forgot_gaps):
+        for gap, tracking in product(_GAPS, (_FEW, _LATEST, _MANY)):
+            if tracking in self._tracking_limits and (gap == 1 or self._forgot_gaps):
                 self._forgot_stale = False
-                yield Precision(gap, clocks), keeping
+                yield Precision(gap, clocks), tracking
                 if self._forgot_stale:
-                    yield Precision(gap), keeping
+                    yield Precision(gap), tracking
 
-    def _holds(self, precision: Precision, keeping: _Keeping) -> bool:
-        network, growth = Network(self._system.spec, keeping.most, latest=keeping.latest), Growth(keeping.items)
-        worlds = range(len(self._system.instance.valuations))
+    def _proves_clause(self, precision: Precision, tracking: _TrackingLimit) -> bool:
+        network, growth = (
+            Network(self._system.spec, tracking.max_messages, latest=tracking.latest),
+            Growth(tracking.items),
+        )
+        valuations = range(len(self._system.instance.valuations))
         try:
-            return not any(may_be_violated(self._graph(each, precision, network, growth)) for each in worlds)
+            return not any(
+                may_be_violated(self._build_graph(valuation, precision, network, growth)) for valuation in valuations
+            )
         except Unsupported:
             self.failure = Failure.UNSUPPORTED
             return False
         except EvaluationError:
             return False
         finally:
-            self._keepings.update([_LATEST] * network.could_track_latest)
-            self._keepings.update([_MANY] * (network.is_flooded or bool(growth.forgotten)))
+            self._tracking_limits.update([_LATEST] * network.could_track_latest)
+            self._tracking_limits.update([_MANY] * (network.is_flooded or bool(growth.forgotten)))
 
-    def _graph(self, world: int, precision: Precision, network: Network, growth: Growth) -> Graph:
+    def _build_graph(self, valuation: int, precision: Precision, network: Network, growth: Growth) -> Graph:
+        """Explore the abstract graph of a valuation, and start again whenever the abstraction changes."""
         while True:
             layouts = Layouts(self._lines, precision, self._meter)
-            graph = Graph(self._system, world, layouts, network, growth)
+            graph = Graph(self._system, valuation, layouts, network, growth)
             try:
-                with suppress(Refined):
+                with suppress(AbstractionChanged):
                     graph.explore()
                     return graph
             finally:

@@ -17,16 +17,16 @@ from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.ir import build
 from quorate.language.traverse import children, rebuild
-from quorate.search.liveness.proving.abstraction.forgotten import Forgotten, can_grow, is_counter
+from quorate.search.liveness.proving.abstraction.forgotten import ForgottenCollection, can_grow, is_counter
 from quorate.search.liveness.proving.abstraction.zones import Cases, Opaque, Unsupported, refuse
 
 _METHODS: dict[type, Callable[..., Value]] = {
-    ir.Length: Forgotten.length,
-    ir.At: Forgotten.at,
-    ir.WithAt: Forgotten.with_at,
-    ir.Append: Forgotten.append,
-    ir.Suffix: Forgotten.suffix,
-    ir.Prefix: Forgotten.prefix,
+    ir.Length: ForgottenCollection.length,
+    ir.At: ForgottenCollection.at,
+    ir.WithAt: ForgottenCollection.with_entry,
+    ir.Append: ForgottenCollection.append,
+    ir.Suffix: ForgottenCollection.suffix,
+    ir.Prefix: ForgottenCollection.prefix,
 }
 
 
@@ -49,10 +49,10 @@ class ListSet(Opaque):
         return ListSet([*self, *(ListSet(other) - self)])
 
     def __and__(self, other: Iterable[Value]) -> ListSet:
-        return ListSet(each for each in self if each in [*other])
+        return ListSet(item for item in self if item in [*other])
 
     def __sub__(self, other: Iterable[Value]) -> ListSet:
-        return ListSet(each for each in self if each not in [*other])
+        return ListSet(item for item in self if item not in [*other])
 
     def __rsub__(self, other: Iterable[Value]) -> ListSet:
         return ListSet(other) - self
@@ -64,14 +64,14 @@ class ListSet(Opaque):
         return ListSet(other) <= self
 
     def __eq__(self, other: Any) -> bool:
-        if isinstance(other, Forgotten):
+        if isinstance(other, ForgottenCollection):
             return other == self
         return other is not None and len(self) == len(other) and self <= other
 
     __ror__, __rand__ = __or__, __and__
 
 
-class Sends(Opaque):
+class SentMessages(Opaque):
     """A set, bag or queue of messages during a step. It has only those that the step has `added`, with their kinds.
 
     A step can only compare it with its old value. After an update, that has either result.
@@ -80,36 +80,38 @@ class Sends(Opaque):
     def __init__(self, cases: Cases, added: tuple[tuple[str, Value], ...] = (), *, emptied: bool = False) -> None:
         self._cases, self.added, self.emptied = cases, added, emptied
 
-    def updated(self, *added: tuple[str, Value]) -> Sends:
-        return Sends(self._cases, (*self.added, *added), emptied=self.emptied)
+    def with_added(self, *added: tuple[str, Value]) -> SentMessages:
+        return SentMessages(self._cases, (*self.added, *added), emptied=self.emptied)
 
     def __eq__(self, other: object) -> bool:
-        return self is other or self._cases.either()
+        return self is other or self._cases.split_case()
 
 
 class CaseEvaluator(Evaluator):
+    """Evaluates expressions with unknown numbers in the current case, and counts the work."""
+
     def __init__(self, domains: Domains, reads: Mapping[str, Eval], cases: Cases) -> None:
         super().__init__(domains, reads)
         self._cases = cases
-        self._known: dict[int, tuple[ir.Expr, Eval]] = {}
+        self._compile_cache: dict[int, tuple[ir.Expr, Eval]] = {}
 
     def _compile(self, expr: ir.Expr) -> Eval:
-        if id(expr) not in self._known:
+        if id(expr) not in self._compile_cache:
             self._cases.meter.spend(10)
-            self._known[id(expr)] = expr, self._new(expr)
-        return self._known[id(expr)][1]
+            self._compile_cache[id(expr)] = expr, self._compile_uncached(expr)
+        return self._compile_cache[id(expr)][1]
 
-    def _new(self, expr: ir.Expr) -> Eval:
-        go, cases = self._compile, self._cases
+    def _compile_uncached(self, expr: ir.Expr) -> Eval:
+        compile_expr, cases = self._compile, self._cases
         match expr:
             case ir.Next(operand) if is_counter(self.spec, expr.type):
-                number = go(operand)
+                number = compile_expr(operand)
                 return lambda s, e: number(s, e) + 1
             case ir.SetLiteral(items):
-                parts = [*map(go, items)]
+                parts = [*map(compile_expr, items)]
                 return lambda s, e: self.set_of([part(s, e) for part in parts])
             case ir.Binary("in", item, whole) if self._has_numbers(item.type):
-                value, values = go(item), self.compile_set(whole)
+                value, values = compile_expr(item), self.compile_set(whole)
                 return lambda s, e: _is_in(value(s, e), values(s, e))
             case (
                 ir.Length(whole)
@@ -119,49 +121,56 @@ class CaseEvaluator(Evaluator):
                 | ir.Suffix(whole)
                 | ir.Prefix(whole)
             ) if can_grow(self.spec, whole.type):
-                return self._of_growing(expr)
+                return self._compile_growing(expr)
             case ir.Binary("union", ir.Read() as whole, new, type=t.Set(t.Message())) | ir.BagWithAll(whole, new):
-                return self._sending(go(whole), t.component_types(expr.type)[0], go(new))
+                return self._compile_send(compile_expr(whole), t.component_types(expr.type)[0], compile_expr(new))
             case ir.BagWith(whole, new) | ir.Enqueue(whole, new):
-                message = go(new)
-                return self._sending(go(whole), new.type, lambda s, e: [message(s, e)])
+                message = compile_expr(new)
+                return self._compile_send(compile_expr(whole), new.type, lambda s, e: [message(s, e)])
             case ir.Recur() | ir.Closure() | ir.MapOf():
-                return self._counted(super()._compile(expr))
+                return self._with_metering(super()._compile(expr))
             case ir.BagWithout(whole) | ir.Dequeue(whole):
-                store = go(whole)
+                store = compile_expr(whole)
                 return lambda s, e: store(s, e).updated()
             case ir.Empty():
-                return lambda s, e: Sends(cases, emptied=True)
+                return lambda s, e: SentMessages(cases, emptied=True)
             case _:
                 return super()._compile(expr)
 
-    def _sending(self, store: Eval, kind: t.Type, messages: Eval) -> Eval:
+    def _compile_send(self, store: Eval, kind: t.Type, messages: Eval) -> Eval:
         assert isinstance(kind, t.Message)
         outside = self.domains.range_checker(kind) or (lambda _: None)
 
         def with_more(s: StateValues, e: Env) -> Value:
             old, new = store(s, e), [*messages(s, e)]
-            return refuse() if any(map(outside, new)) else old.updated(*((kind.name, each) for each in new))
+            return refuse() if any(map(outside, new)) else old.updated(*((kind.name, message) for message in new))
 
         return with_more
 
-    def _of_growing(self, expr: ir.Expr) -> Eval:
-        """An operation on a sequence or map that may be forgotten. Any other map has only the keys of the instance."""
+    def _compile_growing(self, expr: ir.Expr) -> Eval:
+        """Compile an operation on a sequence or map that may be forgotten.
+
+        Any other map has only the keys of the instance.
+        """
         whole, *others = children(expr)
         name = ir.Binder("whole", whole.type, None, expr.span)
         usual = super()._compile(rebuild(expr, [build.use(name), *others])) if isinstance(whole.type, t.Seq) else refuse
         collection, method = self._compile(whole), _METHODS[type(expr)]
         arguments = [
-            cutoff_as_error(self._compile(each)) for each in others
+            cutoff_as_error(self._compile(operand)) for operand in others
         ]  # the end of an order must not hide a bad key
 
         def operation(s: StateValues, e: Env) -> Value:
             value = e[name.uid] = collection(s, e)
-            return method(value, *[each(s, e) for each in arguments]) if isinstance(value, Forgotten) else usual(s, e)
+            return (
+                method(value, *[argument(s, e) for argument in arguments])
+                if isinstance(value, ForgottenCollection)
+                else usual(s, e)
+            )
 
         return operation
 
-    def _counted(self, evaluate: Eval) -> Eval:
+    def _with_metering(self, evaluate: Eval) -> Eval:
         def counted(s: StateValues, e: Env) -> Value:
             self._cases.meter.spend(5)
             value = evaluate(s, e)
@@ -190,7 +199,7 @@ class CaseEvaluator(Evaluator):
         return counted
 
     def _has_numbers(self, type_: t.Type) -> bool:
-        return any(isinstance(each, t.Int | t.Range | t.Order) for each in t.types_in(type_, self.spec))
+        return any(isinstance(part, t.Int | t.Range | t.Order) for part in t.types_in(type_, self.spec))
 
     def set_of(self, items: Collection[Value]) -> Value:
         try:
@@ -199,7 +208,7 @@ class CaseEvaluator(Evaluator):
             return reduce(lambda others, item: others | [item], items, ListSet(()))
 
     def choices(self, binder: ir.Binder) -> Callable[[StateValues, Env], Sequence[Value]]:
-        listed, spend = self._sorted(binder.domain) or super().choices(binder), self._cases.meter.spend
+        listed, spend = self._compile_sorted_members(binder.domain) or super().choices(binder), self._cases.meter.spend
 
         def counted(s: StateValues, e: Env) -> Sequence[Value]:
             values = listed(s, e)
@@ -208,8 +217,8 @@ class CaseEvaluator(Evaluator):
 
         return counted
 
-    def _sorted(self, domain: ir.Expr | None) -> Callable[[StateValues, Env], Sequence[Value]] | None:
-        """The members of a set that can be a `ListSet`, in order."""
+    def _compile_sorted_members(self, domain: ir.Expr | None) -> Callable[[StateValues, Env], Sequence[Value]] | None:
+        """Compile a function that lists the members of a set in order, if it can be a `ListSet`. Otherwise None."""
         match domain:
             case ir.Node(type=t.Set(item)) if self._has_numbers(item) and not isinstance(domain, ir.Interval):
                 members, key = self.compile(domain), self.domains.sort_key(item)
@@ -219,4 +228,4 @@ class CaseEvaluator(Evaluator):
 
 
 def _is_in(item: Value, whole: Value) -> bool:
-    return item in (whole if isinstance(whole, Forgotten) else [*whole])
+    return item in (whole if isinstance(whole, ForgottenCollection) else [*whole])

@@ -1,7 +1,7 @@
 """The abstract states of a system, and the steps between those in which the goal of a clause is pending.
 
-A step that changes nothing else chooses the names of the clause where its premise is true. The pool of a state is not
-part of its identity: it is the union of the pools of all runs that reach the state.
+A step that changes nothing else chooses the names of the clause where its premise is true. The may-set of a state is
+not part of its identity: it is the union of the may-sets of all runs that reach the state.
 
 A slow step is possible unless another fair step is certain. A tracked message of a set keeps it waiting too, if the
 network `drains`: the counterpart of a real run first receives all these, which then changes nothing.
@@ -19,50 +19,50 @@ from quorate.interpret.interpreter import State
 from quorate.language import ir
 from quorate.search.liveness.proving.abstraction.layouts import Layout, Layouts, Move
 from quorate.search.liveness.proving.abstraction.network import Network
-from quorate.search.liveness.proving.abstraction.pools import Pooled, Pools
+from quorate.search.liveness.proving.abstraction.pools import MaySets, MessageRange
 from quorate.search.liveness.proving.abstraction.shapes import Growth, Item, Shape
 from quorate.search.liveness.proving.abstraction.steps import Effect, Stepper, Steps
-from quorate.search.liveness.proving.abstraction.system import System
+from quorate.search.liveness.proving.abstraction.system import ClauseSystem
 from quorate.search.liveness.proving.abstraction.zones import ZERO, Point, Zone
 
 
 @dataclass(eq=False)
-class Scene:
+class SharedVariables:
     """The variables that some abstract states share, with their steps. The receipts of `idle` do nothing."""
 
     layout: Layout
     variables: Item
     state: State
     steps: dict[Item | None, list[Steps]] = field(default_factory=dict)
-    receipts: dict[Pooled, tuple[Item, list[Steps]]] = field(default_factory=dict)
+    receipts: dict[MessageRange, tuple[Item, list[Steps]]] = field(default_factory=dict)
     idle: int = 0
 
 
 class Edge(NamedTuple):
-    """A step. It gives the messages `pooled` to the pool, and may take one `from_pool`."""
+    """A step. It gives the messages `to_may_set` to the may-set, and may take the message `from_may_set`."""
 
     target: Node
     move: Move
     effect: Effect
-    pooled: Sequence[Item]
-    from_pool: Item | None
+    to_may_set: Sequence[Item]
+    from_may_set: Item | None
 
 
 @dataclass(eq=False)
 class Node:
-    """An abstract state. `flows` has all its successors, each with the bits of the pool that can remain."""
+    """An abstract state. `flows` has all its successors, each with the bits of the may-set that can remain."""
 
-    scene: Scene
+    scene: SharedVariables
     tracked: tuple[Item, ...]
     names: Item | None
     has_waited: bool  # some slow step has
     number: int
-    pool: int = 0
-    tried: int | None = None  # the part of the pool whose receipts were taken
+    may_set: int = 0
+    tried: int | None = None  # the part of the may-set whose receipts were taken
     flows: dict[tuple[Node, Move, bool], None] = field(default_factory=dict)
     edges: list[Edge] = field(default_factory=list)
     due: frozenset[Item] = frozenset()  # the enabled fairness groups
-    due_alone: frozenset[Item] = frozenset()  # those of slow steps that only the pool can keep waiting
+    due_alone: frozenset[Item] = frozenset()  # those of slow steps that only the may-set can keep waiting
     may_stop: bool = True  # false if a slow step is certain once no other is enabled
     may_last: bool = False  # the assumptions may hold, and the goal may be pending
     may_miss: bool = False  # the goal may be false
@@ -70,12 +70,12 @@ class Node:
     @cached_property
     def places(self) -> dict[Hashable, Point]:
         """The numbers of the state. The place of a tracked message has its position among those of its shape."""
-        found, earlier = dict[Hashable, Point](), Counter[Shape]()
+        places, earlier = dict[Hashable, Point](), Counter[Shape]()
         for item in filter(None, (self.scene.variables, self.names, *self.tracked)):
             owner = None if item is self.scene.variables else (item.shape, earlier[item.shape])
-            found.update(((owner, place), x) for place, x in zip(item.shape.places, item.points, strict=True))
+            places.update(((owner, place), x) for place, x in zip(item.shape.places, item.points, strict=True))
             earlier[item.shape] += 1
-        return found
+        return places
 
 
 class _Option(NamedTuple):
@@ -87,50 +87,55 @@ class _Option(NamedTuple):
 
 
 class Graph:
-    """It is empty until it is explored. Its methods raise the exceptions of `Stepper`."""
+    """The abstract graph of one clause, which is empty until it is explored.
 
-    def __init__(self, system: System, world: int, layouts: Layouts, network: Network, growth: Growth) -> None:
+    Its methods raise the exceptions of `Stepper`.
+    """
+
+    def __init__(self, system: ClauseSystem, world: int, layouts: Layouts, network: Network, growth: Growth) -> None:
         self.system, self.network, self._layouts, self.meter = system, network, layouts, layouts.cases.meter
-        self.pools = Pools(network.drained, self.meter)
+        self.may_sets = MaySets(network.drained, self.meter)
         self.nodes: dict[Hashable, Node] = {}
         self._stepper = Stepper(system.instance, world, layouts, network, growth)
-        self._scenes: dict[tuple[Layout, Item], Scene] = {}
+        self._scenes: dict[tuple[Layout, Item], SharedVariables] = {}
         self._todo = OrderedDict[Node, None]()
         self._initial = system.initial(world)
 
     def explore(self) -> None:
         for state in self._initial:
             self.meter.spend(20)
-            list(self._targets(Zone(), self._stepper.variables(state), (), None, has_waited=False))
+            list(self._target_nodes(Zone(), self._stepper.variables(state), (), None, has_waited=False))
         while self._todo:
             self._visit(self._todo.popitem(last=False)[0])
 
-    def receipts(self, scene: Scene, pooled: Pooled) -> tuple[Item, list[Steps]]:
-        """A message that stands for some of a pool, and the steps that take it."""
+    def receipts(self, scene: SharedVariables, pooled: MessageRange) -> tuple[Item, list[Steps]]:
+        """Return a message that represents a range of messages of the may-set, and the steps that take it."""
         if pooled not in scene.receipts:
-            zone, message = pooled.any_one(scene.layout.zone)
+            zone, message = pooled.representative(scene.layout.zone)
             scene.receipts[pooled] = message, self._new_steps(scene, zone, message)
         return scene.receipts[pooled]
 
-    def _steps(self, scene: Scene, message: Item | None) -> list[Steps]:
-        """The steps that take a tracked message, or those that take none."""
+    def _steps(self, scene: SharedVariables, message: Item | None) -> list[Steps]:
+        """Return the steps that take a tracked message, or those that take none."""
         if message not in scene.steps:
             scene.steps[message] = self._new_steps(scene, scene.layout.zone, message)
         return scene.steps[message]
 
-    def _new_steps(self, scene: Scene, zone: Zone, message: Item | None) -> list[Steps]:
-        actions = self.system.takers(message and message.shape.name)
-        return [self._stepper.steps(each, zone, scene.variables, scene.state, message) for each in actions]
+    def _new_steps(self, scene: SharedVariables, zone: Zone, message: Item | None) -> list[Steps]:
+        actions = self.system.receiving_actions(message and message.shape.name)
+        return [self._stepper.steps(action, zone, scene.variables, scene.state, message) for action in actions]
 
-    def _targets(
+    def _target_nodes(
         self, zone: Zone, variables: Item, tracked: Sequence[Item], names: Item | None, *, has_waited: bool
     ) -> Iterator[tuple[Node, Move]]:
-        """The abstract states for the cases of a state with unknown numbers."""
+        """Yield the abstract states for the cases of a state with unknown numbers."""
         items = (variables, *tracked, names) if names else (variables, *tracked)
         for move in self._layouts.moves(zone, items):
-            own, *others = move.renamed(items)
-            if (scene := self._scenes.get((move.layout, own))) is None:
-                scene = self._scenes[move.layout, own] = Scene(move.layout, own, self._stepper.state(move.layout, own))
+            new_variables, *others = move.rename_items(items)
+            if (scene := self._scenes.get((move.layout, new_variables))) is None:
+                scene = self._scenes[move.layout, new_variables] = SharedVariables(
+                    move.layout, new_variables, self._stepper.state(move.layout, new_variables)
+                )
             chosen = others.pop() if names else None
             if (node := self.nodes.get(key := (scene, tuple(others), chosen, has_waited))) is None:
                 node = self.nodes[key] = Node(*key, len(self.nodes))
@@ -138,83 +143,95 @@ class Graph:
             yield node, move
 
     def _visit(self, node: Node) -> None:
+        """Take the steps from a node that were not tried yet, and pass its may-set on to its successors."""
         if node.tried is None:
-            node.tried = 0 if self._is_needed(node) else -1
-            for steps, tracked, _ in self._options(node) if node.tried == 0 else ():
+            node.tried = 0 if self._evaluate_property(node) else -1
+            for steps, tracked, _ in self._tracked_step_options(node) if node.tried == 0 else ():
                 for zone, effect in steps.cases:
-                    self._step(node, steps.action, zone, effect, tracked, None)
-        scene, new = node.scene, node.pool & ~node.tried & ~node.scene.idle
+                    self._add_step(node, steps.action, zone, effect, tracked, None)
+        scene, new = node.scene, node.may_set & ~node.tried & ~node.scene.idle
         node.tried |= new
-        for bit, pooled in self.pools.parts(new):
+        for bit, pooled in self.may_sets.split_bits(new):
             message, receipts = self.receipts(scene, pooled)
             active = [(x.action, zone, effect) for x in receipts for zone, effect in x.cases if not effect.is_idle]
             scene.idle |= 0 if active else bit
             for action, zone, effect in active:
-                self._step(node, action, zone, effect, node.tracked, message)
+                self._add_step(node, action, zone, effect, node.tracked, message)
         self.meter.spend(len(node.flows))
-        for target, move, waits in node.flows if node.pool else ():
-            self._fill(target, self.pools.after(move, node.pool & ~self.pools.drained if waits else node.pool))
+        for target, move, waits in node.flows if node.may_set else ():
+            self._extend_may_set(
+                target, self.may_sets.after_move(move, node.may_set & ~self.may_sets.drained if waits else node.may_set)
+            )
 
-    def _is_needed(self, node: Node) -> bool:
+    def _evaluate_property(self, node: Node) -> bool:
         """Evaluate the formulas of the property, and return whether a violation can go on from the state."""
         clause, scene = self.system.clause, node.scene
 
         def may_be(formula: ir.Expr, *, truth: bool) -> bool:
-            return truth in self._stepper.truths(formula, scene.layout.zone, scene.state, node.names)
+            return truth in self._stepper.truth_values(formula, scene.layout.zone, scene.state, node.names)
 
-        is_assumed = all(may_be(each, truth=True) for each in self.system.assumed)
+        is_assumed = all(may_be(formula, truth=True) for formula in self.system.assumed)
         if node.names is None:
-            for zone, names in self._stepper.beginnings(scene.layout.zone, scene.state):
-                targets = self._targets(zone, scene.variables, node.tracked, names, has_waited=node.has_waited)
-                node.flows.update(dict.fromkeys((*each, False) for each in targets))
+            for zone, names in self._stepper.premise_cases(scene.layout.zone, scene.state):
+                targets = self._target_nodes(zone, scene.variables, node.tracked, names, has_waited=node.has_waited)
+                node.flows.update(dict.fromkeys((*target_and_move, False) for target_and_move in targets))
             return clause.premise is not None
         node.may_miss = may_be(clause.goal, truth=False)
         is_pending = node.may_miss or clause.form == "eventually always"
         node.may_last = is_pending and is_assumed
         return is_pending
 
-    def _options(self, node: Node) -> list[_Option]:
-        """The steps that need no pool. Records what they mean for fairness."""
+    def _tracked_step_options(self, node: Node) -> list[_Option]:
+        """Return the steps that take no message from the may-set, and record in the node which groups are due."""
         system, network, tracked = self.system, self.network, node.tracked
-        found = [_Option(each, tracked, each.busy) for each in self._steps(node.scene, None)]
-        for i in network.receivable(tracked):
+        options = [_Option(steps, tracked, steps.busy) for steps in self._steps(node.scene, None)]
+        for i in network.receivable_positions(tracked):
             drains = network.drains and not network.kind_of(tracked[i].shape).consumed
-            for each in self._steps(node.scene, tracked[i]):
-                found.append(_Option(each, tracked[:i] + tracked[i + 1 :], each.busy or (drains and bool(each.due))))
+            for steps in self._steps(node.scene, tracked[i]):
+                options.append(
+                    _Option(steps, tracked[:i] + tracked[i + 1 :], steps.busy or (drains and bool(steps.due)))
+                )
         waiting = system.slow if system.is_slow(node.scene.state) else ()
-        slow, others = ([x for x in found if (x.steps.action in waiting) == each] for each in (True, False))
-        awaited = [each for each in others if each.steps.action in system.awaited]
-        node.due = frozenset().union(*(each.steps.due for each in others))
-        node.may_stop = not any(each.busy for each in slow)
-        if not any(effect.group for each in awaited for _, effect in each.steps.cases):
-            node.due_alone = frozenset().union(*(each.steps.due for each in slow))
-        return others if any(each.busy for each in awaited) else found
+        slow, others = (
+            [x for x in options if (x.steps.action in waiting) == is_waiting] for is_waiting in (True, False)
+        )
+        awaited = [option for option in others if option.steps.action in system.awaited]
+        node.due = frozenset().union(*(option.steps.due for option in others))
+        node.may_stop = not any(option.busy for option in slow)
+        if not any(effect.group for option in awaited for _, effect in option.steps.cases):
+            node.due_alone = frozenset().union(*(option.steps.due for option in slow))
+        return others if any(option.busy for option in awaited) else options
 
-    def _step(
-        self, node: Node, action: int, zone: Zone, effect: Effect, tracked: Sequence[Item], from_pool: Item | None
+    def _add_step(
+        self, node: Node, action: int, zone: Zone, effect: Effect, tracked: Sequence[Item], from_may_set: Item | None
     ) -> None:
+        """Add the targets of a step to the graph, with its edges and the messages that it gives to their may-sets."""
         self.meter.spend(10)
         waits = action in self.system.slow and self.system.is_slow(node.scene.state)
         has_waited = node.has_waited or (waits and self.network.tracks_latest)
 
         def matters(message: Item) -> bool:
-            """A guess whether progress can depend on a message. Old ones, and answers to these, seldom help."""
-            if has_waited != bool(self.system.slow) or (from_pool and not effect.changes and message not in tracked):
+            """Guess whether progress can depend on a message. Old ones, and answers to these, seldom help."""
+            if has_waited != bool(self.system.slow) or (from_may_set and not effect.changes and message not in tracked):
                 return False
-            known = ZERO, *effect.variables.points
-            return all(any(zone.is_exact(each, other) for other in known) for each in message.points)
+            reference_points = ZERO, *effect.variables.points
+            return all(any(zone.is_exact(point, other) for other in reference_points) for point in message.points)
 
-        kept, pooled = self.network.after(tracked, effect.sent, effect.emptied, matters)
-        for each in pooled:
-            self._layouts.copied(zone, each)
-        for target, move in self._targets(zone, effect.variables, kept, node.names, has_waited=has_waited):
+        still_tracked, to_may_set = self.network.track_after_step(tracked, effect.sent, effect.emptied, matters)
+        for message in to_may_set:
+            self._layouts.relate_copied_lines(zone, message)
+        for target, move in self._target_nodes(
+            zone, effect.variables, still_tracked, node.names, has_waited=has_waited
+        ):
             node.flows[target, move, waits] = None
-            for each in pooled:
-                self._fill(target, self.pools.of(Pooled.of(each).after(move)))
+            for message in to_may_set:
+                self._extend_may_set(
+                    target, self.may_sets.bits_for(MessageRange.from_message(message).after_move(move))
+                )
             if node.may_last and action not in self.system.excluded:
-                node.edges.append(Edge(target, move, effect, pooled, from_pool))
+                node.edges.append(Edge(target, move, effect, to_may_set, from_may_set))
 
-    def _fill(self, node: Node, pool: int) -> None:
-        if pool & ~node.pool:
-            node.pool |= pool
+    def _extend_may_set(self, node: Node, bits: int) -> None:
+        if bits & ~node.may_set:
+            node.may_set |= bits
             self._todo[node] = None

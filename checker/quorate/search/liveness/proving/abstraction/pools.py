@@ -1,4 +1,4 @@
-"""Pools: the messages that may be in transit besides the tracked ones, as sets of bits."""
+"""May-sets: the messages that may be in transit besides the tracked ones, as sets of bits."""
 
 from __future__ import annotations
 
@@ -12,61 +12,66 @@ from quorate.search.liveness.proving.abstraction.zones import Zone
 from quorate.support.work import Meter
 
 
-class Pooled(NamedTuple):
+class MessageRange(NamedTuple):
     """The messages of a shape whose numbers are in these regions."""
 
     shape: Shape
     regions: tuple[Region, ...]
 
     @staticmethod
-    def of(message: Item) -> Pooled:
-        return Pooled(message.shape, tuple(Region(each, each) for each in message.points))
+    def from_message(message: Item) -> MessageRange:
+        return MessageRange(message.shape, tuple(Region(point, point) for point in message.points))
 
-    def after(self, move: Move) -> Iterator[Pooled]:
-        """The same messages in the regions of the next layout, with others."""
-        return (Pooled(self.shape, each) for each in product(*map(move.regions, self.shape.lines, self.regions)))
+    def after_move(self, move: Move) -> Iterator[MessageRange]:
+        """Yield the ranges in the next layout that cover these messages. They can contain others too."""
+        return (
+            MessageRange(self.shape, regions) for regions in product(*map(move.regions, self.shape.lines, self.regions))
+        )
 
-    def any_one(self, zone: Zone) -> tuple[Zone, Item]:
-        """One of these messages, with the zone that has its numbers."""
+    def representative(self, zone: Zone) -> tuple[Zone, Item]:
+        """Return one of these messages, with the zone that has its numbers."""
         points = []
         for line, (least, greatest) in zip(self.shape.lines, self.regions, strict=True):
-            zone, point = (zone, least) if least == greatest else zone.with_unknown(line, least, greatest)
+            zone, point = (zone, least) if least == greatest else zone.add_unknown(line, least, greatest)
             points.append(point)
         return zone, Item(self.shape, tuple(points))
 
 
-class Pools:
-    """Gives out the bits. `drained` has those of some kinds."""
+class MaySets:
+    """Represents may-sets as integers, with a bit for each range of messages.
+
+    `drained` has the bits of the kinds that the constructor is given.
+    """
 
     def __init__(self, drained: Collection[Hashable], meter: Meter) -> None:
         self._kinds, self._meter, self.drained = drained, meter, 0
-        self._bits: dict[Pooled, int] = {}
-        self._messages: dict[int, Pooled] = {}
+        self._bits: dict[MessageRange, int] = {}
+        self._messages: dict[int, MessageRange] = {}
         self._after: dict[tuple[Move, int], int] = {}
 
-    def of(self, messages: Iterable[Pooled]) -> int:
-        pool = 0
-        for each in messages:
+    def bits_for(self, messages: Iterable[MessageRange]) -> int:
+        bits = 0
+        for message_range in messages:
             self._meter.spend(1 + len(self._bits) // 500)
-            if each not in self._bits:
-                bit = self._bits[each] = 1 << len(self._bits)
-                self._messages[bit] = each
-                self.drained |= bit * (each.shape.name in self._kinds)
-            pool |= self._bits[each]
-        return pool
+            if message_range not in self._bits:
+                bit = self._bits[message_range] = 1 << len(self._bits)
+                self._messages[bit] = message_range
+                self.drained |= bit * (message_range.shape.name in self._kinds)
+            bits |= self._bits[message_range]
+        return bits
 
-    def parts(self, pool: int) -> Iterator[tuple[int, Pooled]]:
-        """The bits of a pool, with their messages."""
-        while pool:
-            yield (bit := pool & -pool), self._messages[bit]
-            pool ^= bit
+    def split_bits(self, bits: int) -> Iterator[tuple[int, MessageRange]]:
+        """Yield the bits of a may-set, with their messages."""
+        while bits:
+            yield (bit := bits & -bits), self._messages[bit]
+            bits ^= bit
 
-    def after(self, move: Move, pool: int) -> int:
-        """The pool in the next layout."""
-        if (found := self._after.get((move, pool))) is None:
-            self._meter.spend(pool.bit_count())
-            found = 0
-            for bit, messages in self.parts(pool):
-                found |= self.of(messages.after(move)) if bit == pool else self.after(move, bit)
-            self._after[move, pool] = found
-        return found
+    def after_move(self, move: Move, bits: int) -> int:
+        """Return the may-set in the next layout."""
+        if (moved := self._after.get((move, bits))) is None:
+            self._meter.spend(bits.bit_count())
+            moved = 0
+            for bit, messages in self.split_bits(bits):
+                moved |= self.bits_for(messages.after_move(move)) if bit == bits else self.after_move(move, bit)
+            self._after[move, bits] = moved
+        return moved

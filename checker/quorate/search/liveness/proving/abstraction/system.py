@@ -38,10 +38,13 @@ ALLOWED = Allowlist(
 )
 
 
-def systems(spec: ir.Spec, decl: ir.InstanceDecl) -> Iterator[System]:
-    """Those for the clauses of a result of `for_liveness` with one property. Raises Unsupported and SpecError."""
+def clause_systems(spec: ir.Spec, decl: ir.InstanceDecl) -> Iterator[ClauseSystem]:
+    """Yield a system for each clause of a result of `for_liveness` with one property.
+
+    Raises Unsupported and SpecError.
+    """
     observed = (b for clause in spec.liveness[0].clauses if needs_observers(clause) for b in clause.binders)
-    names_fit = not any(computes_integers(spec, each) for each in observed)  # into variables of their types
+    names_fit = not any(computes_integers(spec, binder) for binder in observed)  # into variables of their types
     if ALLOWED.obstacle(spec) or not names_fit or not _has_plain_messages(spec):
         raise Unsupported
     for part in split_liveness(without_outcomes(with_fair_copies(spec))):
@@ -50,31 +53,35 @@ def systems(spec: ir.Spec, decl: ir.InstanceDecl) -> Iterator[System]:
             one = replace(part, liveness=(replace(property_, clauses=(clause,)),))
             if not _has_plain_handlers(one) or not _sees_no_bound(one, decl):
                 raise Unsupported
-            yield System(one, decl)
+            yield ClauseSystem(one, decl)
 
 
 def _has_plain_messages(spec: ir.Spec) -> bool:
-    """Whether the network starts empty, and each kind is in one variable.
+    """Return whether the network starts empty, and each kind is in one variable.
 
     On fair-lossy links, an idle arrival is a step too. The observers here miss it, so they may only watch for a goal
     that is always defined.
     """
     (property_,) = spec.liveness
-    stores = [each for each in spec.variables if each.holds_messages]
-    sets = {each.message for each in stores if each.kind == "sent"}
-    watches = bool(property_.assumed_of_steps) or any(each.taken for each in property_.recurring)
-    watches |= any(each.trigger or (each.taken and each.form != "eventually") for each in property_.clauses)
-    watches |= not all(Analysis(spec).is_total(each.where, each.condition) for each in monitored_steps(property_))
+    stores = [variable for variable in spec.variables if variable.holds_messages]
+    sets = {store.message for store in stores if store.kind == "sent"}
+    observes_steps = bool(property_.assumed_of_steps) or any(recurrence.taken for recurrence in property_.recurring)
+    observes_steps |= any(
+        clause.trigger or (clause.taken and clause.form != "eventually") for clause in property_.clauses
+    )
+    observes_steps |= not all(
+        Analysis(spec).is_total(step.where, step.condition) for step in monitored_steps(property_)
+    )
     return (
-        all(is_empty_network(each.initial) for each in stores)
+        all(is_empty_network(store.initial) for store in stores)
         and all(spec.network_of(a.message).kind == "set" for a in spec.actions if a.takes_message and a.message in sets)
-        and not any(each.sends_queued_message for each in spec.actions)
-        and not (watches and any(each.fair for each in spec.networks))
+        and not any(action.sends_queued_message for action in spec.actions)
+        and not (observes_steps and any(network.fair for network in spec.networks))
     )
 
 
 def _has_plain_handlers(spec: ir.Spec) -> bool:
-    """Whether the only fair steps that take a message are handlers, which are fair to each one at all times."""
+    """Return whether the only fair steps that take a message are handlers, which are fair to each one at all times."""
     return all(
         action.kind == "on"
         and action.fairness.where is None
@@ -86,25 +93,25 @@ def _has_plain_handlers(spec: ir.Spec) -> bool:
 
 
 def _sees_no_bound(spec: ir.Spec, decl: ir.InstanceDecl) -> bool:
-    """Whether only names of the clause, and the keys of maps with one value, range over a whole counter.
+    """Return whether only names of the clause, and the keys of maps with one value, range over a whole counter.
 
     Constants and initial states are computed in the instance. There, updates could fill such a map.
     """
-    ranges = [each for each in walk_parts(spec) if isinstance(each, t.Range)]
+    ranges = [part for part in walk_parts(spec) if isinstance(part, t.Range)]
     start = walk_with_callees(
         spec, (spec.properties, spec.variables, spec.initially, decl.constants, decl.quorums, ranges)
     )
-    if any(isinstance(each, ir.WithAt) and can_grow(spec, each.type) for each in start):
+    if any(isinstance(part, ir.WithAt) and can_grow(spec, part.type) for part in start):
         return False
     (clause,) = spec.liveness[0].clauses
     counters = {b.uid for b in clause.binders if b.domain is None and is_counter(spec, b.type)}
     maps = (x for x in walk_parts(spec) if isinstance(x, ir.MapOf) and is_counter(spec, x.binder.type))
-    keys = {each.binder.uid for each in maps} - {x.uid for x in walk_parts(spec) if isinstance(x, ir.Local)}
+    keys = {map_expr.binder.uid for map_expr in maps} - {x.uid for x in walk_parts(spec) if isinstance(x, ir.Local)}
     is_free = all(counters.isdisjoint(free_uids(b.domain)) for b in clause.binders if b.domain)
     return is_free and scope.bounds_only_stop_steps(spec, decl, counters | keys)
 
 
-class System:
+class ClauseSystem:
     """A spec whose slow steps do not wait yet. `slow`, `awaited`, `excluded` and `strong` have numbers of actions."""
 
     def __init__(self, spec: ir.Spec, decl: ir.InstanceDecl) -> None:
@@ -119,42 +126,42 @@ class System:
         self.strong = frozenset(
             leaders[i] for i, a in actions.items() if a.fairness and a.fairness.strength == "strong"
         )
-        self.spec = replace(spec, actions=tuple(map(_without_waiting, spec.actions)))
+        self.spec = replace(spec, actions=tuple(map(_without_slow_guard, spec.actions)))
         self.instance = instantiate(self.spec, decl)
         self._interpreter = Interpreter(self.instance)
-        self._flags = [i for i, each in enumerate(spec.variables) if each.origin is ir.Origin.SLOWING]
+        self._flags = [i for i, variable in enumerate(spec.variables) if variable.origin is ir.Origin.SLOWING]
         self._received: dict[Hashable, str | None] = {i: a.message for i, a in actions.items() if a.takes_message}
 
     @property
     def clocks(self) -> frozenset[int]:
         """The positions of the variables that a step increments. There are none if old numbers are collected."""
-        spec, found = self.spec, set[str]()
+        spec, incremented_names = self.spec, set[str]()
         parts = (x for v in spec.variables if not v.holds_messages for x in t.types_in(v.type, spec))
-        if any(can_grow(spec, each) and not isinstance(each, t.Map) for each in parts):
+        if any(can_grow(spec, part) and not isinstance(part, t.Map) for part in parts):
             return frozenset()
-        for each in (x for x in walk_with_callees(spec, spec.actions) if isinstance(x, ir.Assign)):
-            for operand in filter(None, (increment_operand(spec, x) for x in subterms(each.value))):
+        for assignment in (x for x in walk_with_callees(spec, spec.actions) if isinstance(x, ir.Assign)):
+            for operand in filter(None, (increment_operand(spec, x) for x in subterms(assignment.value))):
                 while isinstance(operand, ir.At | ir.FieldOf | ir.Unwrap):
                     operand = operand.operand
-                if isinstance(operand, ir.Read) and operand.name == each.variable:
-                    found.add(each.variable)
-        return frozenset(i for i, each in enumerate(spec.variables) if each.name in found)
+                if isinstance(operand, ir.Read) and operand.name == assignment.variable:
+                    incremented_names.add(assignment.variable)
+        return frozenset(i for i, variable in enumerate(spec.variables) if variable.name in incremented_names)
 
     def is_slow(self, state: State) -> bool:
         return any(state[i] for i in self._flags)
 
-    def received_by(self, action: Hashable) -> str | None:
-        """The kind of messages that the action with this number takes from the network."""
+    def kind_received_by(self, action: Hashable) -> str | None:
+        """Return the kind of messages that the action with this number takes from the network."""
         return self._received.get(action)
 
-    def takers(self, kind: Hashable) -> list[int]:
-        """The actions that take a message of this kind. For None, those that take none."""
-        return [each for each in range(len(self.spec.actions)) if self.received_by(each) == kind]
+    def receiving_actions(self, kind: Hashable) -> list[int]:
+        """Return the actions that take a message of this kind. For None, those that take none."""
+        return [action for action in range(len(self.spec.actions)) if self.kind_received_by(action) == kind]
 
-    def initial(self, world: int) -> Iterator[State]:
-        return initial_states(self._interpreter, world)
+    def initial(self, valuation: int) -> Iterator[State]:
+        return initial_states(self._interpreter, valuation)
 
 
-def _without_waiting(action: ir.ActionDecl) -> ir.ActionDecl:
+def _without_slow_guard(action: ir.ActionDecl) -> ir.ActionDecl:
     body = (x for x in action.body if not (isinstance(x, ir.Require) and x.origin is ir.Origin.NOTHING_DUE))
     return replace(action, body=tuple(body))

@@ -16,7 +16,7 @@ class Unsupported(Exception):
     """The abstraction does not have an operation of the spec."""
 
 
-class Refined(Exception):
+class AbstractionChanged(Exception):
     """The abstraction has changed, so its graph must be built again."""
 
 
@@ -34,43 +34,43 @@ ZERO = Point(0)
 
 
 class Zone:
-    """A closed difference-bound matrix: `most[a][b]` is the greatest value of a - b. It never changes.
+    """A closed difference-bound matrix: `matrix[a][b]` is the greatest value of a - b. It never changes.
 
     `lines` has a label for each unknown, which means nothing here.
     """
 
     def __init__(self, most: tuple[tuple[float, ...], ...] = ((0,),), lines: tuple[int, ...] = (-1,)) -> None:
-        self.most, self.lines = most, lines
+        self.matrix, self.lines = most, lines
         self._derived: dict[object, Zone] = {}
 
-    def greatest(self, a: Point, b: Point) -> float:
-        """The greatest value of a - b."""
-        return self.most[a.unknown][b.unknown] + a.offset - b.offset
+    def max_difference(self, a: Point, b: Point) -> float:
+        """Return the greatest value of a - b."""
+        return self.matrix[a.unknown][b.unknown] + a.offset - b.offset
 
     def is_exact(self, a: Point, b: Point) -> bool:
-        """Whether a - b has only one value."""
-        return self.most[a.unknown][b.unknown] == -self.most[b.unknown][a.unknown]
+        """Return whether a - b has only one value."""
+        return self.matrix[a.unknown][b.unknown] == -self.matrix[b.unknown][a.unknown]
 
-    def where(self, a: Point, b: Point) -> Zone:
-        """The part of the zone with a <= b, which must not be empty."""
-        if (found := self._derived.get((a, b))) is None:
-            assert self.greatest(b, a) >= 0
-            onwards = [b.offset - a.offset + each for each in self.most[b.unknown]]
-            most = tuple(
+    def assume_at_most(self, a: Point, b: Point) -> Zone:
+        """Return the part of the zone with a <= b, which must not be empty."""
+        if (zone := self._derived.get((a, b))) is None:
+            assert self.max_difference(b, a) >= 0
+            onwards = [b.offset - a.offset + bound for bound in self.matrix[b.unknown]]
+            matrix = tuple(
                 tuple([min(old, row[a.unknown] + new) for old, new in zip(row, onwards, strict=True)])
-                for row in self.most
+                for row in self.matrix
             )
-            found = self._derived[a, b] = Zone(most, self.lines)
-        return found
+            zone = self._derived[a, b] = Zone(matrix, self.lines)
+        return zone
 
-    def with_unknown(self, line: int, least: Point = ZERO, greatest: Point | None = None) -> tuple[Zone, Point]:
-        """The zone with one more unknown between these points, and that unknown."""
+    def add_unknown(self, line: int, least: Point = ZERO, greatest: Point | None = None) -> tuple[Zone, Point]:
+        """Return the zone with one more unknown between these points, and that unknown."""
         if line not in self._derived:
-            most = (*((*row, row[0]) for row in self.most), (*[inf] * len(self.most), 0))
-            self._derived[line] = Zone(most, (*self.lines, line))
-        new = Point(len(self.most))
-        above = self._derived[line].where(least, new)
-        return above if greatest is None else above.where(new, greatest), new
+            matrix = (*((*row, row[0]) for row in self.matrix), (*[inf] * len(self.matrix), 0))
+            self._derived[line] = Zone(matrix, (*self.lines, line))
+        new = Point(len(self.matrix))
+        above = self._derived[line].assume_at_most(least, new)
+        return above if greatest is None else above.assume_at_most(new, greatest), new
 
 
 class Cases:
@@ -80,55 +80,66 @@ class Cases:
     """
 
     def __init__(self, meter: Meter, doubted: Callable[[int, int], None]) -> None:
-        self.zone, self.meter, self._doubted = Zone(), meter, doubted
+        self.zone, self.meter, self._on_split = Zone(), meter, doubted
         self._given: list[bool] = []
         self._answers: list[bool] = []
         self.guesses: dict[Hashable, Any] = {}  # what the current case has chosen for other unknown values
 
-    def of(self, zone: Zone, function: Callable[[], _T]) -> list[tuple[Zone, _T]]:
-        """The result of each case, with its part of the zone. The function must not call this method."""
-        found, todo = [], list[tuple[list[bool], int]]([([], -1)])
+    def run_all_cases(self, zone: Zone, function: Callable[[], _T]) -> list[tuple[Zone, _T]]:
+        """Run a function in each case, and return each result with its part of the zone.
+
+        The function must not call this method.
+        """
+        results, todo = [], list[tuple[list[bool], int]]([([], -1)])
         while todo:
             self.meter.spend(10)
             answers, changed = todo.pop()
             self._given = [*answers[:changed], False] if answers else []
             self.zone, self._answers, self.guesses = zone, [], {}
             result = function()
-            found.append((self.zone, result))
+            results.append((self.zone, result))
             todo += ((self._answers, i) for i in range(len(self._given), len(self._answers)))
-        return found
+        return results
 
-    def either(self) -> bool:
-        """True in one case, and false in another."""
+    def split_case(self) -> bool:
+        """Split the current case in two: return True in one of them, and False in the other."""
         self.meter.spend(5)
         asked = len(self._answers)
         self._answers.append(answer := asked >= len(self._given) or self._given[asked])
         return answer
 
-    def at_most(self, a: Point, b: Point) -> bool:
+    def is_at_most(self, a: Point, b: Point) -> bool:
+        """Return whether a <= b in the current case, which is split if its zone leaves that open."""
         zone = self.zone
         self.meter.spend(1)
-        if zone.greatest(a, b) <= 0:
+        if zone.max_difference(a, b) <= 0:
             return True
-        if zone.greatest(b, a) < 0:
+        if zone.max_difference(b, a) < 0:
             return False
-        self._doubted(zone.lines[a.unknown], zone.lines[b.unknown])
-        answer = self.either()
-        self.zone = zone.where(a, b) if answer else zone.where(b.plus(1), a)
+        self._on_split(zone.lines[a.unknown], zone.lines[b.unknown])
+        answer = self.split_case()
+        self.zone = zone.assume_at_most(a, b) if answer else zone.assume_at_most(b.plus(1), a)
         return answer
 
     def number(self, point: Point) -> Number | int:
-        """The value of a point for the interpreter."""
+        """Return the value of a point for the interpreter."""
         return self.sum([point.unknown], [0], point.offset)
 
     def sum(self, added: list[int], subtracted: list[int], offset: int) -> Number | int:
-        """The sum of unknowns and an offset. At most one of each sign may be left after known differences cancel."""
-        most, left = self.zone.most, []
+        """Return the sum of unknowns and an offset.
+
+        At most one of each sign may be left after known differences cancel.
+        """
+        matrix, left = self.zone.matrix, []
         for a in added:
-            if (b := next((each for each in subtracted if most[a][each] == -most[each][a]), None)) is None:
+            if (
+                b := next(
+                    (candidate for candidate in subtracted if matrix[a][candidate] == -matrix[candidate][a]), None
+                )
+            ) is None:
                 left.append(a)
             else:
-                offset += int(most[a][b])
+                offset += int(matrix[a][b])
                 subtracted.remove(b)
         if len(left) > 1:
             raise Unsupported
@@ -147,7 +158,7 @@ class Opaque:
     def __init_subclass__(cls) -> None:
         binary = "add", "sub", "mul", "divmod", "and", "or", "xor"
         others = "lt le gt ge neg hash bool index iter len contains getitem"
-        for name in (*binary, *(f"r{each}" for each in binary), *others.split()):
+        for name in (*binary, *(f"r{operator}" for operator in binary), *others.split()):
             if vars(cls).get(f"__{name}__") is None:
                 setattr(cls, f"__{name}__", refuse)
 
@@ -178,9 +189,9 @@ class Number(Opaque):
     def __le__(self, other: Number | float) -> bool:
         if isinstance(other, Number):
             if self.minus == other.minus:
-                return self._cases.at_most(self.point, other.point)
+                return self._cases.is_at_most(self.point, other.point)
             return self - other <= 0
-        return other == inf or (other != -inf and self._cases.at_most(self.point, Point(self.minus, int(other))))
+        return other == inf or (other != -inf and self._cases.is_at_most(self.point, Point(self.minus, int(other))))
 
     def __lt__(self, other: Number | float) -> bool:
         return self + 1 <= other
@@ -195,16 +206,16 @@ class Number(Opaque):
         return isinstance(other, Number | int | float) and self <= other and self >= other
 
     def __index__(self) -> int:
-        """The exact value, if there are finitely many cases."""
+        """Return the exact value, if there are finitely many cases."""
         zone, minus = self._cases.zone, Point(self.minus)
-        least, greatest = -zone.greatest(minus, self.point), zone.greatest(self.point, minus)
+        least, greatest = -zone.max_difference(minus, self.point), zone.max_difference(self.point, minus)
         return refuse() if greatest - least == inf else next(i for i in count(int(least)) if self <= i)
 
     __radd__ = __add__
 
 
 def point_of(value: Number | int) -> Point:
-    """The point for the value of a counter, which must not be negative."""
+    """Return the point for the value of a counter, which must not be negative."""
     if value < 0 or (isinstance(value, Number) and value.minus):
         raise Unsupported
     return value.point if isinstance(value, Number) else Point(0, value)
