@@ -190,10 +190,10 @@ def joined(*parts):
     return files.read_bytes("log")
 
 
-@pytest.mark.parametrize("block", [7, files.BLOCK])
+@pytest.mark.parametrize("block", [7, files.BLOCK_SIZE])
 @pytest.mark.parametrize("first", PACKERS)
 def test_all_compressed_parts_of_a_joined_file_are_read(first, block, monkeypatch):
-    monkeypatch.setattr(files, "BLOCK", block)
+    monkeypatch.setattr(files, "BLOCK_SIZE", block)
     rest = SECOND[: 4 * block]
     for pack in PACKERS.values():
         assert joined(PACKERS[first](FIRST), bytes(12), pack(b""), pack(rest), bytes(4)) == FIRST + rest
@@ -201,7 +201,7 @@ def test_all_compressed_parts_of_a_joined_file_are_read(first, block, monkeypatc
 
 @pytest.mark.parametrize("method", PACKERS)
 def test_compressed_and_plain_parts_cannot_be_mixed(method, monkeypatch):
-    monkeypatch.setattr(files, "BLOCK", 7)
+    monkeypatch.setattr(files, "BLOCK_SIZE", 7)
     pack = PACKERS[method]
     with pytest.raises(SpecError, match="followed by other data"):
         joined(pack(FIRST), b"\n")

@@ -44,7 +44,7 @@ EQUAL_LIES = Limit("equal lies in transit", 1)
 """The limit of an instance without `messages <= n` whose spec could notice a repeated lie."""
 
 
-def stored_bound(text: str) -> Bound:
+def parse_bound(text: str) -> Bound:
     """The inverse of `str`. Version 1 of the verdict format, and so `Census.bounds`, has bounds as text."""
     if text.startswith("constraint "):
         return Constraint(text.removeprefix("constraint "))

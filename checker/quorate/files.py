@@ -21,7 +21,7 @@ from quorate.source import Diagnostic, SpecError
 from quorate.support.nesting import stack_limit
 
 STANDARD_INPUT: Final = "-"
-BLOCK: Final = 1 << 16
+BLOCK_SIZE: Final = 1 << 16
 
 observers: Final[list[Callable[[str], None]]] = []
 """They get the name of each file before it is opened."""
@@ -63,7 +63,7 @@ _Pause = TypeVar("_Pause", bytes, None)
 def read_bytes(name: str, most: int | None = None) -> bytes:
     """The content of a file as UTF-8, or its start if it has more than `most` bytes. Raises SpecError."""
     content = bytearray()
-    with closing(blocks(name)) as parts:
+    with closing(read_blocks(name)) as parts:
         for block in parts:
             content += block
             if most is not None and len(content) > most:
@@ -78,7 +78,7 @@ def read_text(name: str) -> str:
         return text_of(content, "strict")
     except UnicodeDecodeError as error:
         line = content.count(b"\n", 0, error.start) + 1
-        raise refused("Q0703", name, f"line {line} is not UTF-8", "save it with the encoding UTF-8") from None
+        raise read_error("Q0703", name, f"line {line} is not UTF-8", "save it with the encoding UTF-8") from None
 
 
 def read_toml(name: str) -> dict[str, Any]:
@@ -100,48 +100,48 @@ def text_of(content: bytes, errors: str = "replace") -> str:
     return content.decode("utf-8-sig", errors).replace("\r\n", "\n").replace("\r", "\n")
 
 
-def lines(name: str) -> Iterator[bytes]:
+def read_file_lines(name: str) -> Iterator[bytes]:
     """The lines of a file as UTF-8, with their line ends. Raises SpecError."""
-    return split_lines(name, blocks(name))
+    return split_lines(name, read_blocks(name))
 
 
-def blocks(name: str) -> Generator[bytes, None, None]:
+def read_blocks(name: str) -> Generator[bytes, None, None]:
     """The content of a file as UTF-8, in parts. Raises SpecError (Q0701, Q0702, Q0705, Q1020)."""
-    with opened(name) as stream:
+    with open_stored(name) as stream:
         try:
-            yield from as_utf8(unmixed(name, _unpacked(name, stream)))
+            yield from as_utf8(reject_mixed_content(name, _decompress(name, stream)))
         except OSError as error:
-            raise unreadable(name, error) from None
+            raise unreadable_error(name, error) from None
 
 
-def opened(name: str) -> io.BufferedReader:
+def open_stored(name: str) -> io.BufferedReader:
     """The bytes of a file as they are stored. Raises SpecError (Q0701, Q0702, Q0705)."""
     for observe in observers:
         observe(name)
     try:
         return open(0, "rb", closefd=False) if name == STANDARD_INPUT else open(name, "rb")
     except (OSError, ValueError) as error:
-        raise unreadable(name, error) from None
+        raise unreadable_error(name, error) from None
 
 
-def unreadable(name: str, error: OSError | ValueError) -> SpecError:
+def unreadable_error(name: str, error: OSError | ValueError) -> SpecError:
     """The error for a file that cannot be opened or read."""
     if isinstance(error, FileNotFoundError):
         return SpecError([Diagnostic("Q0701", f"there is no file `{name}`", hint="check the path")])
     if isinstance(error, IsADirectoryError):
         return SpecError([Diagnostic("Q0702", f"`{name}` is a directory", hint="name one of its files")])
     reason = error.strerror if isinstance(error, OSError) and error.strerror else str(error)
-    return refused("Q0705", name, reason, "check its name and its permissions")
+    return read_error("Q0705", name, reason, "check its name and its permissions")
 
 
-def refused(code: str, name: str, reason: str, hint: str) -> SpecError:
+def read_error(code: str, name: str, reason: str, hint: str) -> SpecError:
     return SpecError([Diagnostic(code, f"`{name}` cannot be read: {reason}", hint=hint)])
 
 
 # --- compression ------------------------------------------------------------------------------------
 
 
-def compression(start: bytes) -> str | None:
+def compression_of(start: bytes) -> str | None:
     """The program that compressed a file with this start, or None."""
     found = _COMPRESSED.match(start)
     return found and found.lastgroup
@@ -151,34 +151,34 @@ def pipe_hint(method: str, name: str) -> str:
     return f"pipe the output of `{method} -dc {name}` into the command, and name the file `-`"
 
 
-def _unpacked(name: str, stream: io.BufferedReader) -> Iterator[bytes]:
+def _decompress(name: str, stream: io.BufferedReader) -> Iterator[bytes]:
     data = stream.read(_MAGIC)
-    if compression(data) is None:
+    if compression_of(data) is None:
         yield data
-        yield from iter(lambda: stream.read1(BLOCK), b"")
+        yield from iter(lambda: stream.read1(BLOCK_SIZE), b"")
         return
-    while method := compression(data):
-        data = yield from _unpacked_part(name, method, data, stream)
-        while len(data := data.lstrip(b"\0")) < _MAGIC and (more := stream.read1(BLOCK)):  # zeros are padding
+    while method := compression_of(data):
+        data = yield from _decompress_part(name, method, data, stream)
+        while len(data := data.lstrip(b"\0")) < _MAGIC and (more := stream.read1(BLOCK_SIZE)):  # zeros are padding
             data += more
     if data:
-        raise refused("Q1020", name, "its compressed data is followed by other data", _JOIN_HINT)
+        raise read_error("Q1020", name, "its compressed data is followed by other data", _JOIN_HINT)
 
 
-def _unpacked_part(name: str, method: str, data: bytes, stream: io.BufferedReader) -> Generator[bytes, None, bytes]:
+def _decompress_part(name: str, method: str, data: bytes, stream: io.BufferedReader) -> Generator[bytes, None, bytes]:
     """The content of the compressed part that begins with `data`. Returns the bytes that were read beyond its end."""
     if method == "zstd":
-        raise refused("Q1020", name, "it is compressed with zstd", pipe_hint(method, name))
+        raise read_error("Q1020", name, "it is compressed with zstd", pipe_hint(method, name))
     unpacker, damage = _decompressor(method)
     with suppress(damage):
         while True:
-            yield (block := unpacker.decompress(data, BLOCK))
+            yield (block := unpacker.decompress(data, BLOCK_SIZE))
             if unpacker.eof:
                 return bytes(unpacker.unused_data)
             data = unpacker.unconsumed_tail if method == "gzip" else b""
-            if not block and not data and not (data := stream.read1(BLOCK)):
+            if not block and not data and not (data := stream.read1(BLOCK_SIZE)):
                 break
-    raise refused("Q1020", name, f"its {method} data is damaged or incomplete", f"test it with `{method} -t`")
+    raise read_error("Q1020", name, f"its {method} data is damaged or incomplete", f"test it with `{method} -t`")
 
 
 def _decompressor(method: str) -> tuple[Any, type[Exception]]:
@@ -199,7 +199,7 @@ def _decompressor(method: str) -> tuple[Any, type[Exception]]:
     return lzma.LZMADecompressor(), lzma.LZMAError
 
 
-def unmixed(name: str, parts: Iterable[bytes | _Pause]) -> Iterator[bytes | _Pause]:
+def reject_mixed_content(name: str, parts: Iterable[bytes | _Pause]) -> Iterator[bytes | _Pause]:
     """The parts of a text. Raises SpecError (Q1020) if it contains compressed data, or lines in another encoding."""
     start, recent, line, size = b"", b"", 1, 0
     for part in parts:
@@ -207,11 +207,13 @@ def unmixed(name: str, parts: Iterable[bytes | _Pause]) -> Iterator[bytes | _Pau
             start, recent = start + part[: 4 - len(start)], recent[-_OVERLAP:] + part
             line, size = line + part.count(b"\n"), size + len(part)
             if _has_other_wide_line(encoding_of(start), recent, size - len(recent)):
-                raise refused("Q1020", name, "it continues with text in another form of UTF-16 or UTF-32", _JOIN_HINT)
+                raise read_error(
+                    "Q1020", name, "it continues with text in another form of UTF-16 or UTF-32", _JOIN_HINT
+                )
             for what, pattern in (_NOT_IN_UTF8 if encoding_of(start) == "utf-8" else _NOT_IN_WIDE).items():
                 if found := pattern.search(recent):
                     line -= recent.count(b"\n", found.start())
-                    raise refused("Q1020", name, f"it continues with {what} in line {line}", _JOIN_HINT)
+                    raise read_error("Q1020", name, f"it continues with {what} in line {line}", _JOIN_HINT)
         yield part
 
 
@@ -232,13 +234,13 @@ def encoding_of(start: bytes) -> str:
     return next((name for name, pattern in _WIDE.items() if pattern.match(start)), "utf-8")
 
 
-def shown_text(line: bytes) -> str:
+def strip_escapes(line: bytes) -> str:
     """A line of a log without the escape sequences of a terminal, such as colours."""
     return _ESCAPE.sub("", line.decode(errors="replace"))
 
 
 def is_text(line: str) -> bool:
-    """Whether a `shown_text` was read in its own encoding, and is not binary data.
+    """Whether a `strip_escapes` was read in its own encoding, and is not binary data.
 
     Its only control characters are white space, and fewer than half of its bytes are not UTF-8. If it has letters, it
     has some ASCII. Narrow text that is read as wide has none, or gives a line of ASCII if it is encoded again.
@@ -284,5 +286,5 @@ def split_lines(name: str, parts: Iterable[bytes | _Pause]) -> Iterator[bytes | 
         else:
             rest += part
             if len(rest) > _LONGEST_LINE:
-                raise refused("Q1020", name, "a line is longer than 64 MiB", "write one event on each line")
+                raise read_error("Q1020", name, "a line is longer than 64 MiB", "write one event on each line")
     yield from io.BytesIO(rest if has_lf else rest.replace(b"\r", b"\n"))

@@ -35,7 +35,7 @@ from quorate.verdict import Assurance, Outcome
 from quorate.verdict.agenda import REPEATED_LIES, Standing
 from quorate.verdict.words import Word
 
-WHOLE = "verdict"
+VERDICT_TEST = "verdict"
 """The name of the test for an instance or proof as a whole."""
 
 _LEFT_OUT = ("Q0804", "Q0815")
@@ -51,7 +51,7 @@ class SharedResults:
         here = config.invocation_params.dir
         start = here if here.is_relative_to(config.rootpath) else config.rootpath
         self.settings = find_settings(start).with_limits(timeout=config.getoption("--spec-timeout"))
-        self.shared = _shared_place(config)
+        self.shared = _shared_directory(config)
         keep = config.getini("spec_cache") and not config.getoption("--no-spec-cache")
         self.cache: VerdictCache = VerdictCache.default() if keep else VerdictCache(self.shared)
         for warning in untrusted_cache_warnings() if keep else ():
@@ -70,7 +70,7 @@ class SharedResults:
         """The result of a job, which runs at the first call. Raises KeyboardInterrupt if it was interrupted."""
         if job.key in self.results:
             return self.results[job.key]
-        with _locked(self.cache.place, job.key):
+        with _hold_file_lock(self.cache.place, job.key):
             known = JobVerdict.from_cache(self.cache, job.key)
             try:
                 answer = perform_job(job, self.threads) if known is None else known
@@ -95,14 +95,14 @@ def _session(config: pytest.Config) -> SharedResults:
     return config.stash[_SESSION]
 
 
-def _shared_place(config: pytest.Config) -> Path | None:
+def _shared_directory(config: pytest.Config) -> Path | None:
     """The directory that the workers of this run share, or None if there is only this process."""
     place = getattr(config, "workerinput", {}).get("quorate")
     return Path(place) if place else None
 
 
 @contextmanager
-def _locked(place: Path | None, key: str) -> Iterator[None]:
+def _hold_file_lock(place: Path | None, key: str) -> Iterator[None]:
     """Hold a file lock, so that only one process computes this verdict. Without support for locks, continue without."""
     if place is None:
         yield
@@ -126,7 +126,7 @@ def _locked(place: Path | None, key: str) -> Iterator[None]:
 class SpecFile(pytest.File):
     """A spec file, which contains an `InstanceTests` for each of its instances, and one for its proof."""
 
-    def collect(self) -> Iterable[InstanceTests | LeftOut]:
+    def collect(self) -> Iterable[InstanceTests | LeftOutWarning]:
         session = _session(self.config)
         path = os.path.relpath(self.path, Path.cwd())
         try:
@@ -137,13 +137,13 @@ class SpecFile(pytest.File):
         for refused in planned.refused:
             raise self.CollectError(sanitize(refused.message))
         for job in planned.jobs:
-            yield InstanceTests.from_parent(self, name=job.name, job=job, cases=_names(spec, job))
+            yield InstanceTests.from_parent(self, name=job.name, job=job, cases=_test_lines(spec, job))
         if warnings := [each for each in planned.warnings if each.code in _LEFT_OUT]:
             text = "\n".join(each.render() for each in warnings)
-            yield LeftOut.from_parent(self, name="warnings", text=text, fails=session.settings.deny_warnings)
+            yield LeftOutWarning.from_parent(self, name="warnings", text=text, fails=session.settings.deny_warnings)
         for gap in planned.gaps:
             text = f"{gap.name} is {gap.message}"
-            yield LeftOut.from_parent(self, name=gap.name, text=text, fails=is_failure(gap))
+            yield LeftOutWarning.from_parent(self, name=gap.name, text=text, fails=is_failure(gap))
 
 
 class ModuleFile(pytest.File):
@@ -170,11 +170,11 @@ class ModuleFile(pytest.File):
                 if job.request and job.kind == "instance" and not job.skipped
                 else ()
             )
-            lines = {each.name: each.place.line if each.place else 1 for each in items} | {WHOLE: 1}
+            lines = {each.name: each.place.line if each.place else 1 for each in items} | {VERDICT_TEST: 1}
             yield InstanceTests.from_parent(self, name=job.name, job=job, cases=lines)
 
 
-class LeftOut(pytest.Item):
+class LeftOutWarning(pytest.Item):
     """The test for the warnings that a part of a spec is on no agenda."""
 
     def __init__(self, *, text: str, fails: bool, **given: Any) -> None:
@@ -191,11 +191,11 @@ class LeftOut(pytest.Item):
         return self.path, 0, self.name
 
 
-def _names(spec: ir.Spec, job: Job) -> dict[str, int]:
+def _test_lines(spec: ir.Spec, job: Job) -> dict[str, int]:
     """The names of the tests of a job, each with its line in the spec."""
     line = spec.span.line if job.place is None else job.place.line
     lines = {item.name: item.place.line if item.place else line for item in job_agenda(spec, job)}
-    return lines | {p.name: p.span.line for p in spec.liveness if p.name in job.left_out} | {WHOLE: line}
+    return lines | {p.name: p.span.line for p in spec.liveness if p.name in job.left_out} | {VERDICT_TEST: line}
 
 
 class InstanceTests(pytest.Collector):
@@ -211,29 +211,31 @@ class InstanceTests(pytest.Collector):
             item.add_marker(pytest.mark.xdist_group(self.nodeid))
             yield item
 
-    def answers(self, name: str) -> list[Case]:
+    def case_results(self, name: str) -> list[Case]:
         """The results of one test. The test for the instance as a whole fails unless the result is a success."""
         session = _session(self.config)
         result = session.result(self.job)
         mine = self._cases(result, name)
-        if name == WHOLE:
+        if name == VERDICT_TEST:
             return [*(case for case in mine if case.type != NOT_DECIDED), overall_case(result)]
-        if any(case.type == NOT_DECIDED for case in mine) and not self._fails(result):
+        if any(case.type == NOT_DECIDED for case in mine) and not self._fails_selected_test(result):
             mine = self._cases(session.result(self.job.with_full_search), name)
             mine = [replace(case, answer="error") if case.type == NOT_DECIDED else case for case in mine]
         return mine or [replace(overall_case(result), answer="error")]
 
-    def _fails(self, result: Result) -> bool:
+    def _fails_selected_test(self, result: Result) -> bool:
         """Whether a selected test fails because of the violation that ended the search."""
-        violated = {WHOLE, *(each.item.name for each in result.entries if each.standing is Standing.FAILED)}
+        violated = {VERDICT_TEST, *(each.item.name for each in result.entries if each.standing is Standing.FAILED)}
         mine = [item for item in self.session.items if item.parent is self and item.name in violated]
         return any(not any(map(item.get_closest_marker, ("skip", "skipif", "xfail"))) for item in mine)
 
     def _cases(self, result: Result, name: str) -> list[Case]:
-        return [case for case in cases_of_result(result) if (case.name if case.name in self.cases else WHOLE) == name]
+        return [
+            case for case in cases_of_result(result) if (case.name if case.name in self.cases else VERDICT_TEST) == name
+        ]
 
 
-def _report(case: Case) -> str:
+def _failure_text(case: Case) -> str:
     """The result of a case that fails, and below it the run or the errors."""
     return sanitize(case.line if case.text in ("", case.message) else f"{case.line}\n\n{case.text}")
 
@@ -251,15 +253,15 @@ class PropertyTest(pytest.Item):
         if self.parent.job.skipped:
             pytest.skip(f"{Word.UNKNOWN}: excluded by `skip` in the settings of Quorate")
         self.user_properties.extend(result_statistics(_session(self.config).result(self.parent.job)))
-        for case in self.parent.answers(self.name):
+        for case in self.parent.case_results(self.name):
             if case.answer == "error":
-                pytest.fail(_report(case), pytrace=False)
+                pytest.fail(_failure_text(case), pytrace=False)
 
     def runtest(self) -> None:
-        answers = self.parent.answers(self.name)
+        answers = self.parent.case_results(self.name)
         for case in answers:
             if case.answer == "failure":
-                pytest.fail(_report(case), pytrace=False)
+                pytest.fail(_failure_text(case), pytrace=False)
         self._warn_if_unchecked()
         self._warn_about_search()
         for case in answers:
@@ -268,7 +270,7 @@ class PropertyTest(pytest.Item):
 
     def _warn_about_search(self) -> None:
         session = _session(self.config)
-        if self.name == WHOLE and (warnings := session.warnings.get(self.parent.job.key)):
+        if self.name == VERDICT_TEST and (warnings := session.warnings.get(self.parent.job.key)):
             text = sanitize("\n".join(each.render() for each in warnings))
             if session.settings.deny_warnings:
                 pytest.fail(text, pytrace=False)
@@ -277,7 +279,7 @@ class PropertyTest(pytest.Item):
     def _warn_if_unchecked(self) -> None:
         session = _session(self.config)
         result = session.result(self.parent.job)
-        entries = [each for each in result.unchecked_entries if self.name in (each.item.name, WHOLE)]
+        entries = [each for each in result.unchecked_entries if self.name in (each.item.name, VERDICT_TEST)]
         if Assurance.SAMPLED not in result.accepted:  # the bound on lies limits each answer, also if others fail
             entries += [each for each in result.entries if each.item == REPEATED_LIES and each not in entries]
         if entries and result.verdict is not None:

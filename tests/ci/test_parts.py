@@ -218,7 +218,7 @@ def test_reading_a_spec_has_the_limits_of_its_checks(here: Path, monkeypatch: py
         while True:
             pass
 
-    monkeypatch.setattr("quorate.support.resource_limits.GRACE", 0.0)
+    monkeypatch.setattr("quorate.support.resource_limits.GRACE_SECONDS", 0.0)
     monkeypatch.setattr("quorate.ci.plan.outline_of", endless)
     (refused,) = plan_specs(
         ProjectSettings(here, limits=JobLimits(timeout=0.1)), ["a.spec"], VerdictCache(None)

@@ -136,6 +136,6 @@ def test_a_solver_that_cannot_start_is_an_internal_error(
     hostile: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     """The result used to be "undecided", with the advice to add lemmas."""
-    monkeypatch.setattr("quorate.support.processes.module", lambda _: [sys.executable, "-m", "no_such_module"])
+    monkeypatch.setattr("quorate.support.processes.module_command", lambda _: [sys.executable, "-m", "no_such_module"])
     assert run(["prove", "--no-cache", str(hostile / "lamp.spec")]) == 3
     assert "the solver cannot be started" in capsys.readouterr().err

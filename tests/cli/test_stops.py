@@ -154,7 +154,9 @@ def stop_at(case, cut, monkeypatch):
         return original(*arguments, **named)
 
     monkeypatch.setattr(pkgutil.resolve_name(owner), name, call)
-    monkeypatch.setattr("quorate.support.resource_limits._EVERY", 600)  # the guard looks only at the signal above
+    monkeypatch.setattr(
+        "quorate.support.resource_limits._CHECK_SECONDS", 600
+    )  # the guard looks only at the signal above
     with interruptible():
         return run(f"{case.command} {case.limits}".split())
 
@@ -214,7 +216,7 @@ def test_scenarios_are_written_after_a_stop(cut, monkeypatch):
     ],
 )
 def test_endless_work_ends_at_its_own_limit(command, cut, monkeypatch):
-    monkeypatch.setattr("quorate.support.resource_limits._EVERY", 600)  # or the guard could be the first
+    monkeypatch.setattr("quorate.support.resource_limits._CHECK_SECONDS", 600)  # or the guard could be the first
     assert run(f"{command} --json=result.json".split()) == 4
     assert_partial(cut)
 

@@ -413,7 +413,7 @@ def test_a_long_check_shows_progress_and_stops_before_the_memory_is_full(
     monkeypatch.setattr("quorate.cli.output.progress.FIRST_PLAIN_SECONDS", 0.0)
     monkeypatch.setattr("quorate.support.machine.memory", lambda: 100 << 30)
     monkeypatch.setattr("quorate.history.check.find_fault", lambda *_: signal.raise_signal(signal.SIGALRM))
-    monkeypatch.setattr("quorate.support.resource_limits._EVERY", 600)
+    monkeypatch.setattr("quorate.support.resource_limits._CHECK_SECONDS", 600)
     monkeypatch.setattr("quorate.support.budget.memory_used", lambda: 81 << 30)
     code, output = history("register", in_turn("write 1", "read 1"))
     assert code == 4 and "unknown: out of memory" in output

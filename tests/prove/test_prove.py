@@ -351,7 +351,9 @@ def test_solver_that_does_not_answer_is_killed() -> None:
 
 def test_solver_that_crashes_in_limited_address_space_is_out_of_memory(monkeypatch: pytest.MonkeyPatch) -> None:
     end_idle_solvers()
-    monkeypatch.setattr("quorate.support.processes.module", lambda _: [sys.executable, "-c", "import os; os.abort()"])
+    monkeypatch.setattr(
+        "quorate.support.processes.module_command", lambda _: [sys.executable, "-c", "import os; os.abort()"]
+    )
     with pytest.raises(SolverStartError):
         SolverProcess().ask({}, 20.0)
     monkeypatch.setattr("resource.getrlimit", lambda _: (1 << 26, 1 << 26))

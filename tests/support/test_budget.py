@@ -19,19 +19,19 @@ def wait(monkeypatch):
 def test_turns_end_with_the_whole_budget(wait):
     whole = Budget(10, 1 << 60)
     wait(3)
-    turn = whole.turn(4)
+    turn = whole.sub_budget(4)
     wait(4)
     assert turn.is_late and not whole.is_late
-    assert whole.turn(4) == Budget(3, 1 << 60)
+    assert whole.sub_budget(4) == Budget(3, 1 << 60)
     wait(5)
-    assert whole.turn(4).is_late and whole.seconds_left == 0
-    assert UNLIMITED.turn(4).seconds_left == 4
+    assert whole.sub_budget(4).is_late and whole.seconds_left == 0
+    assert UNLIMITED.sub_budget(4).seconds_left == 4
 
 
 def test_a_fraction_counts_from_the_start(wait):
     whole = Budget(8)
     wait(1)
-    assert (whole.first(0.25).seconds_left, UNLIMITED.first(0.25).seconds_left) == (1, None)
+    assert (whole.first_fraction(0.25).seconds_left, UNLIMITED.first_fraction(0.25).seconds_left) == (1, None)
 
 
 @pytest.mark.parametrize(("budget", "limit"), [(Budget(0), "time"), (Budget(memory=1), "memory")])
@@ -51,9 +51,9 @@ def test_a_stop_is_passed_on_with_its_cause(why):
 @pytest.mark.every_commit
 def test_optional_work_does_not_hide_the_stop_of_another_budget():
     own, other = Budget(0), Budget(0)
-    with own.optional():
+    with own.suppress_own_stop():
         own.check()
-    with pytest.raises(Stopped), own.optional():
+    with pytest.raises(Stopped), own.suppress_own_stop():
         other.check()
 
 

@@ -42,7 +42,7 @@ def test_failed_write_keeps_the_old_entry_and_leaves_no_file(tmp_path, monkeypat
 
 
 def test_least_recently_used_entries_are_deleted_but_no_other_files(tmp_path, monkeypatch):
-    monkeypatch.setattr(module, "_MOST", 5)
+    monkeypatch.setattr(module, "_MAX_ENTRIES", 5)
     store, names = Store(tmp_path), [digest(str(number)) + ".so" for number in range(5)]
     (tmp_path / "notes.txt").touch()
     os.utime(tmp_path / "notes.txt", (0, 0))

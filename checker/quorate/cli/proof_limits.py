@@ -40,4 +40,4 @@ class ProofLimits:
 
 
 def _memory_used() -> int:
-    return machine.memory_used() + sum(map(machine.resident_memory, processes.running()))
+    return machine.memory_used() + sum(map(machine.resident_memory, processes.running_pids()))

@@ -43,7 +43,7 @@ def with_hunt(
     """
     if proof.assurance not in (Assurance.INCONCLUSIVE, Assurance.VIOLATED) or proof.cut:
         return proof
-    searches, turn = ShortSearches(spec, proof.seed or 0, threads, progress), budget.turn(MAX_HUNT_SECONDS)
+    searches, turn = ShortSearches(spec, proof.seed or 0, threads, progress), budget.sub_budget(MAX_HUNT_SECONDS)
     try:
         if not proof.violations:
             proof = _merge_refutation(
@@ -55,7 +55,7 @@ def with_hunt(
             )
         if not proof.violations:
             real, runs = search_both_networks(
-                SpuriousSearch(searches), proof.obligations, budget.turn(MAX_HUNT_SECONDS / 4)
+                SpuriousSearch(searches), proof.obligations, budget.sub_budget(MAX_HUNT_SECONDS / 4)
             )
             proof = _merge_refutation(with_spurious_runs(proof, runs), real)
         if not proof.violations:

@@ -26,7 +26,7 @@ def find_liveness_refutation(
     """
     expected = {name for decl in spec.instances for name in decl.expected_violations}
     unproved = [p.name for p in proof.properties if p.kind == "liveness" and p.status is Status.UNKNOWN]
-    options, left = Options(budget=budget.turn(_SECONDS), deadlock=False, threads=1), _STATES
+    options, left = Options(budget=budget.sub_budget(_SECONDS), deadlock=False, threads=1), _STATES
     for decl in spec.instances:
         names = tuple(name for name in unproved if name not in expected and (decl.only is None or name in decl.only))
         if not names or left <= 0 or options.budget.is_late:

@@ -47,7 +47,7 @@ def find_lemmas(
     budget, left_out = Budget(total), Guesses()
     if guesses is not None:
         file, tick = GuessFile(spec, guesses), partial(progress, RepairProgress("guessing"))
-        whole, clauses = file.clauses(file.screen_guesses(options.seed, budget.turn(_SCREENING_SECONDS), tick))
+        whole, clauses = file.clauses(file.screen_guesses(options.seed, budget.sub_budget(_SCREENING_SECONDS), tick))
         known, left_out = (*known, *_clauses_without_new_state(spec, whole, clauses)), file.found
         in_transit |= bool(transit_variables(whole))
     search = RepairOptions(replace(options, in_transit=in_transit), budget.seconds_left, known, hunt)

@@ -55,7 +55,7 @@ def with_first_suggestion(spec: ir.Spec, verdict: Verdict, options: ProofOptions
     broken = sorted((o for o in verdict.obligations if o.failure), key=lambda o: o.kind in ("defined", "range"))
     if verdict.violations or any(o.failure and (o.failure.spurious or o.failure.missing) for o in broken):
         return verdict
-    turn = options.total.turn(_BRIEF_SECONDS)
+    turn = options.total.sub_budget(_BRIEF_SECONDS)
 
     def briefly(now: ProofProgress) -> None:
         progress(now)
@@ -114,7 +114,7 @@ def _supporting_clauses(
     goals: Goals, o: Obligation, failure: InductionFailure, source: Callable[[], ClauseSource], options: ProofOptions
 ) -> list[Conjecture]:
     """Clauses from which the obligation follows in the first small scope in which it needs any."""
-    turn = options.total.turn(options.budget.suggest)
+    turn = options.total.sub_budget(options.budget.suggest)
 
     def working(goal: InductionGoal) -> None:
         if goal.origin is not o or turn.is_late:

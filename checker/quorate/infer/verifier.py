@@ -180,9 +180,9 @@ class Verifier:
         seconds = seconds_at_end(total.seconds, spent) if at_end else seconds_due(total.clock.seconds, spent)
         if hunting is None or hunting.is_done or not (seconds or at_end):
             return
-        found = hunting.find_violation(turn := total.turn(seconds))
+        found = hunting.find_violation(turn := total.sub_budget(seconds))
         if found is not None and turn.is_late:  # the run or its instance may be larger than necessary
-            found = hunting.find_violation(total.extra(seconds)) or found
+            found = hunting.find_violation(total.reproduction_budget(seconds)) or found
         self.hunted_seconds += turn.clock.seconds
         if found is not None:
             self._note_violations(found)
@@ -192,7 +192,7 @@ class Verifier:
         if self.options.in_transit:
             return False
         real, spurious = search_both_networks(
-            self.abstract, failing, self.options.total.turn(_SPURIOUS_SECONDS), rounds
+            self.abstract, failing, self.options.total.sub_budget(_SPURIOUS_SECONDS), rounds
         )
         if real is not None:
             self._note_violations(real)

@@ -29,7 +29,7 @@ class MeteredInterpreter(Interpreter):
 
     def __init__(self, original: Interpreter, meter: Meter) -> None:
         self._original, self.meter = original, meter
-        with meter.uncounted():
+        with meter.pause_counting():
             super().__init__(original.instance)
 
     @cached_property
@@ -68,7 +68,7 @@ class MeteredEvaluator(Evaluator):
         def evaluate(s: StateValues, e: Env) -> Any:
             nonlocal compiled
             if compiled is None:
-                with self._meter.uncounted():
+                with self._meter.pause_counting():
                     compiled = self.compile(expr)
             return compiled(s, e)
 

@@ -114,7 +114,7 @@ def _is_saved(name: str, text: str) -> bool:
 def _run_lint(words: tuple[str, ...], _version: str) -> tuple[Diagnostic, ...]:
     with TemporaryDirectory(prefix="quorate-") as directory:
         report = Path(directory, "lint.json")
-        process = processes.start(processes.module("quorate", "lint", f"--json={report}", *words))
+        process = processes.start(processes.module_command("quorate", "lint", f"--json={report}", *words))
         try:
             has_ended = processes.ends_within(process, _LINT_SECONDS)
         finally:

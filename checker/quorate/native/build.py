@@ -61,7 +61,7 @@ def find_compiler() -> Compiler | None:
         return found
     from importlib import metadata
 
-    return Compiler((*processes.module("ziglang", "cc"), _ZIG_FLAG), f"ziglang {metadata.version('ziglang')}")
+    return Compiler((*processes.module_command("ziglang", "cc"), _ZIG_FLAG), f"ziglang {metadata.version('ziglang')}")
 
 
 def _has_headers(compiler: Compiler) -> bool:
@@ -212,7 +212,7 @@ class Compilation:
 
     def suspend_compiler(self) -> AbstractContextManager[None]:
         """A block in which the compiler waits."""
-        return processes.suspended(self._process)
+        return processes.suspend(self._process)
 
     def close(self) -> None:
         """End the compiler if it is still running, and delete its files."""
@@ -285,7 +285,7 @@ def _zig_has_cache() -> bool:
 def _ends_within(compiler: processes.Process, seconds: float | None) -> bool:
     """Wait for the compiler, with reports of the wait, and return whether it has ended."""
     clock = Stopwatch()
-    while not processes.ends_within(compiler, waiting.EVERY):
+    while not processes.ends_within(compiler, waiting.REPORT_SECONDS):
         waiting.on_wait.get()("compiling the model")
         if seconds is not None and clock.seconds >= seconds:
             return False

@@ -414,7 +414,7 @@ def _ranking_notes(spec: ir.Spec, outcome: Verdict, options: ProofOptions, refus
 
             if flaw := find_ranking_flaw(spec, p, options.explore):
                 yield f"{p.name}: {flaw}"
-            if line := suggest_ranking(spec, p, options.total.turn(3 * options.budget.suggest).seconds or 0.0):
+            if line := suggest_ranking(spec, p, options.total.sub_budget(3 * options.budget.suggest).seconds or 0.0):
                 yield f"suggestion for `proof {p.name}`, tested on states of an instance but not proved: `{line}`"
             elif options.budget.suggest:
                 is_written = any(ranking.name == p.name for ranking in spec.rankings)

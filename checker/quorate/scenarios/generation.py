@@ -325,10 +325,10 @@ def generate_all(
     """
     suites: list[Suite] = []
     budget = Budget(timeout)
-    impossible = _impossible_paths(spec, budget.first(0.25))
+    impossible = _impossible_paths(spec, budget.first_fraction(0.25))
     covered = frozenset(impossible)
     for decl in decls:
-        suite = generate(spec, decl, most_states, budget.first(0.75), progress, covered)
+        suite = generate(spec, decl, most_states, budget.first_fraction(0.75), progress, covered)
         covered |= {goal for scenario in suite.scenarios for goal in scenario.covers}
         suites.append(suite := _add_walks(suite, walks, budget, progress) if walks and not suite.cut else suite)
         if suite.cut:

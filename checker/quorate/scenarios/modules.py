@@ -55,7 +55,7 @@ class ModuleSuite:
         return [each for each in steps if not self._stepper.cutting_constraint(row, each.values)]
 
     def _search(self, most: int, progress: Counting) -> None:
-        queue, share = [*islice(self._stepper.initial(), most)], self._budget.first(0.75)
+        queue, share = [*islice(self._stepper.initial(), most)], self._budget.first_fraction(0.75)
         links: dict[Row, tuple[Row, Successor] | None] = dict.fromkeys(queue)
         for row in queue:  # the list grows
             progress(len(queue), most)

@@ -99,21 +99,24 @@ class Budget:
         if self.memory is not None and memory_used() > self.memory:
             raise Stopped("memory", self)
 
-    def turn(self, seconds: float) -> Budget:
+    def sub_budget(self, seconds: float) -> Budget:
         """The budget for a part of the work that begins now. It ends after these seconds, or with this budget."""
         left = self.seconds_left
         return Budget(min(seconds, inf if left is None else left), self.memory)
 
-    def extra(self, spent: float) -> Budget:
-        """The `turn` for making a result repeatable that took these seconds. It is generous, so it seldom ends."""
-        return self.turn(60 + 4 * spent)
+    def reproduction_budget(self, spent: float) -> Budget:
+        """The `sub_budget` for making a result repeatable that took these seconds.
 
-    def first(self, fraction: float) -> Budget:
+        It is generous, so it seldom ends.
+        """
+        return self.sub_budget(60 + 4 * spent)
+
+    def first_fraction(self, fraction: float) -> Budget:
         """The budget that ends after this fraction of the whole time."""
         return self if self.seconds is None else replace(self, seconds=fraction * self.seconds)
 
     @contextmanager
-    def optional(self) -> Iterator[None]:
+    def suppress_own_stop(self) -> Iterator[None]:
         """A block that ends without an exception if this budget is used up. The stops of other budgets pass."""
         try:
             yield

@@ -29,29 +29,29 @@ def location() -> Path:
     return Path.home() / ".cache" / "quorate"
 
 
-class Untrusted(Exception):
+class UntrustedCache(Exception):
     """Others may have written to the cache directory. The message names the directory and the reason."""
 
 
 def directory(name: str = "") -> Path | None:
     """The user's cache directory, or its subdirectory `name`, or None if it cannot be used."""
     try:
-        return trusted(name)
-    except (Untrusted, OSError, RuntimeError):
+        return require_trusted(name)
+    except (UntrustedCache, OSError, RuntimeError):
         return None
 
 
-def trusted(name: str = "") -> Path:
+def require_trusted(name: str = "") -> Path:
     """Like `directory`, but raises Untrusted, OSError or RuntimeError if it cannot be used."""
-    found = _outside_of_dotfiles(location().absolute())
+    found = _avoid_home_checkout(location().absolute())
     for place in dict.fromkeys((found, found / name)):
         place.mkdir(mode=0o700, parents=True, exist_ok=True)
-        if why := _doubt(place):
-            raise Untrusted(f"the cache `{place}` is not used: {why}")
+        if why := _why_untrusted(place):
+            raise UntrustedCache(f"the cache `{place}` is not used: {why}")
     return found / name
 
 
-def _outside_of_dotfiles(place: Path) -> Path:
+def _avoid_home_checkout(place: Path) -> Path:
     """If the checkout is the home directory, the usual cache is in it. No commit can add a file to `.git`."""
     if os.environ.get("QUORATE_CACHE") or not _is_checked_out(place.resolve()):
         return place
@@ -60,7 +60,7 @@ def _outside_of_dotfiles(place: Path) -> Path:
     return home / ".git" / "quorate" if is_home else place
 
 
-def _doubt(place: Path) -> str:
+def _why_untrusted(place: Path) -> str:
     """The reason why the content of a directory cannot be trusted, or an empty text."""
     if hasattr(os, "getuid"):
         status = place.stat()

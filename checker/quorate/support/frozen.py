@@ -28,14 +28,14 @@ def _with_methods(cls: type[T], *names: str) -> type[T]:
     cls.__doc__ = cls.__doc__ or cls.__name__  # or `dataclass` computes a signature
     dataclass(init=False, repr=False, eq=False)(cls)
     for name in ("__setattr__", "__delattr__"):
-        setattr(cls, name, _refuse)
+        setattr(cls, name, _refuse_change)
     for name in names:
         if vars(cls).get(name) is None:
             setattr(cls, name, _LazyMethod(cls, name))
     return cls
 
 
-def _refuse(instance: object, name: str, value: object = None) -> None:
+def _refuse_change(instance: object, name: str, value: object = None) -> None:
     raise FrozenInstanceError(f"cannot change `{name}` of a {type(instance).__name__}; use `dataclasses.replace`")
 
 
@@ -67,55 +67,55 @@ def compile_methods() -> None:
         getattr(method.cls, method.name)
 
 
-class _New:
+class _FactoryDefault:
     """The default of a parameter whose field has a `default_factory`."""
 
     def __repr__(self) -> str:
         return "<factory>"
 
 
-_NEW = _New()
+_NEW = _FactoryDefault()
 
 
-def _init(cls: type) -> str:
-    positional = [_parameter(f) for f in fields(cls) if not f.kw_only]
-    keywords = [_parameter(f) for f in fields(cls) if f.kw_only]
+def _init_source(cls: type) -> str:
+    positional = [_parameter_source(f) for f in fields(cls) if not f.kw_only]
+    keywords = [_parameter_source(f) for f in fields(cls) if f.kw_only]
     parameters = ", ".join(["_self", *positional, *(["*", *keywords] if keywords else [])])
-    body = ["_own = _self.__dict__", *(f"_own[{f.name!r}] = {_value(f)}" for f in fields(cls))]
+    body = ["_own = _self.__dict__", *(f"_own[{f.name!r}] = {_value_source(f)}" for f in fields(cls))]
     body.append("_self.__post_init__()" if hasattr(cls, "__post_init__") else "pass")
     return f"def __init__({parameters}): {'; '.join(body)}"
 
 
-def _parameter(f: Field[Any]) -> str:
+def _parameter_source(f: Field[Any]) -> str:
     assert f.init, "`init=False` is not supported"
     if f.default_factory is not MISSING:
         return f"{f.name}=_NEW"
     return f.name if f.default is MISSING else f"{f.name}=_fields[{f.name!r}].default"
 
 
-def _value(f: Field[Any]) -> str:
+def _value_source(f: Field[Any]) -> str:
     if f.default_factory is MISSING:
         return f.name
     return f"_fields[{f.name!r}].default_factory() if {f.name} is _NEW else {f.name}"
 
 
-def _repr(cls: type) -> str:
+def _repr_source(cls: type) -> str:
     shown = ", ".join(f"{f.name}={{a.{f.name}!r}}" for f in fields(cls) if f.repr)
     return f"def __repr__(a): return type(a).__qualname__ + f'({shown})'"
 
 
-def _eq(cls: type) -> str:
-    equal = f"{_compared(cls, 'a')} == {_compared(cls, 'b')}"
+def _eq_source(cls: type) -> str:
+    equal = f"{_compared_fields(cls, 'a')} == {_compared_fields(cls, 'b')}"
     return f"def __eq__(a, b): return {equal} if type(a) is type(b) else NotImplemented"
 
 
-def _hash(cls: type) -> str:
-    return f"def __hash__(a): return hash({_compared(cls, 'a')})"
+def _hash_source(cls: type) -> str:
+    return f"def __hash__(a): return hash({_compared_fields(cls, 'a')})"
 
 
-def _compared(cls: type, name: str) -> str:
+def _compared_fields(cls: type, name: str) -> str:
     return "(" + "".join(f"{name}.{f.name}," for f in fields(cls) if f.compare) + ")"
 
 
-_SOURCES = {"__init__": _init, "__repr__": _repr, "__eq__": _eq, "__hash__": _hash}
+_SOURCES = {"__init__": _init_source, "__repr__": _repr_source, "__eq__": _eq_source, "__hash__": _hash_source}
 """For each method, the function that writes its source for a class."""

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 
 
-def components(graph: Mapping[int, Iterable[int]]) -> Iterator[list[int]]:
+def strong_components(graph: Mapping[int, Iterable[int]]) -> Iterator[list[int]]:
     """The strongly connected components, each after those that it leads to (Tarjan's algorithm, without recursion)."""
     low: dict[int, int] = {}
     stack: list[int] = []

@@ -20,7 +20,7 @@ PROCESS = Path("/proc/self")
 def cores() -> int:
     """The number of cores that the affinity and the CPU quotas of this process allow; at least 1."""
     allowed = len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count() or 1
-    quotas = [*_limits("cpu", "cpu.max"), *_limits("cpu", "cpu.cfs_quota_us", "cpu.cfs_period_us")]
+    quotas = [*_cgroup_limits("cpu", "cpu.max"), *_cgroup_limits("cpu", "cpu.cfs_quota_us", "cpu.cfs_period_us")]
     return min([allowed, *(math.ceil(numbers[0] / numbers[-1]) for numbers in quotas)])
 
 
@@ -28,7 +28,7 @@ def memory() -> int:
     """The bytes of memory of the machine, or the lowest limit of a control group of this process."""
     physical = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE")
     files = ("memory.max", "memory.high", "memory.limit_in_bytes")  # above `high`, Linux almost stops a process
-    limits = [numbers for file in files for numbers in _limits("memory", file)]
+    limits = [numbers for file in files for numbers in _cgroup_limits("memory", file)]
     return min([physical if physical > 0 else 1 << 30, *(numbers[0] for numbers in limits)])
 
 
@@ -96,21 +96,21 @@ def allocation_limit(size: int) -> Iterator[None]:
         resource.setrlimit(resource.RLIMIT_DATA, (soft, hard))
 
 
-def _limits(controller: str, *files: str) -> Iterator[list[int]]:
+def _cgroup_limits(controller: str, *files: str) -> Iterator[list[int]]:
     """The numbers in these files, for each group that has a limit. Without a limit, a file has `max` or -1."""
-    for group in _groups(controller):
+    for group in _cgroup_directories(controller):
         with suppress(OSError, ValueError):
             numbers = [int(word) for file in files for word in (group / file).read_bytes().split()]
             if min(numbers) > 0:
                 yield numbers
 
 
-def _groups(controller: str) -> Iterator[Path]:
+def _cgroup_directories(controller: str) -> Iterator[Path]:
     """The directories of the groups of this process and of all visible groups above them, in versions 1 and 2."""
     with suppress(OSError, ValueError, IndexError):
-        lines = (line.split(":", 2) for line in _lines("cgroup"))
+        lines = (line.split(":", 2) for line in _proc_lines("cgroup"))
         own = {name: Path(path) for _, names, path in lines for name in names.split(",")}  # version 2 has no name
-        for fields in (line.split(" ") for line in _lines("mountinfo")):
+        for fields in (line.split(" ") for line in _proc_lines("mountinfo")):
             kind, options = fields[-3], fields[-1].split(",")
             if kind == "cgroup2" or (kind == "cgroup" and controller in options):
                 root, mount = (Path(re.sub(r"\\([0-7]{3})", lambda m: chr(int(m[1], 8)), f)) for f in fields[3:5])
@@ -119,5 +119,5 @@ def _groups(controller: str) -> Iterator[Path]:
                 yield from (mount / each for each in (below, *below.parents))
 
 
-def _lines(name: str) -> list[str]:
+def _proc_lines(name: str) -> list[str]:
     return os.fsdecode((PROCESS / name).read_bytes()).splitlines()

@@ -36,7 +36,7 @@ _group: int | None = 0
 """The process group of a child: 0 for a new one, or None for that of this process."""
 
 
-def module(name: str, *arguments: str) -> list[str]:
+def module_command(name: str, *arguments: str) -> list[str]:
     """The command line that runs a Python module."""
     return [sys.executable, "-m", name, *arguments]
 
@@ -53,13 +53,13 @@ def start(
     """Start a program in its own process group, which `end` kills. Raises OSError."""
     process = subprocess.Popen(
         command, stdin=stdin, stdout=stdout, stderr=stderr, encoding="utf-8", errors="surrogateescape", cwd=directory,
-        env={**os.environ, **_variables(), **(variables or {})}, process_group=_group,
+        env={**os.environ, **_module_path_variables(), **(variables or {})}, process_group=_group,
     )  # fmt: skip
     _started.add(ref(process, _started.discard))
     return process
 
 
-def running() -> list[int]:
+def running_pids() -> list[int]:
     """The numbers of the programs that `start` has started, and that are not known to have ended."""
     return [process.pid for each in _started.copy() if (process := each()) and process.returncode is None]
 
@@ -88,7 +88,7 @@ def signal_group(process: Process, number: signal.Signals) -> None:
 
 
 @contextmanager
-def suspended(process: Process) -> Iterator[None]:
+def suspend(process: Process) -> Iterator[None]:
     """A block in which a program does not run."""
     try:
         signal_group(process, signal.SIGSTOP)
@@ -145,7 +145,7 @@ def run(
 
 def safe_paths() -> AbstractContextManager[None]:
     """Apply the same module path to processes that `multiprocessing` starts in this context."""
-    return environment(_variables())
+    return environment(_module_path_variables())
 
 
 @contextmanager
@@ -169,18 +169,22 @@ def collect_garbage_rarely() -> None:
 
 def ignore_working_directory() -> None:
     """Remove the working directory from the module path, unless this package is in it."""
-    sys.path[:] = [place for place in sys.path if not _is_here(place)]
+    sys.path[:] = [place for place in sys.path if not _is_working_directory(place)]
 
 
-def _variables() -> dict[str, str]:
+def _module_path_variables() -> dict[str, str]:
     """Environment variables that set Python's module path: it includes this package, but not the working directory."""
-    places = [place for place in os.environ.get("PYTHONPATH", "").split(os.pathsep) if place and not _is_here(place)]
+    places = [
+        place
+        for place in os.environ.get("PYTHONPATH", "").split(os.pathsep)
+        if place and not _is_working_directory(place)
+    ]
     if _HOME.name not in _INSTALLED:  # such a directory may contain modules that shadow the standard library
         places.insert(0, str(_HOME))
     return {"PYTHONSAFEPATH": "1", "PYTHONPATH": os.pathsep.join(places)}
 
 
-def _is_here(place: str) -> bool:
+def _is_working_directory(place: str) -> bool:
     """Whether an entry of the module path is the working directory, and does not contain this package."""
     try:
         return os.path.samefile(place or ".", ".") and not os.path.samefile(_HOME, ".")

@@ -15,10 +15,10 @@ from typing import Any, Self
 
 from quorate.support.budget import UNLIMITED, Budget, Limit, Stopped
 
-GRACE = 10.0
+GRACE_SECONDS = 10.0
 """Extra seconds, besides half of the time limit, in which an engine that is out of time can replay its findings."""
 
-_EVERY = 0.25  # seconds between two checks
+_CHECK_SECONDS = 0.25  # seconds between two checks
 
 
 def is_shortage(error: BaseException | None) -> bool:
@@ -53,7 +53,7 @@ class ResourceGuard:
         tick: Callable[[], None] | None = None,
     ) -> None:
         if seconds is not None:
-            seconds = seconds + _EVERY if strict else 1.5 * seconds + GRACE
+            seconds = seconds + _CHECK_SECONDS if strict else 1.5 * seconds + GRACE_SECONDS
         if memory is not None and not strict:  # engines can slightly exceed their own limits
             memory = memory * 5 // 4 + (256 << 20)
         self.budget, self.tick = Budget(seconds, memory), tick
@@ -64,8 +64,8 @@ class ResourceGuard:
     def __enter__(self) -> Self:
         has_work = self.budget != UNLIMITED or self.tick is not None
         if has_work and hasattr(signal, "setitimer") and threading.current_thread() is threading.main_thread():
-            self.before = signal.signal(signal.SIGALRM, self._look)
-            self.timer = signal.setitimer(signal.ITIMER_REAL, _EVERY, _EVERY)
+            self.before = signal.signal(signal.SIGALRM, self._check_limits)
+            self.timer = signal.setitimer(signal.ITIMER_REAL, _CHECK_SECONDS, _CHECK_SECONDS)
         return self
 
     def __exit__(self, kind: type[BaseException] | None, error: BaseException | None, _: TracebackType | None) -> None:
@@ -81,8 +81,8 @@ class ResourceGuard:
         if self.limit is None:
             self.budget = Budget(self.budget.seconds, self.budget.memory)
 
-    def _look(self, number: int, frame: FrameType | None) -> None:
-        """Stop the work if it exceeds a limit, and again after each `GRACE` seconds in which it has not ended."""
+    def _check_limits(self, number: int, frame: FrameType | None) -> None:
+        """Stop the work if it exceeds a limit, and again after each `GRACE_SECONDS` seconds in which it has not ended."""
         if any(each.f_code in _SETTING_TIMERS for each, _ in traceback.walk_stack(frame)):
             return
         if self.tick is not None:
@@ -92,11 +92,11 @@ class ResourceGuard:
         try:
             self.budget.check()
         except Stopped as stop:
-            self.limit, self.budget = self.limit or stop.limit, Budget(GRACE)
+            self.limit, self.budget = self.limit or stop.limit, Budget(GRACE_SECONDS)
             raise Stopped(self.limit) from None
 
 
-def strictly_within(budget: Budget) -> ResourceGuard:
+def strict_guard(budget: Budget) -> ResourceGuard:
     """The guard for work that does not check the budget itself, and has no partial result."""
     return ResourceGuard(budget.seconds_left, budget.memory, strict=True)
 

@@ -13,7 +13,7 @@ from pathlib import Path
 
 from quorate.support.digests import digest
 
-_MOST = 5_000  # entries in one directory; most have 5 to 100 kB
+_MAX_ENTRIES = 5_000  # entries in one directory; most have 5 to 100 kB
 _DISPOSABLE = re.compile(r"[0-9a-f]{32}\b")  # other files may be the user's
 
 
@@ -37,7 +37,7 @@ class Store:
         with suppress(OSError):
             os.utime(self.place / name)  # the time of the last use
         content = stored.rpartition(b"\n")[0]
-        return content if stored == _sealed(name, content) else None
+        return content if stored == _append_digest(name, content) else None
 
     def path(self, name: str) -> Path | None:
         """The file of an entry; None if it is missing or damaged."""
@@ -50,7 +50,7 @@ class Store:
         draft = self.place / f"{name}.{os.urandom(8).hex()}"
         try:
             self.place.mkdir(parents=True, exist_ok=True)
-            draft.write_bytes(_sealed(name, content))
+            draft.write_bytes(_append_digest(name, content))
             path = draft.replace(self.place / name)
         except OSError:
             return None
@@ -62,12 +62,12 @@ class Store:
         return path
 
 
-def _sealed(name: str, content: bytes) -> bytes:
+def _append_digest(name: str, content: bytes) -> bytes:
     return content + b"\n" + digest(name, content).encode()
 
 
 def _prune(place: Path) -> None:
-    if len(names := os.listdir(place)) > _MOST:  # delete a quarter, so that this is rarely necessary
+    if len(names := os.listdir(place)) > _MAX_ENTRIES:  # delete a quarter, so that this is rarely necessary
         entries = [place / name for name in names if _DISPOSABLE.match(name)]
-        for path in sorted(entries, key=os.path.getmtime)[: -_MOST * 3 // 4]:
+        for path in sorted(entries, key=os.path.getmtime)[: -_MAX_ENTRIES * 3 // 4]:
             path.unlink(missing_ok=True)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from contextvars import ContextVar
 
-EVERY = 0.25
+REPORT_SECONDS = 0.25
 """Seconds between two reports."""
 
 on_wait: ContextVar[Callable[[str], None]] = ContextVar("on_wait", default=lambda _: None)

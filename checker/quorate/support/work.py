@@ -30,12 +30,12 @@ class Meter:
             raise TooCostly
         self.spent += units
 
-    def spent_already(self, units: int) -> None:
+    def record_spent(self, units: int) -> None:
         """Count work that has been done."""
         self.spent += units
 
     @contextmanager
-    def at_most(self, units: int, *, is_test: bool = True) -> Iterator[None]:
+    def limit_work(self, units: int, *, is_test: bool = True) -> Iterator[None]:
         """A block with a limit of its own, at which it ends without an exception.
 
         The limit may be beyond the outer one, so that work is not lost. Raises TooCostly if no work is left to begin.
@@ -50,7 +50,7 @@ class Meter:
             self.limit = outer
 
     @contextmanager
-    def in_one_piece(self) -> Iterator[None]:
+    def ignore_limit(self) -> Iterator[None]:
         """A short block that must not be left half done. Its work is counted, but may exceed the limit."""
         outer, self.limit = self.limit, sys.maxsize
         try:
@@ -59,11 +59,11 @@ class Meter:
             self.limit = outer
 
     @contextmanager
-    def uncounted(self) -> Iterator[None]:
+    def pause_counting(self) -> Iterator[None]:
         """A block whose work neither counts nor has a limit."""
         spent = self.spent
         try:
-            with self.in_one_piece():
+            with self.ignore_limit():
                 yield
         finally:
             self.spent = spent

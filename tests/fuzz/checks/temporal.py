@@ -10,7 +10,7 @@ from quorate.interpret.interpreter import Interpreter, State
 from quorate.interpret.witness import bindings
 from quorate.language import ir
 from quorate.language.passes.pipelines import prepare_for_instance
-from quorate.support.graphs import components
+from quorate.support.graphs import strong_components
 from quorate.verdict import Status
 
 from tests.fuzz.accounts import Engine
@@ -143,7 +143,7 @@ class _Graph:
     def fair_ends(self, states: set[State], allowed: Callable[[_Step], bool]) -> Iterator[set[State]]:
         """The greatest sets of these states that a fair run can visit infinitely often (Emerson and Lei)."""
         inner = {state: [s for s in self.steps[state] if s.after in states and allowed(s)] for state in states}
-        for end in map(set, components({state: [s.after for s in steps] for state, steps in inner.items()})):
+        for end in map(set, strong_components({state: [s.after for s in steps] for state, steps in inner.items()})):
             served = {c for state in end for s in inner[state] if s.after in end for c in s.conditions}
             waiting = {state: {c for s in self.steps[state] for c in s.conditions} - served for state in end}
             if starving := {state for state in end for c in waiting[state] if c[0] == "strong"}:

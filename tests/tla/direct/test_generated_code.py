@@ -224,9 +224,9 @@ def test_a_compiler_that_fails_leaves_the_evaluator_at_work(tmp_path, monkeypatc
 def test_the_compiler_ends_with_the_search(tmp_path, monkeypatch):
     os.mkfifo(tmp_path / "silent.h")
     edit_sources(monkeypatch, lambda _: f'#include "{tmp_path}/silent.h"\n')
-    others = {*processes.running()}
-    assert verdict_until(tmp_path, lambda: {*processes.running()} - others).cut == "interrupted"
-    assert {*processes.running()} <= others
+    others = {*processes.running_pids()}
+    assert verdict_until(tmp_path, lambda: {*processes.running_pids()} - others).cut == "interrupted"
+    assert {*processes.running_pids()} <= others
 
 
 @pytest.mark.parametrize(

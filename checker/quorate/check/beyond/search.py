@@ -21,7 +21,7 @@ from quorate.search.problem import Options
 from quorate.search.progress import OnProgress, Progress, stage_progress
 from quorate.source import SpecError
 from quorate.support.budget import STOPS, Budget, Stopped, cause_of, stop_for
-from quorate.support.resource_limits import strictly_within
+from quorate.support.resource_limits import strict_guard
 from quorate.support.work import PER_SECOND, Meter, TooCostly
 from quorate.verdict import Assurance, Cut, Outcome, PropertyResult, Verdict
 from quorate.verdict.check import LargerRun, Look, Trial
@@ -104,7 +104,7 @@ class SearchBeyond:
             self._notes += larger.notes(largest)
             planned = [*filter(None, [bounds] if largest == bounds else [bounds, largest])]
             for number, settings in enumerate(planned):
-                turn = budget.turn((budget.seconds_left or 0) / (len(planned) - number))
+                turn = budget.sub_budget((budget.seconds_left or 0) / (len(planned) - number))
                 self._search_until_timeout(
                     settings, verdict, turn, stage_progress(progress, ", ".join(setting_words(settings)))
                 )
@@ -152,7 +152,7 @@ class SearchBeyond:
     def _short_budget(self) -> Iterator[Budget]:
         """Run a block with a time limit, which only a very slow machine or model reaches. No exception leaves it."""
         try:
-            with strictly_within(budget := self.options.budget.turn(LOOK_TIMEOUT_SECONDS)):
+            with strict_guard(budget := self.options.budget.sub_budget(LOOK_TIMEOUT_SECONDS)):
                 yield budget
         except STOPS as stop:
             self._cut = cause_of(stop)
@@ -173,7 +173,7 @@ class SearchBeyond:
             return
         if verdict.census.states <= _FEW_STATES or not has_compiler():
             spent = work.INTERPRETER_WORK if has_compiler() else self.meter.left // 2
-            self.meter.spent_already(spent)
+            self.meter.record_spent(spent)
             degree = 1 + verdict.census.transitions // max(1, verdict.census.states)
             states = work.affordable_steps(self._model_size, spent) // degree
             options, stages = replace(self._options(budget), states=max(1, states)), work.limit_stages(spent, progress)
@@ -245,7 +245,7 @@ class SearchBeyond:
             if (run := self._run) and len(run.settings) > 1 and f"{name}={settings[name]}" in run.settings:
                 lower = {each: value for each, value in settings.items() if each != name}
                 again = SearchBeyond(self.spec, self.decl, self.options)
-                again._search_until_timeout(lower, verdict, budget.turn(LOOK_TIMEOUT_SECONDS / 5), None)
+                again._search_until_timeout(lower, verdict, budget.sub_budget(LOOK_TIMEOUT_SECONDS / 5), None)
                 if again._run:
                     settings, self._run = lower, again._run
 

@@ -9,7 +9,7 @@ from pathlib import Path
 
 from quorate.cli.errors import usage_error
 from quorate.cli.output.output_files import save_bytes
-from quorate.files import STANDARD_INPUT, compression, encoding_of
+from quorate.files import STANDARD_INPUT, compression_of, encoding_of
 from quorate.language.syntax.parser import read_source
 from quorate.source import Source, SpecError
 from quorate.verdict.repair import TextChange
@@ -24,7 +24,7 @@ def require_editable(file: str) -> None:
         raise usage_error("Q0715", f"`{file}` cannot be written: it is not a regular file", "leave out `--write`")
     if not os.access(real, os.W_OK) or not os.access(os.path.dirname(real), os.W_OK):
         raise usage_error("Q0715", f"`{file}` cannot be written", "check that the file and its directory are writable")
-    if method := compression(_read_bytes(file)):
+    if method := compression_of(_read_bytes(file)):
         raise usage_error("Q0715", f"`{file}` cannot be written: it is compressed", f"unpack it with `{method} -d`")
 
 

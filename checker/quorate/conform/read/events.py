@@ -15,7 +15,7 @@ from typing import Any, Protocol
 
 from quorate.conform.read.log_files import LogFile
 from quorate.conform.read.unchecked_lines import NOT_TEXT, UncheckedLines
-from quorate.files import is_text, shown_text
+from quorate.files import is_text, strip_escapes
 from quorate.source import Diagnostic, Source, Span, SpecError, did_you_mean
 from quorate.support.frozen import frozen
 from quorate.support.nesting import stack_limit
@@ -291,7 +291,7 @@ def _json_lines(
             yield None
             continue
         number += 1
-        if checks_text and not is_text(shown_text(line)):
+        if checks_text and not is_text(strip_escapes(line)):
             unchecked.add(NOT_TEXT, log.name, number)
         if line.isspace() or (adapter is not None and not adapter.event.search(line)):
             continue

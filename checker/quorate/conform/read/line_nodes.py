@@ -7,7 +7,7 @@ from collections.abc import Collection
 from pathlib import Path
 
 from quorate.conform.read.events import TraceLine
-from quorate.files import refused
+from quorate.files import read_error
 from quorate.support.frozen import frozen
 
 PATH_HINT = r"begin the map file with a pattern for the path, such as `file = '(?P<node>[^/]+)/[^/]+$'`"
@@ -44,7 +44,7 @@ class NodePatterns:
         if self.file is None:
             return _SUFFIXES.sub("", Path(file).name)
         if not (found := self.file.search(file)) or not found["node"]:
-            raise refused("Q1004", file, "`file` in the map file finds no node in this path", PATH_HINT)
+            raise read_error("Q1004", file, "`file` in the map file finds no node in this path", PATH_HINT)
         return found["node"]
 
     def split_prefix(self, text: str) -> tuple[str | None, str]:
@@ -84,7 +84,9 @@ class LineNodes:
     def _check_file(self, where: TraceLine) -> None:
         if self._unclear:
             hint = "begin the map file with a pattern for the node, such as `file = '(?P<node>[^/._-]+)[^/]*$'`"
-            raise refused("Q1004", where.file, f"`{self._node}` can be a node, or a rotated log of another one", hint)
+            raise read_error(
+                "Q1004", where.file, f"`{self._node}` can be a node, or a rotated log of another one", hint
+            )
         for usual in () if self._patterns.one_node else _USUAL_PREFIXES:
             if (found := usual.match(where.text)) and not _LEVEL.fullmatch(found["node"]):
                 first, line = self._prefixes.setdefault(usual, (found["node"], where.line))

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from itertools import islice
 
 from quorate import files
-from quorate.files import STANDARD_INPUT, refused, unreadable
+from quorate.files import STANDARD_INPUT, read_error, unreadable_error
 
 
 class LogFile:
@@ -46,26 +46,26 @@ class LogFile:
             now = self._stat()
             if (now.st_size, now.st_mtime_ns) != (self._status.st_size, self._status.st_mtime_ns):
                 hint = "use `--follow`, or check a copy of the file"
-                raise refused("Q0705", self.name, "it changed during the check", hint)
+                raise read_error("Q0705", self.name, "it changed during the check", hint)
 
     def _stat(self) -> os.stat_result:
         try:
             return os.stat(0 if self.name == STANDARD_INPUT else self.name)
         except OSError as error:
-            raise unreadable(self.name, error) from None
+            raise unreadable_error(self.name, error) from None
 
     def _read(self) -> Iterator[bytes | None]:
-        return files.split_lines(self.name, self._follow_blocks()) if self.follow else files.lines(self.name)
+        return files.split_lines(self.name, self._follow_blocks()) if self.follow else files.read_file_lines(self.name)
 
     def _follow_blocks(self) -> Iterator[bytes | None]:
         """The content as it arrives. After a rotation, the log continues in the new file of the same name."""
         again = True
         while again:
-            with files.opened(self.name) as stream:
+            with files.open_stored(self.name) as stream:
                 try:
-                    yield from files.as_utf8(files.unmixed(self.name, self._poll_blocks(stream.fileno())))
+                    yield from files.as_utf8(files.reject_mixed_content(self.name, self._poll_blocks(stream.fileno())))
                 except OSError as error:
-                    raise unreadable(self.name, error) from None
+                    raise unreadable_error(self.name, error) from None
             again = self._regular
 
     def _poll_blocks(self, file: int) -> Iterator[bytes | None]:
@@ -73,14 +73,16 @@ class LogFile:
         size = 0
         while True:
             rotated = self._regular and self._is_rotated(file)
-            block = os.read(file, files.BLOCK) if select.select([file], [], [], 0)[0] else None
+            block = os.read(file, files.BLOCK_SIZE) if select.select([file], [], [], 0)[0] else None
             if block == b"" and (rotated or not self._regular):
                 return
-            if block and not size and (method := files.compression(block)):
+            if block and not size and (method := files.compression_of(block)):
                 hint = files.pipe_hint(method, self.name)
-                raise refused("Q1020", self.name, "a compressed log cannot be followed", hint)
+                raise read_error("Q1020", self.name, "a compressed log cannot be followed", hint)
             if self._regular and os.fstat(file).st_size < size:
-                raise refused("Q0705", self.name, "it became shorter during the check", "rotate the log by renaming it")
+                raise read_error(
+                    "Q0705", self.name, "it became shorter during the check", "rotate the log by renaming it"
+                )
             size += len(block or b"")
             yield block or None
 

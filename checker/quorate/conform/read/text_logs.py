@@ -13,7 +13,7 @@ from quorate.conform.read.line_nodes import LineNodes, NodePatterns
 from quorate.conform.read.line_patterns import LinePattern
 from quorate.conform.read.log_files import LogFile
 from quorate.conform.read.unchecked_lines import NOT_TEXT, UncheckedLines
-from quorate.files import is_text, refused, shown_text
+from quorate.files import is_text, read_error, strip_escapes
 from quorate.source import SpecError
 from quorate.support.budget import Stopped
 from quorate.support.frozen import frozen
@@ -81,12 +81,12 @@ class _TextLog:
                 yield None
                 continue
             self._lines += 1
-            if not is_text(shown := shown_text(line)):
+            if not is_text(shown := strip_escapes(line)):
                 self._unchecked.add(NOT_TEXT, self._log.name, self._lines)
             for text in _BREAK.split(shown):
                 if len(text) > _MAX_LINE_LENGTH:
                     reason = f"line {self._lines} is longer than 1 MiB"
-                    raise refused("Q1020", self._log.name, reason, "shorten it, as with `cut -c -10000`")
+                    raise read_error("Q1020", self._log.name, reason, "shorten it, as with `cut -c -10000`")
                 if text := text.rstrip():
                     yield from self._line_events(text)
 

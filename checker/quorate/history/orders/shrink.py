@@ -25,7 +25,7 @@ def shrink_history(
     part = list(operations)
     cut: Cut = ""
     try:
-        for smaller in _shrinking_parts(operations, of, test, budget.turn(_MAX_SHRINK_SECONDS)):
+        for smaller in _shrinking_parts(operations, of, test, budget.sub_budget(_MAX_SHRINK_SECONDS)):
             part = smaller
     except STOPS as error:
         cut = cause_of(error)

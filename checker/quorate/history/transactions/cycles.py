@@ -14,7 +14,7 @@ from quorate.history.transactions.dependencies import Dependency, FoundAnomaly
 from quorate.history.transactions.levels import ClientOrder
 from quorate.history.transactions.reading import Transaction
 from quorate.support.budget import Budget
-from quorate.support.graphs import components
+from quorate.support.graphs import strong_components
 
 Graph = Mapping[int, dict[int, Dependency | None]]
 """The predecessors of each moment. The edge from the snapshot of a transaction to its commit is None."""
@@ -43,7 +43,7 @@ def graph_of(edges: Iterable[Dependency], transactions: Iterable[int], snapshot:
 
 def component_ranks(graph: Graph) -> dict[int, int]:
     """The number of the component of each moment. Without cycles, this is a topological order."""
-    return {node: rank for rank, component in enumerate(components(graph)) for node in component}
+    return {node: rank for rank, component in enumerate(strong_components(graph)) for node in component}
 
 
 def forbidden_cycles(edges: Sequence[Dependency], snapshot: bool, budget: Budget) -> Iterator[FoundAnomaly]:

@@ -80,6 +80,6 @@ class SpecRunReader:
         """Return what the tasks have read in a state. One that takes too much work keeps what it has found so far."""
         reader = StepReader(self._interpreter, self._states[state])
         for task in tasks:
-            with suppress(TooCostly), self._interpreter.meter.at_most(_WORK_PER_STEP):
+            with suppress(TooCostly), self._interpreter.meter.limit_work(_WORK_PER_STEP):
                 task(reader)
         return reader.reads

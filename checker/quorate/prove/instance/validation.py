@@ -92,12 +92,12 @@ class _RunRules:
         search, meter, situations = StateTester(self, self.sampler, self.paths), self.meter, (self.start, *self.steps)
         meter.limit = work = _BASE_WORK + _WORK_PER_PATH * len(self.steps)
         while meter.left > _ROUND_COST:
-            with meter.at_most(meter.left, is_test=False), suppress(NoValue, RecursionError):
+            with meter.limit_work(meter.left, is_test=False), suppress(NoValue, RecursionError):
                 search.compare_random_states(self.reference, work, meter.abandoned)
-            meter.spent_already(_ROUND_COST)
+            meter.record_spent(_ROUND_COST)
         for situation in (each for each in situations if not each.tests):
             meter.limit = meter.spent + search.work_per_state
-            with meter.at_most(meter.left), suppress(NoValue, RecursionError):
+            with meter.limit_work(meter.left), suppress(NoValue, RecursionError):
                 if seed := self._solve_for_seed(situation):
                     search.compare_around_seed(situation, seed, meter.spent + _WORK_PER_PATH)
         return Validation(
@@ -144,7 +144,7 @@ class _RunRules:
                 self.start.tests += 1
 
     def compare_current_state(self) -> None:
-        with self.meter.at_most(4 * self.work_per_test):
+        with self.meter.limit_work(4 * self.work_per_test):
             n = self.chance.randrange(self.last)
             seen = {"a state within the ranges": self._statement_literal(StatementKind.RANGES, n)}
             self._require_satisfiable(seen | self._clause_literals(n, self.state), {n: self.state})
@@ -185,7 +185,7 @@ class _RunRules:
         found = {}
         for p in (p for p in self.properties if old is not None or p.kind != "step"):
             for i, clause in enumerate(p.clauses):
-                with self.meter.at_most(self.work_per_test):
+                with self.meter.limit_work(self.work_per_test):
                     holds = bool(self.reference.clause_truth(clause, state, old=old))
                     literal = self._statement_literal(StatementKind.CLAUSE, n, (p.name, i))
                     what = f"that `{clause_name(p, i)}` {'holds' if holds else 'fails'}"
@@ -229,7 +229,7 @@ class _RunRules:
 
     def _find_model(self, literals: Sequence[int], *, values: bool = False) -> FiniteModel | None:
         """A structure in which the literals are true, or None if there is none. Raises TooCostly."""
-        self.meter.spent_already(_QUERY_COST)
+        self.meter.record_spent(_QUERY_COST)
         answer = self.unrolling.check.solve(literals, model=values, work=_SECONDS)
         if answer["answer"] not in ("sat", "unsat"):
             raise TooCostly

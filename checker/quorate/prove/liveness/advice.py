@@ -54,7 +54,7 @@ def _examine_instances(
     budget = Budget(seconds)
     for decl in spec.instances:
         if seconds > 0 and (decl.only is None or claim.liveness.name in decl.only):
-            with suppress(SpecError, EvaluationError), budget.optional():
+            with suppress(SpecError, EvaluationError), budget.suppress_own_stop():
                 budget.check()
                 limited = prepare_for_stepping(spec, decl)
                 sample = Sample(claim, Interpreter(instantiate(limited, decl)), max_states, budget)

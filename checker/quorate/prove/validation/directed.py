@@ -55,7 +55,7 @@ def find_seed_states(
             for situation in (s for s in situations if not s.tests):
                 seed = None
                 meter.spend(_QUERY_COST)
-                with meter.at_most(meter.left // 3, is_test=False):
+                with meter.limit_work(meter.left // 3, is_test=False):
                     seed = _solve_for_seed(plan, sampler, check, situation)
                 if seed is not None:
                     yield situation, seed
@@ -68,7 +68,7 @@ def _solve_for_seed(plan: ProofPlan, sampler: Sampler, check: FiniteCheck, situa
     model = check.decide(facts, t.FALSE, smallest=False)
     steps = check.steps if isinstance(model, FiniteUnknown) else check.spent - before if before else 0
     solving = max(0, steps) * PER_SECOND // budget.STEPS_PER_SECOND
-    sampler.meter.spent_already(solving + _CLAUSE_COST * max(0, check.sent_clause_count - clauses))
+    sampler.meter.record_spent(solving + _CLAUSE_COST * max(0, check.sent_clause_count - clauses))
     if not isinstance(model, FiniteModel):
         return None
     structure = _MeteredStructure(model, check.grounder, sampler.meter)

@@ -90,7 +90,7 @@ class FormulaChecker:
             >= _MAX_FAILED_CONFIRMATIONS + self.meter.spent // _WORK_PER_EXTRA_CONFIRMATION
         ):
             return False
-        with self.meter.in_one_piece():
+        with self.meter.ignore_limit():
             is_false = self.solver.proves_false(formula)
         self._failed_confirmations[formula] += not is_false
         return is_false
@@ -111,13 +111,13 @@ class FormulaChecker:
         self.meter.spend(20 + _LOWERING_COST * len(parts))
         has_choices = any(isinstance(x.name, Choice) for x in parts)
         axioms = [a.formula for a in choices.choice_axioms(formula) if _is_extreme_axiom(a)] if has_choices else []
-        self.meter.spent_already(3 * _LOWERING_COST * sum(1 for axiom in axioms for _ in t.subterms(axiom)))
+        self.meter.record_spent(3 * _LOWERING_COST * sum(1 for axiom in axioms for _ in t.subterms(axiom)))
         sizes = _RecordingSizeRemover(self.plan.vocabulary)
         sizes.evaluator = self.evaluator
         lowered = []
         for each in (formula, *axioms):
             counts = has_count(each)
-            self.meter.spent_already(10 * _LOWERING_COST * len(parts) if counts else 0)
+            self.meter.record_spent(10 * _LOWERING_COST * len(parts) if counts else 0)
             lowered.append(negation_normal_form(sizes.remove_sizes(each) if counts else each))
         sorts = {v.sort for x in parts for v in x.bound}  # a fact about sizes mentions hidden sorts itself
         thresholds = (*sizes.thresholds, *(each for each in self.plan.thresholds if each.hidden_sort in sorts))

@@ -165,7 +165,7 @@ class Interpretation:
     def _intern_object(self, sort: CollectionSort, value: Value) -> int:
         known = self.objects[sort]
         if value not in known:
-            with self.meter.in_one_piece():
+            with self.meter.ignore_limit():
                 known[value] = len(known)
                 self.write(Uninterpreted(sort), (known[value],), sort.type, value)
         return known[value]

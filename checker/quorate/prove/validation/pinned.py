@@ -66,7 +66,7 @@ class PinnedSolver:
         answer = self.child.ask(request, budget.hang_timeout_seconds(limit))
         if answer["answer"] == "error":
             raise RuntimeError(f"the solver rejected a query: {answer['reason']}")
-        meter.spent_already(int(_SECONDS * PER_SECOND) if answer["answer"] == "unknown" else 0)
+        meter.record_spent(int(_SECONDS * PER_SECOND) if answer["answer"] == "unknown" else 0)
         return answer["answer"] == "unsat"
 
     def close(self) -> None:

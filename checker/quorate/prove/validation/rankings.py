@@ -79,12 +79,15 @@ class RankingRules(ValidationRules):
             return
         claim = self.chance.choice(self.planned)
         name, own = claim.liveness.name, self.liveness_obligations[claim.liveness.name, id(step and step.path)]
-        with self.meter.at_most(_OBLIGATIONS_PER_TEST * self.work_per_test), suppress(EvaluationError, CutOff, NoValue):
+        with (
+            self.meter.limit_work(_OBLIGATIONS_PER_TEST * self.work_per_test),
+            suppress(EvaluationError, CutOff, NoValue),
+        ):
             names = self._draw_bindings(claim.clause.binders, {}, partial(BoundName, name))
             progress = RankingValues(claim, self.reference, names)
             if step is None:
                 self._compare_definedness(progress, [o for o in own if o.kind == "defined"])
-                with self.meter.at_most(self.work_per_test):
+                with self.meter.limit_work(self.work_per_test):
                     self._compare_set_bounds(progress, [o for o in own if o.kind == "finite"])
             pairs, left = dict[Obligation, _Condition](), list(own)
             for kind, condition in conditions(progress):
@@ -93,7 +96,7 @@ class RankingRules(ValidationRules):
                 left.remove(o)
                 pairs[o] = condition
             for o in self._pick_least_tested(pairs, _OBLIGATIONS_PER_TEST):
-                with self.meter.at_most(self.work_per_test), suppress(EvaluationError, CutOff, NoValue):
+                with self.meter.limit_work(self.work_per_test), suppress(EvaluationError, CutOff, NoValue):
                     self._compare_obligation(o, step, *pairs[o]())
 
     def _compare_obligation(self, o: Obligation, step: Transition | None, premises: bool, conclusion: bool) -> None:

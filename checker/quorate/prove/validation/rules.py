@@ -230,7 +230,7 @@ class ValidationRules:
     ) -> None:
         """Compare some premises and goals. `now` is the state that goals are about; a step has `changed` variables."""
         for fact in self._pick_least_tested(situation.premises.values(), _PREMISES_PER_TEST):
-            with self.meter.at_most(self.work_per_test):
+            with self.meter.limit_work(self.work_per_test):
                 if (now if fact.basis is Basis.NEXT else self.before)((fact.source, fact.clause)):
                     self._require_fact_true(fact)
         goals = [o for o in situation.goals if o.decided != "frame"]
@@ -241,7 +241,7 @@ class ValidationRules:
             *self._pick_least_tested(frames, _FRAMES_PER_TEST),
             *touched_frames,
         ):
-            with self.meter.at_most(self.work_per_test):
+            with self.meter.limit_work(self.work_per_test):
                 key, wrong = (o.about, o.clause), None if o.kind == "defined" else False
                 if now(key) is wrong and (o.decided != "frame" or self.before(key) is not wrong):
                     self._require_goal_false(o, now if is_real else None)
@@ -253,7 +253,7 @@ class ValidationRules:
         if o.decided or o.unguided is not None or not has_count(o.goal):
             return []
         laws = self.formulas.laws_of_sizes(o.goal, [f.formula for f in o.hypotheses if f.source == o.about])
-        self.meter.spent_already(_LAW_COST * sum(map(len, laws)))
+        self.meter.record_spent(_LAW_COST * sum(map(len, laws)))
         return laws
 
     def _pick_least_tested(self, items: Iterable[T], count: int) -> list[T]:
@@ -266,7 +266,7 @@ class ValidationRules:
 
     def _require_fact_true(self, fact: Assumption) -> None:
         """Check that the fact is true, for all values that hints leave arbitrary."""
-        with self.meter.at_most(self.work_per_test):
+        with self.meter.limit_work(self.work_per_test):
             if (formula := self._made.get(id(fact))) is None:
                 found = abstract_arbitrary_values(fact.formula)
                 formula = self._made[id(fact)] = fact.formula if found is None else t.forall(*found)
@@ -312,7 +312,7 @@ class ValidationRules:
         """Ask the solver in some encoding. This is slow, so it happens the first, second, fourth, … time."""
         self._asked[id(about)] += 1
         if self._asked[id(about)].bit_count() == 1:
-            with self.meter.at_most(_MAX_SCRIPT_WORK):
+            with self.meter.limit_work(_MAX_SCRIPT_WORK):
                 encoding = self.chance.choice([*ENCODINGS])
                 if self.formulas.solver.proves([*facts], goal, ENCODINGS[encoding].style):
                     raise self._mismatch_error(f"in the encoding `{encoding}`, the solver {what}")

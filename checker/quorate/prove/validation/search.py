@@ -48,7 +48,7 @@ class StateTester:
         """Compare some states, until the meter reaches this value or has abandoned too many more tests than these."""
         rules, sampler, meter = self.rules, self.sampler, self.meter
         domains, is_loaded = reference.domains, False
-        with meter.at_most(self.work_per_state):
+        with meter.limit_work(self.work_per_state):
             rules.enter_state(reference, sampler.random_state(domains))
             is_loaded = True
             rules.compare_as_initial_state()
@@ -69,7 +69,7 @@ class StateTester:
             after = [each for action in self.pick_actions() for each in self.compare_steps(action)]
             last = self.chance.choice(after or [state])
             if not done:
-                with meter.at_most(self.work_per_state):
+                with meter.limit_work(self.work_per_state):
                     rules.compare_instance()
 
     def compare_around_seed(self, situation: Situation, seed: SeedState, until: int) -> None:
@@ -107,7 +107,7 @@ class StateTester:
         self.tried[action] += 1
         found = self.sample_steps(rules.reference, action, rules.state, first, 1 if first else 4 * _STEPS_PER_ACTION)
         for step in islice({_path_key(rules.state, step): step for step in found}.values(), _STEPS_PER_ACTION):
-            with self.meter.at_most(self.work_per_state):
+            with self.meter.limit_work(self.work_per_state):
                 rules.compare_step(step) if isinstance(step, EnabledStep) else rules.compare_failed_step(step)
         return [step.state for step in found if isinstance(step, EnabledStep)]
 
@@ -115,9 +115,9 @@ class StateTester:
         self, reference: ReferenceInterpreter, action: str, state: State, first: Choices, max_steps: int
     ) -> list[EnabledStep | FailedStep]:
         found: list[EnabledStep | FailedStep] = []
-        with self.meter.at_most(self.work_per_state):
+        with self.meter.limit_work(self.work_per_state):
             steps = reference.random_steps(self.numbers[action], state, first)
-            with self.meter.at_most(
+            with self.meter.limit_work(
                 self.work_per_state if first else min(self.rules.work_per_test, _MAX_STEP_SEARCH_WORK), is_test=False
             ):
                 found += islice(steps, max_steps)

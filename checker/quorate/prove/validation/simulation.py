@@ -90,12 +90,12 @@ class _Simulation:
                 image = self.sampler.random_state(self.proof.domains)
                 pair = self.images.random_preimage(image), image
             if has_start and done % 8 == 0:
-                with self.meter.at_most(_WORK_PER_TEST):
+                with self.meter.limit_work(_WORK_PER_TEST):
                     pair = self.compare_initial_states(*pair)
             self.compare_properties(pair)
             after = []
             for action in actions:
-                with self.meter.at_most(_WORK_PER_TEST):
+                with self.meter.limit_work(_WORK_PER_TEST):
                     for step in islice(self.declared.random_steps(action, pair[0]), _STEPS_PER_ACTION):
                         after += self.match_step(*pair, step)
             if after:
@@ -133,7 +133,7 @@ class _Simulation:
         """Compare the clauses about a state, or those about the step from `old`."""
         for p, ours, theirs in self.clauses:
             if (p.kind == "step") == (old[0] is not None):
-                with self.meter.at_most(_WORK_PER_TEST):
+                with self.meter.limit_work(_WORK_PER_TEST):
                     is_claimed = self.proof.clause_truth(theirs, now[1], old=old[1])
                     if is_claimed and not self.declared.clause_truth(ours, now[0], old=old[0]):
                         raise self._mismatch_error(f"`{p.name}` is true only in the proof", old[0] or now[0])

@@ -77,9 +77,9 @@ class _MultiInstanceTester(StateTester):
         self.meter.limit = self.meter.spent + work
         with suppress(TooCostly):
             for sizes in self.sizes:
-                with self.meter.at_most(self.meter.left, is_test=False), suppress(NoValue, RecursionError):
+                with self.meter.limit_work(self.meter.left, is_test=False), suppress(NoValue, RecursionError):
                     self.compare_one_instance(sizes, work // 6)
-                self.meter.spent_already(_INSTANCE_COST)
+                self.meter.record_spent(_INSTANCE_COST)
 
     def compare_solver_states(self, situations: Sequence[Situation], work: int) -> None:
         """Compare states from the solver, for the situations that have no tests."""
@@ -87,14 +87,14 @@ class _MultiInstanceTester(StateTester):
         with suppress(TooCostly), closing(find_seed_states(self.plan, self.sampler, situations)) as found:
             for situation, seed in found:
                 share = self.meter.left // (1 + 2 * sum(not each.tests for each in situations))
-                with self.meter.at_most(self.work_per_state + share), suppress(NoValue, RecursionError):
+                with self.meter.limit_work(self.work_per_state + share), suppress(NoValue, RecursionError):
                     self.compare_around_seed(situation, seed, self.meter.spent + share)
 
     def compare_one_instance(self, sizes: Mapping[str, int], share: int) -> None:
         """Compare some states of a random instance, with about this much work. It ends early if it is too large."""
         rules, sampler, meter, reference = self.rules, self.sampler, self.meter, None
         until, abandoned = meter.spent + share, meter.abandoned
-        with meter.at_most(rules.work_per_test, is_test=False):
+        with meter.limit_work(rules.work_per_test, is_test=False):
             for instance in filter(None, (sampler.random_instance(sizes) for _ in range(_MAX_INSTANCE_ATTEMPTS))):
                 if (reference := ReferenceInterpreter(instance, sampler)).satisfies_assumptions is not False:
                     break

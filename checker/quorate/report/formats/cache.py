@@ -13,7 +13,7 @@ from typing import Any
 
 from quorate.report.formats.json import decode, encode, verdict_from_json, verdict_to_json
 from quorate.source import Diagnostic, Severity
-from quorate.support.cache_directory import Untrusted, directory, trusted
+from quorate.support.cache_directory import UntrustedCache, directory, require_trusted
 from quorate.support.digests import digest, program_digest
 from quorate.support.store import Store
 from quorate.verdict import Assurance, ObligationResult, Outcome, Verdict
@@ -34,8 +34,8 @@ def is_final(verdict: Verdict, known: Collection[str] = ()) -> bool:
 def untrusted_cache_warnings() -> tuple[Diagnostic, ...]:
     """A warning (Q0735) if the user's cache directory is not used because others may have written to it."""
     try:
-        trusted("verdicts")
-    except Untrusted as error:
+        require_trusted("verdicts")
+    except UntrustedCache as error:
         hint = "set `QUORATE_CACHE` to a directory of your own outside of the repository"
         return (Diagnostic("Q0735", str(error), hint=hint, severity=Severity.WARNING),)
     except (OSError, RuntimeError):  # an unwritable cache is ignored

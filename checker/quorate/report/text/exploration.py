@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from quorate.bounds import Bound, Constraint, Limit, stored_bound
+from quorate.bounds import Bound, Constraint, Limit, parse_bound
 from quorate.report.shared_runs import SharedRun, shared_runs
 from quorate.report.story import key_steps
 from quorate.report.text.coverage import coverage_blocks
@@ -559,7 +559,7 @@ def _note_lines(verdict: Verdict, style: Style) -> Iterator[str]:
     stopped = verdict.assurance is Assurance.VIOLATED  # bounds do not invalidate a counterexample
     for name, states in verdict.census.bounds:
         if states and not stopped:
-            yield from _wrap_note(_reached_bound_text(stored_bound(name), states, verdict), style, "warn")
+            yield from _wrap_note(_reached_bound_text(parse_bound(name), states, verdict), style, "warn")
     idle = [action.name for action in verdict.census.actions if not action.taken]
     if idle and verdict.census.reduced and verdict.assurance is Assurance.EXHAUSTIVE:
         yield from _wrap_note(f"never taken: {', '.join(idle)}", style, "warn")

@@ -10,7 +10,7 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from quorate.support.frozen import frozen
-from quorate.support.graphs import components
+from quorate.support.graphs import strong_components
 
 
 class GraphStep(NamedTuple):
@@ -74,7 +74,7 @@ def fair_components(graph: FairGraph, inside: Iterable[int]) -> Iterator[set[int
     while todo:
         part = todo.pop()
         targets = {state: [step.target for step in graph.steps[state] if step.target in part] for state in part}
-        for component in map(set, components(targets)):
+        for component in map(set, strong_components(targets)):
             steps = (step for state in component for step in graph.steps[state] if step.target in component)
             unserved = graph.unserved_groups(component, {step.group for step in steps if step.group is not None})
             if not unserved:

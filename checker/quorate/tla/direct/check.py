@@ -16,7 +16,7 @@ from quorate.search.problem import Options
 from quorate.search.progress import OnProgress
 from quorate.source import Diagnostic
 from quorate.support.budget import Stopwatch
-from quorate.support.resource_limits import strictly_within
+from quorate.support.resource_limits import strict_guard
 from quorate.tla.direct.assumptions import BRIEF_WORK, check_long_assumptions
 from quorate.tla.direct.effects import Effects, refuse_uses
 from quorate.tla.direct.ordered import OrderedSearch
@@ -181,7 +181,7 @@ class DirectCheck:
         try:
             with deep_calls(self._request.path):
                 if self.module.unchecked:
-                    with strictly_within(options.budget):
+                    with strict_guard(options.budget):
                         check_long_assumptions(self.module, self._remarks, options.budget)
                 if self._system is None:
                     verdict = self._of_assumptions(verdict)

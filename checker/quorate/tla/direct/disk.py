@@ -30,7 +30,7 @@ from quorate.search.progress import OnProgress
 from quorate.source import is_option
 from quorate.support.budget import Cause, Stopwatch
 from quorate.support.version import __version__
-from quorate.support.waiting import EVERY, on_wait
+from quorate.support.waiting import REPORT_SECONDS, on_wait
 from quorate.tla.direct.checkpoints import LEAST_ROOM, MOST_ROOM, Checkpoints, Files
 from quorate.tla.direct.flat import FlatModel
 from quorate.tla.direct.image import SOURCE
@@ -114,7 +114,7 @@ class DiskSearch:
             is_cut = end in (End.MEMORY, End.TIME, End.INTERRUPTED)
             may_go_on = end is End.DEPTH or (end is End.COMPLETE and self._system.liveness)
             if is_cut or (may_go_on and self._clock.seconds >= SECONDS_WORTH_SAVING):
-                run_in_thread(checkpoints.save, partial(wait, "writing a checkpoint"), EVERY, stops.append)
+                run_in_thread(checkpoints.save, partial(wait, "writing a checkpoint"), REPORT_SECONDS, stops.append)
             if not is_cut:
                 checkpoints.finish()
         except SearchSuspended as reason:

@@ -16,7 +16,7 @@ from quorate.cli.next_command import NextCommand, recommend_page
 from quorate.cli.options import console_options, only_specs_option, specs_by_default
 from quorate.cli.output.console import Console
 from quorate.cli.output.output_files import save_bytes
-from quorate.files import STANDARD_INPUT, compression, encoding_of, pipe_hint
+from quorate.files import STANDARD_INPUT, compression_of, encoding_of, pipe_hint
 from quorate.report.text.style import Tone
 from quorate.source import Diagnostic, Source, SpecError
 
@@ -85,7 +85,7 @@ def _format_file(file: str, check: bool, diff: bool, console: Console) -> tuple[
 def _save_formatted(text: str, file: str) -> None:
     """Writes a file with the encoding and the line ends that it had. A symbolic link remains one."""
     before = Path(file).read_bytes()
-    if method := compression(before):
+    if method := compression_of(before):
         raise usage_error("Q0715", f"`{file}` cannot be written: it is compressed", pipe_hint(method, file))
     encoding = encoding_of(before)
     mark = "\ufeff" if encoding != "utf-8" and before.startswith("\ufeff".encode(encoding)) else ""

@@ -43,7 +43,7 @@ def refute_by_instantiation(request: Instantiate, context: z3.Context) -> Solver
     try:
         _InstanceSearch(request, ground, meter).run()
     except (TooCostly, RecursionError):
-        meter.spent_already(max(0, meter.left))
+        meter.record_spent(max(0, meter.left))
     finally:
         z3.set_param("model.compact", True)
     return ground.build_answer(request.get("export", False)) | {"steps": meter.spent}
@@ -114,7 +114,7 @@ class _InstanceSearch:
             if x.sort in self.least:
                 self.ground.add_instance(self.least[x.sort], [str(x)])
         self.pool.elements.clear()
-        self.meter.spent_already(self.ground.check(max(1, self.meter.left)))
+        self.meter.record_spent(self.ground.check(max(1, self.meter.left)))
         return bool(self.ground.result == z3.sat)
 
     def _build_partial_model(self) -> PartialModel:

@@ -41,7 +41,7 @@ if hasattr(os, "register_at_fork"):
 def _new_process() -> processes.Process:
     pipe = processes.PIPE
     return processes.start(
-        processes.module("quorate.prove.solver.process.worker"), stdin=pipe, stdout=pipe, stderr=pipe
+        processes.module_command("quorate.prove.solver.process.worker"), stdin=pipe, stdout=pipe, stderr=pipe
     )
 
 

@@ -244,7 +244,7 @@ class _LoopTrial(LoopRuns):
         if run is None or run.moving_orders != short.moving_orders:
             return None
         try:
-            with suppress(SpecError), meter.at_most(int(EXTRA_SHARE * meter.left)):
+            with suppress(SpecError), meter.limit_work(int(EXTRA_SHARE * meter.left)):
                 start = recurrent_start(run)
         except NeverFair as loop:
             if run.neglects_step_to_goal(loop.start):
@@ -385,7 +385,7 @@ class _LoopTrial(LoopRuns):
             has_table = any(system.start.is_table(parameter.type) for parameter in action.fair_parameters)
             return has_table and any(at + 1 == system.sizes[order] for order, at in elements)
 
-        with self.attempt.meter.in_one_piece():  # or the work for the run would be lost
+        with self.attempt.meter.ignore_limit():  # or the work for the run would be lost
             return checked_loop(system, run.execution, start, run.view.violation, is_due)
 
 

@@ -9,7 +9,7 @@ from quorate.search.liveness.disproving.endless.graph import AbstractGraph, Node
 from quorate.search.liveness.fair_graph import FairGraph, GraphStep, fair_components
 from quorate.search.liveness.fair_runs import fair_loop
 from quorate.support.frozen import frozen
-from quorate.support.graphs import components
+from quorate.support.graphs import strong_components
 
 _GROWTH = 0  # the number of a weakly fair group that is always enabled, and that the steps which grow take
 
@@ -56,7 +56,7 @@ def _components(
         for node in nodes
     ]
     targets = {n: [number[edge.target] for edge in out] for n, out in enumerate(edges)}
-    for component in sorted(map(set, components(targets)), key=min):
+    for component in sorted(map(set, strong_components(targets)), key=min):
         inner = {nodes[n]: [edge for edge in edges[n] if number[edge.target] in component] for n in sorted(component)}
         if any(edge.grows or not growing for out in inner.values() for edge in out):
             yield inner

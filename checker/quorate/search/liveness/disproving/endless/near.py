@@ -45,7 +45,7 @@ def search_in_more_detail(graphs: Sequence[AbstractGraph], attempt: PropertySear
     millions of choices with longer orders.
     """
     meter = Meter(sys.maxsize)
-    with meter.at_most(_REFINEMENT_WORK):
+    with meter.limit_work(_REFINEMENT_WORK):
         for _ in range(_MAX_REFINEMENTS):
             if not (
                 graphs := [graph for graph in graphs if graph.is_complete and any(n.key.assumed for n in graph.nodes)]

@@ -105,7 +105,7 @@ class UnboundedSystem(FairSteps):
 
     def unmetered(self) -> AbstractContextManager[None]:
         """Return a context for repeating known steps, also when no work is left."""
-        return self._meter.uncounted()
+        return self._meter.pause_counting()
 
     @contextmanager
     def _limit_for_a_state(self) -> Iterator[None]:

@@ -93,7 +93,7 @@ class _AbstractionAttempts:
         for precision, tracking in self._useful_abstractions():
             if costs.get(key := (precision.clocks, tracking), 0) < brief // 2:  # a greater gap at least doubles it
                 before = meter.spent
-                with meter.at_most(min(meter.left, brief if key in costs else max(brief, shared - before))):
+                with meter.limit_work(min(meter.left, brief if key in costs else max(brief, shared - before))):
                     if self._proves_clause(precision, tracking):
                         return True
                 costs[key] = meter.spent - before

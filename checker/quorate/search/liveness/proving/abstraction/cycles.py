@@ -27,7 +27,7 @@ from quorate.search.liveness.proving.abstraction.graph import Edge, Graph, Node
 from quorate.search.liveness.proving.abstraction.pools import MessageRange
 from quorate.search.liveness.proving.abstraction.shapes import Item, Shape
 from quorate.search.liveness.proving.abstraction.zones import ZERO, Point, Zone
-from quorate.support.graphs import components
+from quorate.support.graphs import strong_components
 
 _Part: TypeAlias = dict[Node, list[Edge]]
 _Distances: TypeAlias = tuple[tuple[tuple[float, float], ...], ...]
@@ -41,7 +41,7 @@ def may_be_violated(graph: Graph) -> bool:
         part = todo.pop()
         nodes = {node.number: node for node in part}
         targets = {node.number: [x.target.number for x in edges if x.target in part] for node, edges in part.items()}
-        for numbers in components(targets):
+        for numbers in strong_components(targets):
             inside = dict.fromkeys(nodes[number] for number in numbers)
             component = {node: [edge for edge in part[node] if edge.target in inside] for node in inside}
             graph.meter.spend(5 * sum(1 + len(edges) for edges in component.values()))
